@@ -9,8 +9,7 @@ import java.util.BitSet;
 /// For each such bucket it keeps the *offset*: the daemon's digest minus the server's. Pins and
 /// unpins change both digests equally, so the offset stays constant until the two sides disagree.
 /// It is not zero, because the server's digest starts anywhere, and because the daemon may have
-/// pins
-/// that Pinfold did not make.
+/// pins that Pinfold did not make.
 ///
 /// Thread-safe.
 final class VerifiedBuckets {

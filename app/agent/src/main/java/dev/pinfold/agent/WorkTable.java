@@ -246,8 +246,7 @@ final class WorkTable {
   }
 
   /// Waits while several items are in progress that usually finish within milliseconds. A single
-  /// one
-  /// does not count, because it may be the one whose result the caller is handling.
+  /// one does not count, because it may be the one whose result the caller is handling.
   void awaitLull(Duration timeout) throws InterruptedException {
     Deadline deadline = Deadline.in(timeout);
     // Polls, because a notification for each finished item would cost more.

@@ -89,8 +89,7 @@ final class ColumnNumbers {
   }
 
   /// Returns the mark that a column's own values show. A column that shows none follows the table
-  /// if
-  /// all other columns have decimal commas.
+  /// if all other columns have decimal commas.
   private @Nullable DecimalMark inferred(int column) {
     if (points.get(column) != commas.get(column)) {
       return points.get(column) ? DecimalMark.POINT : DecimalMark.COMMA;

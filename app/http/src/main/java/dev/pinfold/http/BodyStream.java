@@ -22,8 +22,7 @@ final class BodyStream extends InputStream {
   }
 
   /// Returns whether the whole body has arrived, even if its end was not read yet. May be called
-  /// from
-  /// any thread.
+  /// from any thread.
   boolean hasArrived() {
     return ended || received == transport.contentLength();
   }

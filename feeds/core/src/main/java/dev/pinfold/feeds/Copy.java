@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A sink writer: reads and writes one copy of a feed's rows, and the progress stored with them. It
 /// is used by one thread. Unless it [#buffers], it may be called again after a failed write, to
-/// find
-/// the row that caused the failure. It is closed after any other failure.
+/// find the row that caused the failure. It is closed after any other failure.
 public interface Copy extends AutoCloseable {
   /// Returns the last saved progress, or null if none was saved or the sink has lost it.
   @Nullable String progress() throws IOException;

@@ -37,8 +37,7 @@ public interface PinStore extends AutoCloseable {
   /// make one change with one version.
   ///
   /// If the outcomes of a batch exceed [dev.pinfold.base.MemoryPool#batchBytes], the pins and
-  /// removed
-  /// requests in further outcomes may be [abridged][Pin#abridged].
+  /// removed requests in further outcomes may be [abridged][Pin#abridged].
   ///
   /// @return an outcome for each, in their order
   List<Outcome> apply(List<Submission> batch);
@@ -54,8 +53,7 @@ public interface PinStore extends AutoCloseable {
   }
 
   /// Returns whether acknowledgements of one pin by several peers cost a single write if they are
-  /// in
-  /// one batch. It then pays to delay an acknowledgement until the others have arrived.
+  /// in one batch. It then pays to delay an acknowledgement until the others have arrived.
   default boolean combinesAcknowledgements() {
     return false;
   }
@@ -181,8 +179,7 @@ public interface PinStore extends AutoCloseable {
   }
 
   /// Returns the [abridged][Pin#abridged] pins with a placement on a peer, in a stable order. A
-  /// page
-  /// may be short or empty without being the last. Its token is the CID to continue after.
+  /// page may be short or empty without being the last. Its token is the CID to continue after.
   ///
   /// The default scans all pins. A store with an index by peer reads only the peer's own.
   ///

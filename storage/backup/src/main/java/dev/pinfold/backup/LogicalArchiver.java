@@ -235,8 +235,7 @@ public final class LogicalArchiver implements AutoCloseable {
   }
 
   /// Returns the state of the archive, or null while this archiver is not its writer. Restore
-  /// points
-  /// are numbered like commits. Never blocks.
+  /// points are numbered like commits. Never blocks.
   public Archiver.@Nullable Progress progress() {
     Term now = term;
     LogicalEntry point = now == null ? null : now.journal.point();

@@ -51,8 +51,7 @@ final class LogicalJournal {
   private @Nullable PackedSegment pending;
 
   /// The collections of the last view, or null unless its feed position is archived. While they and
-  /// the
-  /// feed stay the same, no view is needed.
+  /// the feed stay the same, no view is needed.
   private @Nullable List<Contents.Described> settled;
 
   private @Nullable LogicalEntry complete;

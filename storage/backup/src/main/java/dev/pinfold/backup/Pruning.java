@@ -54,8 +54,7 @@ public final class Pruning {
   }
 
   /// Keeps every export of the window, and older ones by the grid. As for base backups, the
-  /// interval
-  /// between two exports counts for at most half of the window.
+  /// interval between two exports counts for at most half of the window.
   private void decide(List<Export> all, Policy policy) {
     long length = policy.everyMoment().toMillis();
     long left = length;

@@ -25,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the steps of `oracle-cases.txt` against IPFS Cluster and Pinfold, each with three Kubo
 /// daemons. Exit codes, output, the pinset and the daemons' pins must be equal, unless the step
-/// names
-/// a difference that the documentation lists.
+/// names a difference that the documentation lists.
 @Tag("daemons")
 class ClusterOracleTest {
 

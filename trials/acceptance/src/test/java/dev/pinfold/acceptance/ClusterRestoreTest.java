@@ -37,8 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The continuous backup of sharded documents, while clients transfer money, shards split and
-/// merge,
-/// and the archive's writer is killed.
+/// merge, and the archive's writer is killed.
 @Tag("shards")
 class ClusterRestoreTest {
 

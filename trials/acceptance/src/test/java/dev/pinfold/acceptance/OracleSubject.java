@@ -18,8 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One of the two systems that [ClusterOracleTest] compares. It runs a step and describes the
-/// result
-/// in a form that does not depend on IDs, addresses, times or order.
+/// result in a form that does not depend on IDs, addresses, times or order.
 final class OracleSubject {
 
   private static final JsonMapper JSON = new JsonMapper();

@@ -81,8 +81,7 @@ final class RawStore implements AutoCloseable {
   }
 
   /// Makes the calls of a commit, and does nothing else: one look-up, and one batch with a record
-  /// and
-  /// a change.
+  /// and a change.
   void commit(String id, byte[] record) throws Exception {
     db.get(key(id));
     try (WriteBatch batch = new WriteBatch()) {

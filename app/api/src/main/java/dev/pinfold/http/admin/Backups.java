@@ -12,8 +12,7 @@ public interface Backups {
   Status status();
 
   /// Returns the status of the documents' backup, or null if the server has no documents. Its
-  /// alerts
-  /// and verifications are also part of [#status].
+  /// alerts and verifications are also part of [#status].
   default @Nullable Status documents() {
     return null;
   }

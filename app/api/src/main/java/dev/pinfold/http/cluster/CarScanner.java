@@ -17,8 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Passes a multipart body through unchanged, and collects the roots and file names of the CAR
-/// files
-/// in it. Only the beginning of each part is buffered.
+/// files in it. Only the beginning of each part is buffered.
 final class CarScanner extends InputStream {
 
   /// Enough for a part's headers and a CAR header with the most roots that an upload may have.

@@ -67,8 +67,7 @@ final class TextLines {
       Pattern.compile("(\\S+)\t(?:queued|pinning|pinned|failed)\t(.*)", Pattern.DOTALL);
 
   /// `ipfs-cluster-ctl pin ls`; versions before 1 end earlier. A name may contain anything, so only
-  /// the
-  /// last "Repl. Factor" is tried, which also keeps the time linear.
+  /// the last "Repl. Factor" is tried, which also keeps the time linear.
   private static final Pattern CLUSTER =
       Pattern.compile(
           "(\\S+) \\| (.*?) \\|(?: (PIN|META-PIN|CLUSTERDAG-PIN|SHARD-PIN)(-DIRECT)? \\|)?"

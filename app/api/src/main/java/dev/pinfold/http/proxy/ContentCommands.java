@@ -23,8 +23,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Handles `ipfs add`, `block put`, `dag put` and `dag import`. The daemon stores the content. If
-/// the
-/// client asks for a pin, it becomes a pin of the cluster.
+/// the client asks for a pin, it becomes a pin of the cluster.
 final class ContentCommands {
 
   private static final String JSON = "application/json";
@@ -83,8 +82,7 @@ final class ContentCommands {
   }
 
   /// Kubo pins an oversized block before it rejects it, and then never reports its CID. So the
-  /// proxy
-  /// turns that check off and applies it itself.
+  /// proxy turns that check off and applies it itself.
   void putBlock(Exchange exchange) {
     Query query = exchange.query();
     boolean anySize = Arguments.flag(query, false, "allow-big-block");

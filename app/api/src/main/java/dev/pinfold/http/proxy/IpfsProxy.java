@@ -28,8 +28,7 @@ import java.util.function.Function;
 /// the cluster.
 ///
 /// Like Kubo, the proxy accepts commands by `POST` only. Everything else, such as the web UI and
-/// CORS
-/// preflight requests, is forwarded to the daemon unchanged.
+/// CORS preflight requests, is forwarded to the daemon unchanged.
 public final class IpfsProxy {
 
   /// The routes.

@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The configuration of an IPFS Cluster peer: its `service.json` and `identity.json`, and the
 /// `CLUSTER_` environment variables that override them. It records which settings were read, so
-/// that
-/// all others can be reported.
+/// that all others can be reported.
 ///
 /// A setting is named by its dotted path, such as `cluster.peername`. Not thread-safe.
 final class ServiceJson {

@@ -71,9 +71,8 @@ public final class BackupRestore {
   }
 
   /// Restores the latest pins and documents, each if the server has no such database and the
-  /// archive
-  /// has one. Fails if the archive cannot be read, because an empty server would report that
-  /// nothing is pinned.
+  /// archive has one. Fails if the archive cannot be read, because an empty server would report
+  /// that nothing is pinned.
   static void ifEmpty(NodeConfig config, Archive archive) {
     try {
       if (!Database.isIn(config.databaseDirectory())) {

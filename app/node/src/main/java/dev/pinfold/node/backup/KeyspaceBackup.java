@@ -31,8 +31,7 @@ import org.slf4j.LoggerFactory;
 /// Backs up the CQL store with scheduled full exports, verifies them and prunes them.
 ///
 /// Every server of the keyspace runs this. The archive is their only shared state: its newest
-/// export
-/// and verification show what is due, and its lease selects the server that does the work.
+/// export and verification show what is due, and its lease selects the server that does the work.
 /// Thread-safe.
 final class KeyspaceBackup implements RunningBackup {
 

@@ -455,8 +455,7 @@ final class Planner {
   }
 
   /// Returns whether an index range with a fixed prefix is already in sort order. Arrays are
-  /// allowed
-  /// in the prefix, not in the sorted part.
+  /// allowed in the prefix, not in the sorted part.
   private boolean ordersBy(IndexDefinition index, int fixed, int heads, boolean[] down) {
     List<Sort.Field> fields = query.sort().fields();
     if (fields.isEmpty() || heads != 1 || index.paths().size() - fixed < fields.size()) {

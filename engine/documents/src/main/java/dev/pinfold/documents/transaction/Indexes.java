@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// writers, one to all readers. In between, small transactions lock batches of documents and insert
 /// their entries, while concurrent writers maintain their own. Inserting an entry twice is
 /// harmless, so an interrupted build can be resumed at any point. Until the first commit of another
-/// writer,
-/// each batch takes a shared lock on the collection instead of locking its documents.
+/// writer, each batch takes a shared lock on the collection instead of locking its documents.
 public final class Indexes {
 
   private static final int BATCH = 128;
@@ -155,8 +154,7 @@ public final class Indexes {
   }
 
   /// Inserts the entries of the next documents under one lock on the collection, which is much
-  /// faster
-  /// than locking and reading each, but makes writers wait.
+  /// faster than locking and reading each, but makes writers wait.
   private Progress putRange(
       CollectionState collection, IndexDefinition index, Progress before, byte[] end) {
     return engine.transact(

@@ -82,8 +82,7 @@ public final class PathResolver {
   }
 
   /// An array that the last name of a path selects by its position. A comparison does not look at
-  /// its
-  /// elements.
+  /// its elements.
   static final class Selected extends BsonArray {
     Selected(BsonArray array) {
       super(array);

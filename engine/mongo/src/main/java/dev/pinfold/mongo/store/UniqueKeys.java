@@ -11,8 +11,7 @@ import java.util.Set;
 import org.bson.BsonDocument;
 
 /// Checks each write of a transaction against the unique indexes, as MongoDB does. The engine
-/// checks
-/// them again at the commit, against concurrent writes.
+/// checks them again at the commit, against concurrent writes.
 ///
 /// Not thread-safe.
 final class UniqueKeys {

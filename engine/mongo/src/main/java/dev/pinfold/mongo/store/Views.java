@@ -9,8 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The views, stored as records keyed by their namespace. [Catalog] changes them, because they
-/// share
-/// their names with collections.
+/// share their names with collections.
 ///
 /// Safe for use by many threads.
 public final class Views {

@@ -7,8 +7,7 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /// A sum of numbers as `$sum` computes it. Integers and doubles are added with twice the precision
-/// of
-/// a double, so a long that overflows only in between stays exact.
+/// of a double, so a long that overflows only in between stays exact.
 ///
 /// Not thread-safe.
 public final class Sum {

@@ -24,8 +24,7 @@ final class TextLanguageTest {
   }
 
   /// Indexes store terms. If a new version of Lucene or ICU changes them, existing indexes must
-  /// keep
-  /// the old analysis, under their present function name.
+  /// keep the old analysis, under their present function name.
   @Test
   void termsNeverChange() {
     Random random = new Random(1);

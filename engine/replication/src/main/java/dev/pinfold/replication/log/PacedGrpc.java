@@ -15,13 +15,11 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
 /// Ratis's gRPC transport, with flow control for followers that are behind. Without it, two
-/// feedback
-/// loops can use all the bandwidth or CPU time that such a follower needs to catch up:
+/// feedback loops can use all the bandwidth or CPU time that such a follower needs to catch up:
 ///
 /// - While its window of unacknowledged requests is full, Ratis sends it a heartbeat for every new
 ///   entry and for every response, including the responses to these heartbeats. Here, heartbeats
-/// are
-///   sent only when they are due.
+///   are sent only when they are due.
 /// - After each rejection, Ratis resends a whole window. The follower rejects the requests that it
 ///   has received twice, and each of them causes another window. Here, a rejection is followed by a
 ///   single request, the probe, and repetitions of the same rejection are ignored.

@@ -13,8 +13,7 @@ import java.nio.file.StandardOpenOption;
 ///
 /// If Ratis cannot write a new version because the disk is full, it replaces the file with an empty
 /// one. A member that forgets its vote cannot rejoin without a majority, and the disks of all
-/// members
-/// tend to fill up together. A spare file therefore reserves the space to restore the content.
+/// members tend to fill up together. A spare file therefore reserves the space to restore it.
 ///
 /// @param directory the directory of the Raft log
 record VoteFile(Path directory) {

@@ -24,9 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Merges the change logs of all shards. It has one cursor for each shard that owned slots at its
 /// position, and replays the splits and merges that it finds in the logs. Slots pass from one
-/// cursor
-/// to another only when both have reached the handover, which keeps each document's changes in
-/// order.
+/// cursor to another only when both have reached the handover, which keeps each document's changes
+/// in order.
 ///
 /// Not thread-safe.
 final class ShardedChangeReader implements ChangeReader {

@@ -26,8 +26,7 @@ public final class Drivers {
   private Drivers() {}
 
   /// Returns the driver in `drivers/NAME`, next to the `lib` directory that contains this class.
-  /// The
-  /// system property `pinfold.drivers` names another directory of drivers.
+  /// The system property `pinfold.drivers` names another directory of drivers.
   ///
   /// @throws ProblemException `driver_unavailable`
   public static Warehouse.Driver installed(String name) {

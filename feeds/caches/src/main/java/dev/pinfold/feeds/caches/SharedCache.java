@@ -21,9 +21,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /// A two-level cache in front of a shared store: in-process first, then Redis. [InvalidationLog]
-/// decides
-/// whether a value is valid at both levels. Values in Redis are signed together with their key and
-/// timestamp, and anything with an invalid signature counts as a miss.
+/// decides whether a value is valid at both levels. Values in Redis are signed together with their
+/// key and timestamp, and anything with an invalid signature counts as a miss.
 public final class SharedCache implements ReadCache {
   /// Bounds what a write without a message can do: that of a server without Redis.
   private static final Duration KEPT = Duration.ofSeconds(10);

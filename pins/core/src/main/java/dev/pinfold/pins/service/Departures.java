@@ -88,8 +88,7 @@ public final class Departures {
   /// Begins to remove an owner whose requests become another's.
   ///
   /// @throws ProblemException `owner_not_found`, `invalid_owner`, `owner_leaving`,
-  /// `owner_receives`,
-  ///     `quota_exceeded`
+  ///     `owner_receives`, `quota_exceeded`
   public synchronized Departure handOver(String name, String to) {
     Owner owner = owners.require(name);
     Owner heir = owners.require(to);

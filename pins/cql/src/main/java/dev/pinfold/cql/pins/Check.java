@@ -57,12 +57,11 @@ import org.jspecify.annotations.Nullable;
 /// - A pin in the wrong partition is moved ([Misplaced]).
 /// - An orphaned request row is deleted if its pin is unchanged.
 /// - In a keyspace that predates the tag, priority or placement lists, the missing entries are
-/// inserted, and
-///   a complete run marks those lists as complete. Without repair, they are not reported as errors.
+///   inserted, and a complete run marks those lists as complete. Without repair, they are not
+///   reported as errors.
 /// - Wrong counts are corrected by adding the difference to this writer's row.
 /// - In a keyspace that predates the usage counters, they are computed in the same way and marked
-/// as
-///   complete. Until then, they are not reported as errors.
+///   as complete. Until then, they are not reported as errors.
 /// - If pins restored from a backup are older than the feed, the feed's start is moved back.
 ///
 /// The check scans the lists once and then the pins once, and joins the two through a sorted file

@@ -12,9 +12,8 @@ import java.util.random.RandomGenerator;
 /// Cuts one page of a read at a random row, or returns it empty.
 ///
 /// ScyllaDB ends a page at `query_page_size_in_bytes` or `query_tombstone_page_limit`
-/// (`db/config.cc`),
-/// even before its first row. It never cuts an unpaged read (`query/query-result-writer.hh`,
-/// `service/pager/query_pagers.cc`).
+/// (`db/config.cc`), even before its first row. It never cuts an unpaged read
+/// (`query/query-result-writer.hh`, `service/pager/query_pagers.cc`).
 ///
 /// @param options the options to send to the node
 /// @param empty whether the page's rows are withheld until the next request

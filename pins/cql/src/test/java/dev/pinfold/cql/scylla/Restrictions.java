@@ -26,8 +26,7 @@ public final class Restrictions {
   private static final Duration FUTURE_MAX = Duration.ofDays(3);
 
   /// `cql3/functions/functions.cc`, `time_uuid_fcts.hh` and `cql3/Cql.g`. Cassandra 5 has many
-  /// more,
-  /// including all names with underscores.
+  /// more, including all names with underscores.
   private static final Set<String> FUNCTIONS =
       Set.of("count", "max", "min", "now", "token", "totimestamp", "ttl", "uuid", "writetime");
 

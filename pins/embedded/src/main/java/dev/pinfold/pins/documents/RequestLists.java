@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Lists an owner's requests, newest first.
 ///
 /// A query with CIDs reads those pins. Other queries use the index that [IndexChooser] chooses, or
-/// the
-/// name index for a rare name prefix. The remaining conditions are checked on the documents.
+/// the name index for a rare name prefix. The remaining conditions are checked on the documents.
 ///
 /// A substring of a name is first searched in the newest documents. If it is rare, the search
 /// continues in the name index. That scans all of the owner's names but reads no documents.

@@ -35,8 +35,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the pins that only an import can create: sharded content, and pins beyond the limits of
-/// new
-/// requests.
+/// new requests.
 class ImportedPinsTest {
 
   private static final Cid ROOT = cid(1_000);

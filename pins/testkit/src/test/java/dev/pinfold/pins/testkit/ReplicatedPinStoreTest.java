@@ -17,8 +17,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Runs the store contract on three members, with a failover in each test. The tests mostly wait
-/// for
-/// elections, so they run in parallel.
+/// for elections, so they run in parallel.
 @Tag("members")
 @Execution(ExecutionMode.CONCURRENT)
 class ReplicatedPinStoreTest extends PinStoreContract {

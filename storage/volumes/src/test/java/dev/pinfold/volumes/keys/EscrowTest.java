@@ -17,8 +17,7 @@ class EscrowTest {
   private static final char[] PASSPHRASE = "six words drawn by dice äö".toCharArray();
 
   /// Made once by [Escrow#wrap] of this version, with a key of 32 times 7: what is in a safe today
-  /// must
-  /// be of use in ten years.
+  /// must be of use in ten years.
   private static final String KEPT =
       """
       pinfold-key-escrow: 1

@@ -82,7 +82,8 @@ public final class EnduranceBenchmark {
     PinSets sets = new PinSets(options.plan(), report);
     try (WebhookReceiver webhooks = new WebhookReceiver();
         Deployment deployment = new Deployment(options, sets);
-        SimulatedPeers simulated = SimulatedPeers.working(deployment.servers(), PinLines.PEERS, PEER_BATCH_TIME);
+        SimulatedPeers simulated =
+            SimulatedPeers.working(deployment.servers(), PinLines.PEERS, PEER_BATCH_TIME);
         RealPeer real = new RealPeer(options.plan(), deployment.servers(), sets.empty("blocks"))) {
       new EnduranceBenchmark(options, report, deployment, webhooks, simulated, real).run();
     }

@@ -88,7 +88,8 @@ final class Workload {
         if (subscribed) {
           admin.call("POST", path + "/webhooks", "{\"url\":\"" + webhooks.url() + "\"}");
         }
-        String token = admin.send(RawHttp.request("POST", path + "/tokens", "", "{}")).field("token");
+        String token =
+            admin.send(RawHttp.request("POST", path + "/tokens", "", "{}")).field("token");
         accounts.add(new Account(name, token, subscribed));
       }
       long midnight =
@@ -168,7 +169,8 @@ final class Workload {
       String body = "{\"cid\":\"" + cid + "\"," + description(number, "meta") + "}";
       long sent = System.currentTimeMillis();
       expect(owner, "pin.pinned", cid, sent);
-      String id = pinning.send(creation("POST", path, owner.token(), number, body)).field("requestid");
+      String id =
+          pinning.send(creation("POST", path, owner.token(), number, body)).field("requestid");
       Time created = Time.since(sent);
       owner.add(new Holding(id, cid, PinLines.name(number), SimulatedPeers.size(cid), created));
       return created;

@@ -39,7 +39,8 @@ public final class Client implements AutoCloseable {
   }
 
   /// Sends a request without credentials, and returns the body of its successful response.
-  public String call(String method, String path, String body) throws IOException, InterruptedException {
+  public String call(String method, String path, String body)
+      throws IOException, InterruptedException {
     return send(RawHttp.request(method, path, "", body)).orThrow();
   }
 

@@ -51,7 +51,8 @@ final class FollowersPart {
     Path data = sets.empty("followers");
     sets.load(data, new PinLines(false), published, "--pinned");
     try (ServerProcess server = ServerProcess.start(plan, data);
-        SimulatedPeers agents = SimulatedPeers.working(List.of(server), PinLines.PEERS, Duration.ZERO)) {
+        SimulatedPeers agents =
+            SimulatedPeers.working(List.of(server), PinLines.PEERS, Duration.ZERO)) {
       String publication = "{\"owner\":\"" + PinSets.OWNER + "\"}";
       RawHttp.ask(server.adminPort(), "PUT", "/v1/publications/bench", "", publication).orThrow();
       RawHttp.ask(server.adminPort(), "POST", "/v1/owners", "", "{\"name\":\"own\"}").orThrow();

@@ -12,7 +12,7 @@ public record Schedule(long start, double perSecond, Duration time) {
     return new Schedule(System.nanoTime(), perSecond, time);
   }
 
-  /// @param number the number of a request, from 0
+  /// Returns when a request is due. Requests are numbered from 0.
   public long due(long number) {
     return perSecond == 0 ? System.nanoTime() : start + (long) (number * 1e9 / perSecond);
   }

@@ -46,7 +46,8 @@ public final class ServerProcess implements AutoCloseable {
     this.data = data;
     this.log = data.resolve("server.log");
     this.startNanos = System.nanoTime();
-    this.process = track(command.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start());
+    this.process =
+        track(command.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start());
     this.clusterPort = ports[0];
     this.pinningPort = ports[1];
     this.adminPort = ports[2];
@@ -279,7 +280,8 @@ public final class ServerProcess implements AutoCloseable {
 
   /// A token of an owner, for the Pinning Service API.
   String token(String owner) throws IOException {
-    return RawHttp.ask(adminPort, "POST", "/v1/owners/" + owner + "/tokens", "", "{}").field("token");
+    return RawHttp.ask(adminPort, "POST", "/v1/owners/" + owner + "/tokens", "", "{}")
+        .field("token");
   }
 
   public Scrape scrape() throws IOException {

@@ -112,7 +112,7 @@ public final class SimulatedPeers implements AutoCloseable {
     return assignments.sum();
   }
 
-  /// @throws IllegalStateException if a peer has failed
+  /// Throws an [IllegalStateException] if a peer has failed.
   public void verifyRunning() {
     for (Future<?> task : tasks) {
       if (task.state() == Future.State.FAILED) {

@@ -40,9 +40,8 @@ public final class WaitRules {
   }
 
   /// Returns whether a request can be granted now: it is compatible with the holders, and no
-  /// request
-  /// is queued ahead of it. Only earlier conversions are ahead of a conversion; all waiters are
-  /// ahead of any other request.
+  /// request is queued ahead of it. Only earlier conversions are ahead of a conversion; all waiters
+  /// are ahead of any other request.
   ///
   /// @param heldByOthers the modes in which others hold the granule, as a set of [LockMode#bit()]
   /// @param ahead number of waiters ahead

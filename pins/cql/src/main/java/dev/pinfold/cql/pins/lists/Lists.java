@@ -132,8 +132,8 @@ public final class Lists implements AutoCloseable {
   }
 
   /// Visits the entries that readers can find, including stale ones, in no order. It skips the
-  /// parts
-  /// of a table that the database fails to scan, so only [#missing] proves that an entry is absent.
+  /// parts of a table that the database fails to scan, so only [#missing] proves that an entry is
+  /// absent.
   public void scan(Consumer<Entry> found) {
     scan.run(found);
   }
