@@ -292,7 +292,7 @@ class ConformanceTest {
       void tamper(List<LockEvent> events) {
         // Somebody who holds something, by somebody older who is granted something next.
         for (int i = 0; i < events.size(); i++) {
-          if (events.get(i) instanceof Granted young) {
+          if (events.get(i) instanceof Granted young && !isWounded(events, young.transaction())) {
             for (int j = i + 1; !isOf(events, j, young.transaction()); j++) {
               if (events.get(j) instanceof Granted old && old.age() < young.age()) {
                 events.add(j, new Wounded(young.transaction(), old.transaction()));
@@ -301,6 +301,12 @@ class ConformanceTest {
             }
           }
         }
+      }
+
+      // A second wound would break another rule first.
+      private static boolean isWounded(List<LockEvent> events, String transaction) {
+        return events.stream()
+            .anyMatch(event -> event instanceof Wounded && event.transaction().equals(transaction));
       }
 
       private static boolean isOf(List<LockEvent> events, int at, String transaction) {
