@@ -9,13 +9,10 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import dev.pinfold.base.tls.PemContext;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,19 +27,19 @@ final class Machines implements AutoCloseable {
 
   private static final String TOKEN = "the-admin-token-of-this-test-cluster";
 
-  /// The third byte of the client addresses. The tests of shard nodes use the values from 128.
-  private final int net = unusedNet(128);
+  /// The tests of shard nodes use the networks from this number on.
+  private static final int NETS = 128;
 
-  private final String name = "pf" + ProcessHandle.current().pid();
+  /// The third byte of the client addresses.
+  private final int net = claimNet();
+
+  private final String name = "pf" + net;
   private final Path directory;
   private @Nullable Path tokenFile;
   private final ServerProcess[] servers = new ServerProcess[COUNT];
 
   Machines(Path directory) throws Exception {
     this.directory = directory;
-    assumeTrue(
-        shell("ip netns add $n").status() == 0,
-        "only root with iproute2 can make network namespaces");
     // The addresses are of the range that is set aside for tests of networks.
     shell(
             """
@@ -60,15 +57,15 @@ final class Machines implements AutoCloseable {
         .orFail();
   }
 
-  /// Starts at a random value, because concurrent tests may be searching at the same time.
-  private static int unusedNet(int limit) throws IOException {
-    int first = ThreadLocalRandom.current().nextInt(limit);
-    for (int i = 0; i < limit; i++) {
-      int net = (first + i) % limit;
-      if (NetworkInterface.getByInetAddress(InetAddress.ofLiteral("198.18." + net + ".1"))
-          == null) {
+  /// Creates the namespace of the bridge. Its name reserves the network among concurrent tests.
+  private static int claimNet() throws IOException, InterruptedException {
+    for (int net = 0; net < NETS; net++) {
+      if (Programs.run(new ProcessBuilder("sh", "-c", "ip netns add pf" + net)).status() == 0) {
         return net;
       }
+      assumeTrue(
+          Files.exists(Path.of("/var/run/netns/pf" + net)),
+          "only root with iproute2 can make network namespaces");
     }
     throw new IOException("all test networks in 198.18.0.0/17 are in use");
   }
