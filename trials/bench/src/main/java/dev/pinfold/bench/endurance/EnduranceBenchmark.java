@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the endurance benchmark. See [Options#USAGE] for usage.
@@ -43,6 +44,7 @@ public final class EnduranceBenchmark {
   private EnduranceBenchmark(
       Options options,
       Report report,
+      PinSets sets,
       Deployment deployment,
       WebhookReceiver webhooks,
       SimulatedPeers simulated,
@@ -51,7 +53,7 @@ public final class EnduranceBenchmark {
     this.options = options;
     this.plan = options.plan();
     this.report = report;
-    this.sets = new PinSets(plan, report);
+    this.sets = sets;
     this.deployment = deployment;
     this.webhooks = webhooks;
     this.simulated = simulated;
@@ -85,7 +87,7 @@ public final class EnduranceBenchmark {
         SimulatedPeers simulated =
             SimulatedPeers.working(deployment.servers(), PinLines.PEERS, PEER_BATCH_TIME);
         RealPeer real = new RealPeer(options.plan(), deployment.servers(), sets.empty("blocks"))) {
-      new EnduranceBenchmark(options, report, deployment, webhooks, simulated, real).run();
+      new EnduranceBenchmark(options, report, sets, deployment, webhooks, simulated, real).run();
     }
   }
 
@@ -150,16 +152,19 @@ public final class EnduranceBenchmark {
     report.note("sending " + Report.print(rate) + " requests per second");
     Files.createDirectories(options.out());
     Duration time = MINUTE.multipliedBy(options.minutes());
-    Sampler sampler = new Sampler(deployment, generator, webhooks);
-    long start = System.nanoTime();
+    MachineProbe probe = new MachineProbe();
+    Sampler sampler = new Sampler(deployment, generator, webhooks, probe);
+    Schedule schedule = Schedule.fromNow(rate, time);
     Crew.run(
-        3,
+        4,
         (member, crew) -> {
+          BooleanSupplier stopped = () -> crew.hasFailed() || schedule.isOverAt(System.nanoTime());
           switch (member) {
             case 0 -> generator.run(rate, time, crew::hasFailed);
-            case 1 -> sampleEachMinute(sampler, start, crew);
+            case 1 -> sampleEachMinute(sampler, schedule.start(), crew);
+            case 2 -> probe.run(sets.empty("probe"), stopped);
             default -> {
-              while (!crew.hasFailed() && System.nanoTime() - start < time.toNanos()) {
+              while (!stopped.getAsBoolean()) {
                 real.step();
                 Thread.sleep(REAL_PEER_STEP);
               }

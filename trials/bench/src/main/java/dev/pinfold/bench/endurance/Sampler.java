@@ -6,6 +6,7 @@ import dev.pinfold.bench.served.PinSets;
 import dev.pinfold.bench.served.Scrape;
 import dev.pinfold.bench.served.ServerProcess;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ final class Sampler {
   private final Deployment deployment;
   private final Generator generator;
   private final WebhookReceiver webhooks;
+  private final MachineProbe probe;
   private final Map<String, Series> series = new LinkedHashMap<>();
 
   /// The last value of each counter, by process id and name.
@@ -35,11 +37,12 @@ final class Sampler {
   private long sampledAt = System.nanoTime();
 
   /// Starts the first interval.
-  Sampler(Deployment deployment, Generator generator, WebhookReceiver webhooks)
+  Sampler(Deployment deployment, Generator generator, WebhookReceiver webhooks, MachineProbe probe)
       throws IOException, InterruptedException {
     this.deployment = deployment;
     this.generator = generator;
     this.webhooks = webhooks;
+    this.probe = probe;
     sample();
     series.clear();
   }
@@ -58,6 +61,7 @@ final class Sampler {
     double seconds = (now - sampledAt) / 1e9;
     sampledAt = now;
     latencies(seconds);
+    machine(seconds);
     processes(seconds);
     Scrape leader = deployment.scrapeLeader();
     disk(leader);
@@ -84,17 +88,28 @@ final class Sampler {
                 micros.getValueAtPercentile(99) / 1e3));
   }
 
+  private void machine(double seconds) {
+    add("p99 of a thread wake-up (ms)", 0, probe.takeWakeUpP99());
+    add("p99 of a disk sync (ms)", 0, probe.takeSyncP99());
+    Duration used = ProcessHandle.current().info().totalCpuDuration().orElseThrow();
+    double processor = increase(ProcessHandle.current(), "cpu", used.toNanos() / 1e9);
+    add("CPU of the load generator (cores)", 0, processor / seconds);
+  }
+
   private void processes(double seconds) throws IOException {
     double processor = 0;
     double collecting = 0;
+    double collections = 0;
     double memory = 0;
     double heap = 0;
     double threads = 0;
     double files = 0;
     for (ServerProcess server : deployment.servers()) {
       Scrape scrape = server.scrape();
-      processor += increase(server, "cpu", server.processorNanos() / 1e9);
-      collecting += increase(server, "gc", scrape.sum("jvm_gc_collection_seconds_sum"));
+      processor += increase(server.handle(), "cpu", server.processorNanos() / 1e9);
+      collecting += increase(server.handle(), "gc", scrape.sum("jvm_gc_collection_seconds_sum"));
+      collections +=
+          increase(server.handle(), "pauses", scrape.sum("jvm_gc_collection_seconds_count"));
       memory += server.memoryBytes("RssAnon");
       heap += scrape.sum("jvm_memory_pool_collection_used_bytes");
       threads += server.count("task");
@@ -104,14 +119,15 @@ final class Sampler {
     add("CPU of other work (% of the machine)", 0, 100 * conditions.othersShare());
     conditions = new Conditions();
     add("Garbage collection (% of the time)", 0, 100 * collecting / seconds);
+    add("Mean collection pause (ms)", 0, 1e3 * collecting / Math.max(1, collections));
     add("Memory without mapped files (MiB)", 16, memory / MIB);
     add("Heap after collection (MiB)", 16, heap / MIB);
     add("Threads", 8, threads);
     add("Open files", 16, files);
   }
 
-  private double increase(ServerProcess server, String counter, double value) {
-    Double before = counters.put(server.handle().pid() + counter, value);
+  private double increase(ProcessHandle process, String counter, double value) {
+    Double before = counters.put(process.pid() + counter, value);
     return before == null ? value : value - before;
   }
 
