@@ -8,11 +8,13 @@ import java.lang.System.Logger;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /// Runs the periodic background tasks: it expires requests, deletes old operations, reads the
 /// heartbeats that other servers received, releases replaced roots, and reallocates pins when peers
@@ -36,7 +38,10 @@ public final class Housekeeping implements AutoCloseable {
   private final PinService service;
   private final Peers peers;
   private final Sweeps sweeps;
-  private final List<BooleanSupplier> others;
+
+  /// Each task runs one step, and returns whether it has more work.
+  private final List<BooleanSupplier> tasks;
+
   private final ServiceSettings settings;
   private final Clock clock;
   private final Thread thread;
@@ -67,9 +72,17 @@ public final class Housekeeping implements AutoCloseable {
     this.peers = peers;
     this.refreshed = clock.instant();
     this.sweeps = sweeps;
-    this.others = List.of(others);
     this.settings = settings;
     this.clock = clock;
+    Stream<BooleanSupplier> own =
+        Stream.of(
+            this::expireRequests,
+            this::findLostPeers,
+            this::countQueues,
+            service.retentions()::step,
+            sweeps::step,
+            this::deleteOldOperations);
+    this.tasks = Stream.concat(Stream.of(others), own).toList();
     this.thread =
         Thread.ofPlatform().name("housekeeping").daemon().unstarted(Threads.restarting(this::run));
   }
@@ -80,8 +93,17 @@ public final class Housekeeping implements AutoCloseable {
 
   private void run() {
     while (closing.getCount() > 0) {
-      if (!round()) {
+      long start = System.nanoTime();
+      List<BooleanSupplier> unfinished = advance(tasks);
+      if (unfinished.isEmpty()) {
         pause();
+      }
+      // Finished tasks wait for the next round. Polling them can cost far more than a step of a
+      // sweep, because an index scan has to skip the entries that were recently deleted.
+      while (!unfinished.isEmpty()
+          && closing.getCount() > 0
+          && System.nanoTime() - start < ROUND.toNanos()) {
+        unfinished = advance(unfinished);
       }
     }
   }
@@ -90,40 +112,43 @@ public final class Housekeeping implements AutoCloseable {
   ///
   /// @return whether there is more
   public boolean round() {
-    boolean more = false;
-    for (BooleanSupplier other : others) {
-      more |= step(other);
+    return !advance(tasks).isEmpty();
+  }
+
+  /// Runs one step of each task, and returns the tasks that have more work.
+  private List<BooleanSupplier> advance(List<BooleanSupplier> due) {
+    List<BooleanSupplier> unfinished = new ArrayList<>();
+    for (BooleanSupplier task : due) {
+      if (step(task)) {
+        unfinished.add(task);
+      }
     }
-    more |= step(() -> service.expire(EXPIRE_MAX) == EXPIRE_MAX);
-    step(
-        () -> {
-          Instant now = clock.instant();
-          // Peers are persisted at every second heartbeat, so with this interval a live one is not
-          // taken for down.
-          if (!now.isBefore(refreshed.plus(settings.heartbeat().dividedBy(2)))) {
-            refreshed = now;
-            peers.refresh();
-          }
-          sweeps.findLost();
-          return false;
-        });
-    step(
-        () -> {
-          countQueues();
-          return false;
-        });
-    more |= step(service.retentions()::step);
-    more |= step(sweeps::step);
-    more |=
-        step(
-            () ->
-                service.store().forget(clock.instant().minus(settings.operationsKept()), FORGET_MAX)
-                    == FORGET_MAX);
-    return more;
+    return unfinished;
+  }
+
+  private boolean expireRequests() {
+    return service.expire(EXPIRE_MAX) == EXPIRE_MAX;
+  }
+
+  private boolean findLostPeers() {
+    Instant now = clock.instant();
+    // Peers are persisted at every second heartbeat, so with this interval a live one is not taken
+    // for down.
+    if (!now.isBefore(refreshed.plus(settings.heartbeat().dividedBy(2)))) {
+      refreshed = now;
+      peers.refresh();
+    }
+    sweeps.findLost();
+    return false;
+  }
+
+  private boolean deleteOldOperations() {
+    Instant before = clock.instant().minus(settings.operationsKept());
+    return service.store().forget(before, FORGET_MAX) == FORGET_MAX;
   }
 
   /// Counts the queues of the next peers, for allocations.
-  private void countQueues() {
+  private boolean countQueues() {
     List<Peer> some = peers.after(counted, COUNTED_MAX);
     for (Peer peer : some) {
       Map<PlacementStatus, Long> counts = service.store().placementCounts(peer.id());
@@ -133,6 +158,7 @@ public final class Housekeeping implements AutoCloseable {
               + counts.getOrDefault(PlacementStatus.PINNING, 0L));
     }
     counted = some.size() < COUNTED_MAX ? "" : some.getLast().id();
+    return false;
   }
 
   /// A failed step keeps neither the others nor later rounds from being done. For want of memory

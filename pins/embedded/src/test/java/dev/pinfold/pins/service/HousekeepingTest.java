@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -136,6 +137,31 @@ class HousekeepingTest {
       assertTrue(again.await(20, TimeUnit.SECONDS), "it was tried once only");
       assertTrue(others.await(20, TimeUnit.SECONDS), "other work was not done");
     }
+  }
+
+  @Test
+  void longTaskDoesNotMakeIdleTasksPollAtEveryStep() throws InterruptedException {
+    CountDownLatch steps = new CountDownLatch(1_000);
+    AtomicInteger polls = new AtomicInteger();
+    try (Housekeeping housekeeping =
+        new Housekeeping(
+            stage.service,
+            stage.peers,
+            stage.sweeps,
+            Stage.SETTINGS,
+            stage.clock,
+            () -> {
+              polls.incrementAndGet();
+              return false;
+            },
+            () -> {
+              steps.countDown();
+              return steps.getCount() > 0;
+            })) {
+      housekeeping.start();
+      assertTrue(steps.await(20, TimeUnit.SECONDS), "the long task did not finish");
+    }
+    assertTrue(polls.get() < 100, "the idle task was polled " + polls + " times");
   }
 
   @Test
