@@ -20,6 +20,7 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksObject;
 import org.rocksdb.SstFileManager;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.Statistics;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.TickerType;
@@ -38,14 +39,19 @@ final class RocksOptions implements AutoCloseable {
   /// 150 bytes: this is as many commits as fill those of documents.
   private static final long SMALL_BUFFER = 32 << 20;
 
-  /// Window of the tombstone-triggered compaction of index files: a file is scheduled for
-  /// compaction if a window of this many consecutive entries contains [#DELETIONS] tombstones, or
-  /// if their share of the file reaches [#DELETIONS_OF_FILE]. Readers of a drained queue would
-  /// otherwise step over them.
-  private static final long DELETIONS_AMONG = 4_096;
+  /// An index file is compacted early if this many consecutive entries contain [#DELETIONS]
+  /// tombstones, which readers of a drained queue would have to skip. Scattered tombstones must not
+  /// trigger it: they overlap the whole index, so every flush would rewrite all of it.
+  private static final long DELETIONS_AMONG = 32_768;
 
-  private static final long DELETIONS = 2_048;
-  private static final double DELETIONS_OF_FILE = 0.5;
+  private static final long DELETIONS = DELETIONS_AMONG - DELETIONS_AMONG / 16;
+
+  /// Disables the trigger on the share of tombstones in a whole file.
+  private static final double DELETIONS_OF_FILE = 0;
+
+  /// Compactions write each index to its own files, so that a queue is compacted without the
+  /// others.
+  private static final int INDEX_ID_BYTES = 4;
 
   /// The fastest: most of a pin is a hash, which no level makes shorter.
   private static final int ZSTD_LEVEL = 1;
@@ -124,6 +130,10 @@ final class RocksOptions implements AutoCloseable {
     // The Java API has property collectors for database options only; a family inherits them.
     Options collecting = keep(new Options());
     if (table == Table.INDEXES) {
+      // A flush can trigger a compaction of the whole first level, so that level must be small.
+      collecting.setMaxBytesForLevelBase(options.writeBufferBytes());
+      collecting.setSstPartitionerFactory(
+          keep(new SstPartitionerFixedPrefixFactory(INDEX_ID_BYTES)));
       collecting.setTablePropertiesCollectorFactory(
           List.of(
               keep(
