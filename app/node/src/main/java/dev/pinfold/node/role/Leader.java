@@ -77,6 +77,7 @@ public record Leader(
     readiness.check("store", store::unready);
     closing.add(
         "metrics", metrics.watch(store.pins(), services.peers(), services.owners(), store.mover()));
+    closing.add("sweep metrics", metrics.watch(services.sweeps()));
     SettingsWatch.look(config.given(), config.member(), services.registry(), services.audit());
     ensureOwners(config, services);
     DocumentStore documents = openDocuments.get();

@@ -2,6 +2,7 @@ package dev.pinfold.pins.service;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.pinfold.base.Problem;
+import dev.pinfold.base.Throttle;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
@@ -15,10 +16,13 @@ import dev.pinfold.pins.Submission;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// of a peer starts a sweep only if some pin was short of peers in the meantime. The end of the
 /// [JoinGracePeriod] also starts one.
 ///
-/// One sweep runs at a time. Its progress is persisted, so it resumes after a restart.
+/// One sweep runs at a time. Its progress is persisted, so it resumes after a restart. Peers that
+/// join together share one sweep.
 ///
 /// Thread-safe.
 public final class Sweeps {
@@ -45,6 +50,16 @@ public final class Sweeps {
 
   private static final int PAGE = 500;
   private static final int SWEEPS_MAX = 20_000;
+
+  /// The id of the sweep for several new peers. It sorts before the sweeps that wait for it.
+  private static final String ANY_JOINED = Reason.JOINED + " ";
+
+  /// A throttled scan uses a tenth of one thread.
+  private static final int REST_FACTOR = 9;
+
+  /// Limits the delay of the other tasks on the same thread.
+  private static final Duration REST_MAX = Duration.ofMillis(50);
+
   private static final JsonMapper JSON = new JsonMapper();
 
   private final PinService service;
@@ -56,6 +71,8 @@ public final class Sweeps {
 
   /// Whether the pins are known to follow the rules of this version.
   private boolean current;
+
+  private volatile int pending;
 
   public Sweeps(PinService service, Peers peers, Registry registry) {
     this.service = service;
@@ -73,7 +90,31 @@ public final class Sweeps {
     /// The pins were stored under other rules.
     RULES,
     /// Work is due by a clock that was ahead.
-    CLOCK
+    CLOCK;
+
+    static Reason of(String id) {
+      return valueOf(id.substring(0, id.indexOf(' ')));
+    }
+
+    /// Returns whether the sweep is known to be needed for restoring lost replicas.
+    boolean isUrgent() {
+      return this == LOST || this == REMOVED;
+    }
+  }
+
+  /// The result of one step.
+  enum Step {
+    /// There is no sweep, or its page must be retried later.
+    IDLE,
+    /// The page needed no change, and no urgent sweep is running or waiting.
+    SCANNED,
+    /// The next step should follow immediately.
+    BUSY
+  }
+
+  /// Returns the number of running and waiting sweeps, as of the last step.
+  public int pending() {
+    return pending;
   }
 
   void joined(String peer) {
@@ -119,12 +160,53 @@ public final class Sweeps {
   /// Continues a sweep by one page.
   ///
   /// @return whether there was anything to do
-  synchronized boolean step() {
+  boolean step() {
+    return advance() != Step.IDLE;
+  }
+
+  /// Like [#step], but rests after a page that needed no change. Most sweeps change few pins, and
+  /// at
+  /// full speed they would take a core from the requests for minutes.
+  boolean throttledStep() {
+    Throttle throttle = new Throttle(REST_FACTOR, REST_MAX);
+    Step step = advance();
+    if (step == Step.SCANNED) {
+      throttle.rest();
+    }
+    return step != Step.IDLE;
+  }
+
+  synchronized Step advance() {
     beginShort();
     beginRules();
     peers.gracePeriod().whenOver(() -> begin(Reason.SHORT, ""));
-    Map.Entry<String, byte[]> first = registry.list(SWEEPS, "", SWEEPS_MAX).firstEntry();
-    return first != null && step(first.getKey(), Progress.decode(first.getValue()));
+    SortedMap<String, byte[]> all = registry.list(SWEEPS, "", SWEEPS_MAX);
+    if (mergeJoined(all.keySet())) {
+      all = registry.list(SWEEPS, "", SWEEPS_MAX);
+    }
+    pending = all.size();
+    Map.Entry<String, byte[]> first = all.firstEntry();
+    if (first == null) {
+      return Step.IDLE;
+    }
+    Step step = sweepPage(first.getKey(), Progress.decode(first.getValue()));
+    return step == Step.SCANNED && all.keySet().stream().map(Reason::of).anyMatch(Reason::isUrgent)
+        ? Step.BUSY
+        : step;
+  }
+
+  /// Replaces the sweeps of several new peers by one, and returns whether it did. A merged sweep is
+  /// never restarted, so a peer that keeps returning cannot prevent it from finishing.
+  private boolean mergeJoined(Set<String> ids) {
+    List<String> joined = ids.stream().filter(id -> Reason.of(id) == Reason.JOINED).toList();
+    if (joined.size() < 2 || joined.contains(ANY_JOINED)) {
+      return false;
+    }
+    // Another server may have recorded a peer that this one has not read yet.
+    peers.refresh();
+    begin(Reason.JOINED, "");
+    joined.forEach(id -> registry.remove(SWEEPS, id));
+    return true;
   }
 
   /// One sweep does for all peers that are back; for those that return meanwhile, there is another.
@@ -149,17 +231,18 @@ public final class Sweeps {
     registry.put(RULES, VERSION, "{}".getBytes(StandardCharsets.UTF_8));
   }
 
-  private boolean step(String id, Progress progress) {
-    int space = id.indexOf(' ');
-    Reason reason = Reason.valueOf(id.substring(0, space));
-    String about = id.substring(space + 1);
+  private Step sweepPage(String id, Progress progress) {
+    Reason reason = Reason.of(id);
+    String about = id.substring(id.indexOf(' ') + 1);
     @Nullable Cid last = progress.after().isEmpty() ? null : Cid.parse(progress.after());
     List<Pin> page = PinBatches.page(service.store(), last, PAGE);
     // The sweep may be of another server, for a peer that has joined there.
     peers.gracePeriod().refresh();
+    List<String> joined =
+        id.equals(ANY_JOINED) ? peers.all().stream().map(Peer::id).toList() : List.of(about);
     List<Submission> changes = new ArrayList<>();
     for (Pin pin : page) {
-      if (concerns(reason, about, pin)) {
+      if (concerns(reason, about, joined, pin)) {
         changes.add(
             Submission.of(
                 new Command.Assign(
@@ -168,26 +251,31 @@ public final class Sweeps {
     }
     if (service.apply(changes).stream().anyMatch(Sweeps::isOpen)) {
       // The page is repeated: changes that were made have no effect then.
-      return false;
+      return Step.IDLE;
     }
     if (!page.isEmpty() && !service.store().page(page.getLast().cid(), 1).isEmpty()) {
       registry.put(SWEEPS, id, new Progress(page.getLast().cid().toString()).encode());
     } else {
       registry.remove(SWEEPS, id);
     }
-    return true;
+    return changes.isEmpty() ? Step.SCANNED : Step.BUSY;
   }
 
-  private boolean concerns(Reason reason, String about, Pin pin) {
-    Placement placement = pin.placements().get(about);
+  private static boolean lacks(String peer, Pin pin) {
+    Placement placement = pin.placements().get(peer);
+    return placement == null || placement.status().intent() == PinIntent.RELEASED;
+  }
+
+  /// @param joined the peers that may be new, if the reason is [Reason#JOINED]
+  private boolean concerns(Reason reason, String about, List<String> joined, Pin pin) {
     return switch (reason) {
       case JOINED ->
           !pin.isReleased()
               && (pin.replicationMin() < 0
-                  ? placement == null || placement.status().intent() == PinIntent.RELEASED
+                  ? joined.stream().anyMatch(peer -> lacks(peer, pin))
                   : isUneven(pin));
       case LOST, SHORT -> isUneven(pin);
-      case REMOVED -> placement != null || isUneven(pin);
+      case REMOVED -> pin.placements().containsKey(about) || isUneven(pin);
       case CLOCK -> {
         Instant now = Instant.parse(about);
         yield pin.placements().values().stream().anyMatch(each -> each.isAhead(now));

@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,6 +76,51 @@ class SweepsTest {
     assertFalse(stage.sweeps.step(), "there is nothing left to do");
     stage.alive("c");
     assertFalse(stage.sweeps.step(), "nor if it tells again");
+  }
+
+  /// Runs all sweeps, and returns the result of each page.
+  private List<Sweeps.Step> pages() {
+    return Stream.generate(stage.sweeps::advance)
+        .takeWhile(step -> step != Sweeps.Step.IDLE)
+        .toList();
+  }
+
+  @Test
+  void peersThatJoinTogetherShareOneSweep() {
+    want(0, PINS, Stage.everywhere());
+    stage.alive("c", "d", "e");
+
+    assertEquals(Collections.nCopies(3, Sweeps.Step.BUSY), pages());
+    for (String peer : List.of("c", "d", "e")) {
+      assertEquals(PINS, placements(peer));
+    }
+    assertEquals(0, stage.sweeps.pending());
+  }
+
+  @Test
+  void peersThatJoinDuringASharedSweepGetThePinsThatItHasPassed() {
+    want(0, PINS, Stage.everywhere());
+    stage.alive("c", "d");
+    assertTrue(stage.sweeps.step());
+    stage.alive("e", "f");
+    assertTrue(stage.sweeps.step());
+    assertEquals(3, stage.sweeps.pending());
+
+    stage = stage.reopen();
+    assertEquals(1 + 3, pages().size());
+    for (String peer : List.of("c", "d", "e", "f")) {
+      assertEquals(PINS, placements(peer));
+    }
+  }
+
+  @Test
+  void aSweepIsNotThrottledWhileARepairWaitsForIt() {
+    want(0, PINS, some(1, 1));
+    stage.alive("c");
+    assertEquals(Sweeps.Step.SCANNED, stage.sweeps.advance());
+
+    stage.sweeps.removed("unknown");
+    assertEquals(Collections.nCopies(2 + 3, Sweeps.Step.BUSY), pages());
   }
 
   private void imported(String... peers) {
