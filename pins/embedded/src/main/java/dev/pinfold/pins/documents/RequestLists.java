@@ -11,6 +11,7 @@ import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinStore;
@@ -21,6 +22,7 @@ import dev.pinfold.pins.RequestQuery.NameMatch;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
@@ -32,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// A query with CIDs reads those pins. Other queries use the index that [IndexChooser] chooses, or
 /// the name index for a rare name prefix. The remaining conditions are checked on the documents.
 ///
-/// A substring of a name is first searched in the newest documents. If it is rare, the search
-/// continues in the name index. That scans all of the owner's names but reads no documents.
+/// A substring of a name is searched in the name index, which scans all of the owner's names but
+/// reads no documents. If the owner has many requests, the newest documents are searched first.
 final class RequestLists {
 
   private static final int LIMIT_MAX = 1_000;
@@ -45,8 +47,11 @@ final class RequestLists {
   /// The newest documents to search for a part of a name, before the index of names.
   private static final int LOOK_MAX = 500;
 
-  /// With so many matches among each [#LOOK_MAX], a long page is filled sooner by reading on.
-  private static final int COMMON = 50;
+  /// Reading a document takes about as long as reading this many index entries.
+  private static final int ENTRIES_PER_DOCUMENT = FEW_MAX / LOOK_MAX;
+
+  /// If one in this many documents matches, a long page is filled sooner by reading on.
+  private static final int COMMON = 10;
 
   private final Database database;
 
@@ -86,7 +91,7 @@ final class RequestLists {
   /// The same query without a condition that every name fulfils.
   private static RequestQuery simple(RequestQuery query) {
     NameMatch name = query.name();
-    return name != null && name.kind() != NameMatch.Kind.WHOLE && name.text().isEmpty()
+    return name != null && name.kind() != NameMatch.Kind.WHOLE && name.parts().isEmpty()
         ? query.withName(null)
         : query;
   }
@@ -173,12 +178,8 @@ final class RequestLists {
         return;
       }
     }
-    try (NewestFirstCursor newest = IndexChooser.open(view, query, behind)) {
-      for (int rounds = 0; page.found.size() >= rounds * COMMON; rounds++) {
-        if (page.addAll(newest, LOOK_MAX)) {
-          return;
-        }
-      }
+    if (searchNewest(view, query, behind, page)) {
+      return;
     }
     NewestFirstCursor.Place last = page.last == null ? behind : page.last;
     while (!page.isFull()) {
@@ -189,6 +190,25 @@ final class RequestLists {
       page.addAll(named);
       last = named.getLast();
     }
+  }
+
+  /// Searches the newest documents while matches are common, and returns whether the page is
+  /// complete. A failed attempt costs at most a quarter of the scan of all names that follows it.
+  private static boolean searchNewest(
+      ReadView view, RequestQuery query, NewestFirstCursor.@Nullable Place behind, Page page) {
+    long names = IndexChooser.requests(view, query.owner(), EnumSet.allOf(PinStatus.class));
+    int round = (int) Math.min(LOOK_MAX, names / ENTRIES_PER_DOCUMENT / 4);
+    if (round < Page.FIRST_READ) {
+      return false;
+    }
+    try (NewestFirstCursor newest = IndexChooser.open(view, query, behind)) {
+      for (int looked = 0; page.found.size() * COMMON >= looked; looked += round) {
+        if (page.addAll(newest, round)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /// All requests after `behind` whose names have the prefix, the newest first; null if they are so
@@ -261,6 +281,8 @@ final class RequestLists {
     /// The most documents that are read at a time.
     private static final int READ_MAX = 256;
 
+    private static final int FIRST_READ = 64;
+
     private final ReadView view;
     private final RequestQuery query;
     private final int max;
@@ -270,7 +292,7 @@ final class RequestLists {
     private long bytes;
 
     /// How many documents to read next: about as much text as a page has.
-    private int reading = 64;
+    private int reading = FIRST_READ;
 
     Page(ReadView view, RequestQuery query, int max) {
       this.view = view;
@@ -286,7 +308,7 @@ final class RequestLists {
     boolean addAll(NewestFirstCursor newest, int lookMax) {
       int looked = 0;
       // First as many as may suffice, then more and more at a time.
-      int step = Math.min(max + 1, 64);
+      int step = Math.min(max + 1, FIRST_READ);
       while (looked < lookMax) {
         List<NewestFirstCursor.Place> places = new ArrayList<>();
         NewestFirstCursor.Place place = null;
