@@ -160,9 +160,12 @@ final class EventCollector {
           new Changed(change.cid(), change.at(), change.number()),
           (first, next) -> new Changed(first.cid(), first.firstAt(), next.lastNumber()));
     }
+    // Only a backlog is read in parallel, because a burst of threads delays client requests.
+    int readers = Math.clamp((long) CONCURRENCY * changes.size() / PAGE, 1, CONCURRENCY);
     Map<Webhook, List<Message>> messages =
         byCid.values().stream()
-            .gather(Gatherers.mapConcurrent(CONCURRENCY, each -> messages(store, history, each)))
+            .gather(Gatherers.windowFixed(Math.max(1, Math.ceilDiv(byCid.size(), readers))))
+            .gather(Gatherers.mapConcurrent(readers, some -> messages(store, history, some)))
             .flatMap(List::stream)
             .collect(
                 Collectors.groupingBy(
@@ -177,6 +180,10 @@ final class EventCollector {
                 }))
         .forEach(stored -> stored.forEach(message -> queued.put(message.id(), true)));
     return !messages.isEmpty();
+  }
+
+  private List<Addressed> messages(MovablePinStore store, String history, List<Changed> changed) {
+    return changed.stream().flatMap(each -> messages(store, history, each).stream()).toList();
   }
 
   private List<Addressed> messages(MovablePinStore store, String history, Changed changed) {
