@@ -16,6 +16,7 @@ import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.move.Serving;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,22 @@ final class LuceneIndexTest extends WithPins {
     assertEquals(1, pins.assertAnswers(index, Pins.ofCrowd(20)));
     pins.crowd(1, 21, 21);
     assertEquals(1, pins.assertAnswers(index, Pins.ofCrowd(21)));
+  }
+
+  @Test
+  void aSearchAfterARestartWaitsForTheIndexInsteadOfScanningTheStore() throws Exception {
+    pins.change(300, 300);
+    carry(feed(pins.source, sink));
+    pins.change(300, 300);
+
+    makeIndex();
+    FutureTask<Integer> search = new FutureTask<>(() -> pins.assertAnswers(index, ANY));
+    Thread searching = Thread.ofPlatform().start(search);
+    while (searching.isAlive() && searching.getState() != Thread.State.TIMED_WAITING) {
+      Thread.sleep(1);
+    }
+    feed(pins.source, sink).start(() -> false);
+    assertTrue(search.get() > 0);
   }
 
   @Test

@@ -13,6 +13,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.lucene.index.CorruptIndexException;
@@ -30,20 +32,33 @@ public final class LuceneSink implements Sink.Rebuildable {
   private static final Pace PACE =
       new Pace(500, 4_000, Duration.ofMillis(500), Duration.ofSeconds(30));
 
+  /// How long after a restart or a failover searches wait for an existing index to catch up.
+  /// Otherwise each would scan the store for many seconds, and slow down the index as well.
+  private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(10);
+
   private final PinSource pins;
   private final Path live;
   private final Path next;
   private final AtomicReference<@Nullable IndexSnapshot> shown = new AtomicReference<>();
+  private final long resumeDeadline = System.nanoTime() + RESUME_TIMEOUT.toNanos();
+  private final CountDownLatch resuming;
 
   /// @param pins supplies the requests that are truncated in rows
   public LuceneSink(Path directory, PinSource pins) {
     this.pins = pins;
     this.live = directory.resolve("index");
     this.next = directory.resolve("next");
+    this.resuming = new CountDownLatch(Files.exists(live) ? 1 : 0);
   }
 
   /// Returns the newest snapshot and retains its reader, or null while the index is incomplete.
   @Nullable IndexSnapshot acquire() {
+    try {
+      boolean _ = resuming.await(resumeDeadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return null;
+    }
     IndexSnapshot moment = shown.get();
     while (moment != null && !moment.reader().tryIncRef()) {
       moment = shown.get();
@@ -56,6 +71,7 @@ public final class LuceneSink implements Sink.Rebuildable {
       moment.reader().incRef();
     }
     IndexSnapshot before = shown.getAndSet(moment);
+    resuming.countDown();
     try {
       if (before != null) {
         before.reader().decRef();
@@ -112,5 +128,7 @@ public final class LuceneSink implements Sink.Rebuildable {
   }
 
   @Override
-  public void close() {}
+  public void close() {
+    resuming.countDown();
+  }
 }
