@@ -31,6 +31,9 @@ public final class Archiver implements AutoCloseable {
   /// A journal segment receives no more entries once it has reached this size.
   private static final long PIECE_BYTES_MAX = 16 << 20;
 
+  /// A base backup of this size is too short to be worth throttling.
+  private static final long UNTHROTTLED_BYTES_MAX = 64 << 20;
+
   /// The configuration of an archiver.
   ///
   /// @param writer this machine's name, which a competing writer sees in its error
@@ -230,7 +233,9 @@ public final class Archiver implements AutoCloseable {
     }
     long behind = now.bytesSinceBase.get();
     boolean whole = distrusted.get();
-    now.base = bases.make(now.number, whole);
+    // Without an intact base backup, nothing can be restored until this one is complete.
+    BaseBackup last = whole ? null : now.base;
+    now.base = bases.make(now.number, whole, last != null && last.bytes() > UNTHROTTLED_BYTES_MAX);
     now.bytesSinceBase.addAndGet(-behind);
     distrusted.compareAndSet(whole, false);
     return true;

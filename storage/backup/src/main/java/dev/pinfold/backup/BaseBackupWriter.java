@@ -6,6 +6,7 @@ import com.github.luben.zstd.Zstd;
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Throttle;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.storage.Replay;
 import dev.pinfold.documents.storage.StoreOptions;
@@ -13,9 +14,12 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,41 +28,74 @@ import java.util.stream.Stream;
 /// SST files are immutable, so only new files are uploaded, and an interrupted base backup resumes
 /// where it stopped.
 ///
-/// @param scratch a directory on the database's file system, so that the checkpoint can use hard
-///     links
-record BaseBackupWriter(Database database, Archive archive, Path scratch, InstantSource clock) {
+/// Not thread-safe.
+final class BaseBackupWriter {
 
   private static final StoreOptions SMALL = new StoreOptions(8 << 20, 8 << 20);
 
   /// A low compression level, because SST files are already compressed.
   private static final int LEVEL = 1;
 
+  /// A throttled base backup uses about a tenth of one thread.
+  private static final int REST_FACTOR = 9;
+
+  /// Keeps a slow upload from becoming ten times slower.
+  private static final Duration REST_MAX = Duration.ofMillis(500);
+
+  private final Database database;
+  private final Archive archive;
+  private final Path scratch;
+  private final InstantSource clock;
+
+  /// The chunks of the SST files in the last base backup, which were verified. An open database
+  /// never
+  /// reuses the name of a file.
+  private Map<String, List<Chunk>> verified = Map.of();
+
+  /// @param scratch a directory on the database's file system, so that the checkpoint can use hard
+  ///     links
+  BaseBackupWriter(Database database, Archive archive, Path scratch, InstantSource clock) {
+    this.database = database;
+    this.archive = archive;
+    this.scratch = scratch;
+    this.clock = clock;
+  }
+
   /// Takes a base backup.
   ///
   /// @param whole whether to upload existing chunks too, because they may be damaged
+  /// @param throttled whether to work slowly, so that requests are not delayed
   /// @throws ProblemException `storage_corrupt` if a database file is corrupt; no base backup is
   ///     then recorded
-  BaseBackup make(long term, boolean whole) throws IOException {
+  BaseBackup make(long term, boolean whole, boolean throttled) throws IOException {
     Disk.deleteTree(scratch);
     Disk.makeDirectory(scratch);
     try (Hold hold = new Hold(archive, clock)) {
       Set<String> there = whole ? Set.of() : archive.list(Chunk.FOLDER).keySet();
       Path copy = scratch.resolve("checkpoint");
       database.checkpoint(copy);
+
+      Throttle throttle = new Throttle(throttled ? REST_FACTOR : 0, REST_MAX);
+      Upload upload = new Upload(there, hold, throttle);
       List<Chunk> chunks = new ArrayList<>();
       try (Stream<Path> files = Files.list(copy)) {
         for (Path file : files.sorted().toList()) {
-          chunks.addAll(send(file, there, hold));
+          chunks.addAll(upload.send(file));
         }
       }
       BaseBackup base =
-          new BaseBackup(term, checkedEnd(copy), chunks.stream().mapToLong(Chunk::length).sum());
+          new BaseBackup(
+              term, checkedEnd(copy, upload::rest), chunks.stream().mapToLong(Chunk::length).sum());
       if (!areThere(chunks)) {
         throw Archive.damaged("chunks were deleted while a base backup was in progress");
       }
       archive.put(
           base.name(),
           chunks.stream().map(Chunk::line).collect(Collectors.joining()).getBytes(UTF_8));
+      verified =
+          chunks.stream()
+              .filter(chunk -> chunk.file().endsWith(".sst"))
+              .collect(Collectors.groupingBy(Chunk::file));
       return base;
     } finally {
       Disk.deleteTree(scratch);
@@ -73,31 +110,59 @@ record BaseBackupWriter(Database database, Archive archive, Path scratch, Instan
         .containsAll(chunks.stream().map(Chunk::name).toList());
   }
 
-  private List<Chunk> send(Path file, Set<String> there, Hold hold) throws IOException {
-    List<Chunk> chunks = new ArrayList<>();
-    try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
-      // An empty file also gets a chunk.
-      for (long offset = 0; offset == 0 || offset < in.length(); offset += Chunk.BYTES) {
-        Archive.stopIfInterrupted();
-        byte[] content = new byte[(int) Math.min(Chunk.BYTES, in.length() - offset)];
-        in.readFully(content);
-        Chunk chunk = Chunk.of(file.getFileName().toString(), offset, content);
-        if (!there.contains(chunk.name())) {
-          archive.put(chunk.name(), Zstd.compress(content, LEVEL));
-        }
-        chunks.add(chunk);
-        hold.keep();
-      }
+  /// The upload of one checkpoint. It reuses its buffers, because every array of this size can
+  /// trigger a garbage collection.
+  private final class Upload {
+    private final byte[] whole = new byte[Chunk.BYTES];
+    private final byte[] compressed = new byte[(int) Zstd.compressBound(Chunk.BYTES)];
+    private final Set<String> archived;
+    private final Hold hold;
+    private final Throttle throttle;
+
+    Upload(Set<String> archived, Hold hold, Throttle throttle) {
+      this.archived = archived;
+      this.hold = hold;
+      this.throttle = throttle;
     }
-    return chunks;
+
+    List<Chunk> send(Path file) throws IOException {
+      String name = file.getFileName().toString();
+      List<Chunk> known = verified.get(name);
+      if (known != null && known.stream().map(Chunk::name).allMatch(archived::contains)) {
+        return known;
+      }
+      List<Chunk> chunks = new ArrayList<>();
+      try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
+        // An empty file also gets a chunk.
+        for (long offset = 0; offset == 0 || offset < in.length(); offset += Chunk.BYTES) {
+          Archive.stopIfInterrupted();
+          long left = in.length() - offset;
+          byte[] content = left < Chunk.BYTES ? new byte[(int) left] : whole;
+          in.readFully(content);
+          Chunk chunk = Chunk.of(name, offset, content);
+          if (!archived.contains(chunk.name())) {
+            int length = (int) Zstd.compress(compressed, content, LEVEL);
+            archive.put(chunk.name(), Arrays.copyOf(compressed, length));
+          }
+          chunks.add(chunk);
+          rest();
+        }
+      }
+      return chunks;
+    }
+
+    void rest() {
+      hold.keep();
+      throttle.rest();
+    }
   }
 
   /// Verifies a checkpoint and returns its last position. Opening a checkpoint modifies it, so this
   /// must run after the upload.
-  private static Position checkedEnd(Path copy) {
+  private static Position checkedEnd(Path copy, Runnable afterTable) {
     List<String> damage = new ArrayList<>();
     try (Replay opened = new Replay(copy, SMALL)) {
-      opened.checkFiles(damage::add);
+      opened.checkFiles(damage::add, afterTable);
       if (!damage.isEmpty()) {
         throw new ProblemException(
             Problem.of(

@@ -218,6 +218,21 @@ class ArchiverTest extends WithLedger {
   }
 
   @Test
+  void anUnchangedTableIsUploadedAgainIfItsChunksAreGone() throws Exception {
+    ledger.begin();
+    ledger.database.compact();
+    ledger.pass(Ledger.DAY);
+    ledger.write(1);
+    assertTrue(ledger.archive());
+
+    ledger.archive.delete(List.copyOf(ledger.archive.list(Chunk.FOLDER).keySet()));
+    ledger.pass(Ledger.DAY);
+    ledger.write(1);
+    assertTrue(ledger.archive());
+    assertTrue(timeline().bases().getLast().isWhole(ledger.archive));
+  }
+
+  @Test
   void aSecondCostsOneRequestAndAnIdleOneNone() throws Exception {
     ledger.begin();
     List<String> calls = new ArrayList<>();

@@ -147,7 +147,9 @@ final class DatabaseFiles {
   /// Reads all files of an open database from the disk, while others write.
   ///
   /// @param found receives what is damaged
-  void check(RocksDB db, Consumer<String> found) throws IOException, RocksDBException {
+  /// @param afterTable runs after each table file
+  void check(RocksDB db, Consumer<String> found, Runnable afterTable)
+      throws IOException, RocksDBException {
     db.disableFileDeletions();
     try (Options options = new Options()) {
       for (LiveFileMetaData table : db.getLiveFilesMetaData()) {
@@ -158,6 +160,7 @@ final class DatabaseFiles {
           found.accept(
               "the table file " + table.fileName().substring(1) + " is damaged: " + e.getMessage());
         }
+        afterTable.run();
       }
       CurrentManifest manifest = CurrentManifest.read(directory);
       LogDamage damage = manifest == null ? null : lasting(manifest);

@@ -79,6 +79,12 @@ public final class Replay implements AutoCloseable {
     store.checkFiles(found);
   }
 
+  /// Verifies all files, and runs `afterTable` after each table file, for example to throttle the
+  /// reads.
+  public void checkFiles(Consumer<String> found, Runnable afterTable) {
+    store.checkFiles(found, afterTable);
+  }
+
   /// Writes what was applied to tables, so that opening the copy does not apply it again.
   public void flush() {
     store.flush();

@@ -634,8 +634,12 @@ public final class Store implements Tables, AutoCloseable {
   ///
   /// @param found receives what is damaged
   public void checkFiles(Consumer<String> found) {
+    checkFiles(found, () -> {});
+  }
+
+  void checkFiles(Consumer<String> found, Runnable afterTable) {
     try {
-      new DatabaseFiles(directory).check(open(), found);
+      new DatabaseFiles(directory).check(open(), found, afterTable);
     } catch (RocksDBException e) {
       throw StorageFailure.of(e, "check the files in " + directory);
     } catch (IOException e) {
