@@ -68,7 +68,7 @@ launch() {
     serve | demo)
       set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=12 -XX:-UseDynamicNumberOfCompilerThreads \
         $less_inlining -XX:TrimNativeHeapInterval=60000 "$@"
-      tuned='-XX:+UseG1GC -Xms64m -XX:G1PeriodicGCInterval=60000'
+      tuned='-XX:+UseG1GC -Xms64m -XX:G1HeapRegionSize=8m -XX:G1PeriodicGCInterval=60000'
       ;;
     agent | follow)
       set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:TieredStopAtLevel=1 -XX:CICompilerCount=1 \
