@@ -10,6 +10,9 @@ import dev.pinfold.bench.served.Client;
 import dev.pinfold.bench.served.Plan;
 import dev.pinfold.bench.served.ServerProcess;
 import dev.pinfold.bench.served.SimulatedPeers;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.DatabaseOptions;
+import dev.pinfold.documents.Replica;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +38,11 @@ final class Audit {
   private final Report report;
   private final List<Account> accounts;
   private final LoadedPins loaded;
+
+  /// The requests that this run has created and not removed, by owner.
+  private final Map<String, Digest> created = new HashMap<>();
+
+  /// All requests by owner, including the loaded ones.
   private final Map<String, Digest> recorded = new HashMap<>();
 
   /// @param accounts all owners, starting with that of the loaded pins
@@ -43,30 +51,47 @@ final class Audit {
     this.report = report;
     this.accounts = accounts;
     this.loaded = loaded;
-    recorded.put(accounts.getFirst().name(), loaded.digest());
+
     for (Account account : accounts) {
       for (Holding holding : account.holdings()) {
-        recorded.merge(account.name(), Digest.of(holding.cid(), holding.name()), Digest::plus);
+        created.merge(account.name(), Digest.of(holding.cid(), holding.name()), Digest::plus);
       }
     }
+    recorded.putAll(created);
+    recorded.merge(accounts.getFirst().name(), loaded.digest(), Digest::plus);
   }
 
-  /// Compares all requests of a store. A request that is not `pinned` is a difference.
-  int store(List<ServerProcess> servers) throws IOException, InterruptedException {
+  /// Compares the requests of this run as the API lists them. A request that is not `pinned` is a
+  /// difference.
+  int lists(List<ServerProcess> servers) throws IOException, InterruptedException {
     Map<String, Digest> found = new HashMap<>();
     try (Client admin = Client.admin(servers)) {
       for (Account account : accounts) {
         list(admin, account.name(), found);
       }
     }
-    return differences(found);
+    return differences(created, found);
   }
 
-  private static void list(Client admin, String owner, Map<String, Digest> found)
+  /// Compares all pins and requests in the data directory of a stopped server.
+  int store(Path data) throws IOException {
+    Path directory = data.resolve("pins");
+    if (Replica.isIn(directory)) {
+      try (Replica replica = new Replica(directory, DatabaseOptions.DEFAULT, 0)) {
+        return differences(recorded, DatabaseScan.digests(replica.reader()));
+      }
+    }
+    try (Database database = Database.open(directory)) {
+      return differences(recorded, DatabaseScan.digests(database));
+    }
+  }
+
+  private void list(Client admin, String owner, Map<String, Digest> found)
       throws IOException, InterruptedException {
+    String query = "/v1/pins?limit=1000&after=" + loaded.createdBy() + "&owner=" + owner;
     String cursor = "";
     while (cursor != null) {
-      JsonNode page = admin.get("/v1/pins?limit=1000&owner=" + owner + cursor);
+      JsonNode page = admin.get(query + cursor);
       for (JsonNode request : page.path("pins")) {
         String status = request.path("status").asText();
         found.merge(
@@ -89,24 +114,26 @@ final class Audit {
       String[] cells = line.split(",", -1);
       found.put(cells[0], new Digest(Long.parseLong(cells[1]), Long.parseLong(cells[2])));
     }
-    return differences(found);
+    return differences(recorded, found);
   }
 
-  /// Restores the latest state into a new directory, and compares that store.
+  /// Restores the latest state into a new directory, serves it, and compares that store.
   int backup(Path archive, Path data) throws IOException, InterruptedException {
     ServerProcess.run(plan, "restore", "--from=" + archive, data.toString());
+    int listed;
     try (ServerProcess server = ServerProcess.start(plan, data);
         SimulatedPeers _ = SimulatedPeers.working(List.of(server), PinLines.PEERS, Duration.ZERO)) {
-      return store(List.of(server));
+      listed = lists(List.of(server));
     }
+    return Math.max(listed, store(data));
   }
 
-  private int differences(Map<String, Digest> found) {
-    Set<String> owners = new TreeSet<>(recorded.keySet());
+  private int differences(Map<String, Digest> record, Map<String, Digest> found) {
+    Set<String> owners = new TreeSet<>(record.keySet());
     owners.addAll(found.keySet());
     int differences = 0;
     for (String owner : owners) {
-      Digest expected = recorded.getOrDefault(owner, Digest.EMPTY);
+      Digest expected = record.getOrDefault(owner, Digest.EMPTY);
       Digest actual = found.getOrDefault(owner, Digest.EMPTY);
       if (!actual.equals(expected)) {
         differences++;

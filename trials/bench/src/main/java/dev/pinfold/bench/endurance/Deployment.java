@@ -5,7 +5,9 @@ import dev.pinfold.bench.served.Plan;
 import dev.pinfold.bench.served.RawHttp;
 import dev.pinfold.bench.served.Scrape;
 import dev.pinfold.bench.served.ServerProcess;
+import dev.pinfold.feeds.carrier.Feed;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +17,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.SegmentInfos;
+import org.apache.lucene.store.Directory;
+import org.apache.lucene.store.FSDirectory;
 
 /// The servers under test: one server or three members, with a backup, a Parquet feed, the search
 /// index and webhooks. Retention periods are short, so that deletion runs during the benchmark.
@@ -116,6 +122,26 @@ final class Deployment implements AutoCloseable {
   /// Returns the metrics of the leader, which runs the background work.
   Scrape scrapeLeader() throws IOException, InterruptedException {
     return servers.get(leader()).scrape();
+  }
+
+  /// Returns whether every server has built its search index. Followers export no metric for it.
+  boolean areIndexed() throws IOException {
+    for (ServerProcess server : servers) {
+      Path path = server.data().resolve("search-index/index");
+      if (Files.notExists(path)) {
+        return false;
+      }
+      try (Directory index = FSDirectory.open(path)) {
+        String progress =
+            DirectoryReader.indexExists(index)
+                ? SegmentInfos.readLatestCommit(index).getUserData().get("progress")
+                : null;
+        if (progress == null || !Feed.isWhole(progress)) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   /// Kills the leader, and restarts it after the others have had time to elect a new one.

@@ -11,6 +11,7 @@ import dev.pinfold.bench.served.Plan;
 import dev.pinfold.bench.served.Schedule;
 import dev.pinfold.bench.served.Scrape;
 import dev.pinfold.bench.served.ServedBenchmark;
+import dev.pinfold.bench.served.ServerProcess;
 import dev.pinfold.bench.served.SimulatedPeers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ public final class EnduranceBenchmark {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final Duration REAL_PEER_STEP = Duration.ofMillis(200);
   private static final Duration PEER_BATCH_TIME = Duration.ofMillis(50);
-  private static final double P99_MILLIS_MAX = 25;
+  private static final int P99_MILLIS_MAX = 25;
   private static final double TREND_MAX = 1.1;
 
   private final Options options;
@@ -39,6 +40,7 @@ public final class EnduranceBenchmark {
   private final SimulatedPeers simulated;
   private final RealPeer real;
   private final Workload workload;
+  private final SlowRequests slow = new SlowRequests(Duration.ofMillis(P99_MILLIS_MAX));
   private final Generator generator;
 
   private EnduranceBenchmark(
@@ -59,7 +61,7 @@ public final class EnduranceBenchmark {
     this.simulated = simulated;
     this.real = real;
     this.workload = new Workload(deployment.servers(), webhooks, plan.pins());
-    this.generator = new Generator(workload);
+    this.generator = new Generator(workload, slow);
   }
 
   public static void main(String[] arguments) throws IOException {
@@ -97,11 +99,12 @@ public final class EnduranceBenchmark {
         "the first base backup",
         () -> deployment.scrapeLeader().sum("pinfold_backup_base_timestamp_seconds") > 0);
     awaitFeed(Deployment.FEED);
+    Await.until("the search indexes", deployment::areIndexed);
     awaitBacklogs();
     Double given = plan.rate();
     report.note("warming up");
     // A lower rate leaves processor time to the compilers.
-    generator.run(200, Duration.ofSeconds(plan.quick() ? 5 : 30), () -> false);
+    generator.run(Schedule.fromNow(200, Duration.ofSeconds(plan.quick() ? 5 : 30)), () -> false);
     double peak = peakRate();
     if (given == null) {
       peak = peakRate();
@@ -114,10 +117,10 @@ public final class EnduranceBenchmark {
   /// Returns the highest rate at which the background work keeps up: the requests of a burst,
   /// divided by the time until its backlogs are gone.
   private double peakRate() throws IOException, InterruptedException {
-    long start = System.nanoTime();
-    long requests = generator.run(0, Duration.ofSeconds(plan.quick() ? 15 : 45), () -> false);
+    Schedule burst = Schedule.fromNow(0, Duration.ofSeconds(plan.quick() ? 15 : 45));
+    long requests = generator.run(burst, () -> false);
     awaitBacklogs();
-    return requests * 1e9 / (System.nanoTime() - start);
+    return requests * 1e9 / (System.nanoTime() - burst.start());
   }
 
   private void awaitBacklogs() throws IOException, InterruptedException {
@@ -154,13 +157,14 @@ public final class EnduranceBenchmark {
     Duration time = MINUTE.multipliedBy(options.minutes());
     MachineProbe probe = new MachineProbe();
     Sampler sampler = new Sampler(deployment, generator, webhooks, probe);
+    slow.begin(options.out().resolve("slow.csv"));
     Schedule schedule = Schedule.fromNow(rate, time);
     Crew.run(
         4,
         (member, crew) -> {
           BooleanSupplier stopped = () -> crew.hasFailed() || schedule.isOverAt(System.nanoTime());
           switch (member) {
-            case 0 -> generator.run(rate, time, crew::hasFailed);
+            case 0 -> generator.run(schedule, crew::hasFailed);
             case 1 -> sampleEachMinute(sampler, schedule.start(), crew);
             case 2 -> probe.run(sets.empty("probe"), stopped);
             default -> {
@@ -182,6 +186,7 @@ public final class EnduranceBenchmark {
       sampler.sample();
       Series.writeCsv(sampler.all(), options.out().resolve("minutes.csv"));
       SeriesPlot.write(sampler.all(), options.out().resolve("minutes.svg"));
+      slow.appendTo(options.out().resolve("slow.csv"));
       double p99 = sampler.get(Sampler.P99).values().getLast();
       report.note("minute " + minute + ": p99 " + Report.print(p99) + " ms");
       if (options.cluster()
@@ -221,7 +226,7 @@ public final class EnduranceBenchmark {
     long settled = System.nanoTime();
     Audit audit = new Audit(plan, report, accounts, workload.loaded());
     List<String> differing = new ArrayList<>();
-    compared(differing, "the store", audit.store(deployment.servers()), "owners");
+    compared(differing, "the lists", audit.lists(deployment.servers()), "owners");
     compared(differing, "the bill", audit.bill(deployment.servers()), "owners");
     compared(differing, "the pins of Kubo", real.differences(), "CIDs");
     compared(differing, "the webhook events", webhooks.overdue() + webhooks.gaps(), "events");
@@ -234,9 +239,19 @@ public final class EnduranceBenchmark {
         () ->
             deployment.scrapeLeader().sum("pinfold_backup_lag_seconds")
                 < (System.nanoTime() - settled) / 1e9);
+    // Before the servers stop, because a shutdown would flush the feed and the backup.
     compared(differing, "the feed", audit.feed(deployment.lake(), sets.empty("report")), "owners");
     int restored = audit.backup(deployment.archive(), sets.empty("restored"));
     compared(differing, "the restored backup", restored, "owners");
+    simulated.close();
+    deployment.close();
+    for (ServerProcess server : deployment.servers()) {
+      compared(
+          differing,
+          "the store " + server.data().getFileName(),
+          audit.store(server.data()),
+          "owners");
+    }
     if (!differing.isEmpty()) {
       throw new IllegalStateException("differences in " + String.join(", ", differing));
     }

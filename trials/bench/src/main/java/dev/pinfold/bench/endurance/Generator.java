@@ -4,7 +4,6 @@ import dev.pinfold.bench.Crew;
 import dev.pinfold.bench.endurance.Workload.Kind;
 import dev.pinfold.bench.served.Schedule;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -23,11 +22,13 @@ final class Generator {
   private static final int CLIENTS = 64;
 
   private final Workload workload;
+  private final SlowRequests slow;
   private final Map<Kind, Recorder> latencies = new EnumMap<>(Kind.class);
   private final AtomicLong seeds = new AtomicLong();
 
-  Generator(Workload workload) {
+  Generator(Workload workload, SlowRequests slow) {
     this.workload = workload;
+    this.slow = slow;
     for (Kind kind : Kind.values()) {
       latencies.put(kind, new Recorder(2));
     }
@@ -35,12 +36,10 @@ final class Generator {
 
   /// Runs the workload, and returns the number of requests.
   ///
-  /// @param perSecond the request rate, or 0 to send as fast as the servers respond
   /// @param cancelled whether to stop early
-  long run(double perSecond, Duration time, BooleanSupplier cancelled)
-      throws IOException, InterruptedException {
+  long run(Schedule schedule, BooleanSupplier cancelled) throws IOException, InterruptedException {
     AtomicLong next = new AtomicLong();
-    Schedule schedule = Schedule.fromNow(perSecond, time);
+
     Crew.run(
         CLIENTS,
         (_, crew) -> {
@@ -52,8 +51,10 @@ final class Generator {
                 return;
               }
               Schedule.sleepUntil(due);
-              Recorder recorder = Objects.requireNonNull(latencies.get(session.next()));
-              recorder.recordValue((System.nanoTime() - due) / 1_000);
+              Kind kind = session.next();
+              long nanos = System.nanoTime() - due;
+              Objects.requireNonNull(latencies.get(kind)).recordValue(nanos / 1_000);
+              slow.record(kind, nanos);
             }
           }
         });

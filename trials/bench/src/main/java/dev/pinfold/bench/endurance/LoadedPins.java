@@ -2,6 +2,7 @@ package dev.pinfold.bench.endurance;
 
 import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.endurance.Account.Time;
+import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -25,6 +26,11 @@ final class LoadedPins {
   OptionalLong take() {
     long number = taken.getAndIncrement();
     return number < count ? OptionalLong.of(number) : OptionalLong.empty();
+  }
+
+  /// Returns a time after which no loaded pin was created.
+  Instant createdBy() {
+    return PinLines.created(count).plusSeconds(1);
   }
 
   Time billedSince() {

@@ -12,7 +12,8 @@ import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Recorder;
 
 /// Measures two delays that the machine adds to every request: waking a thread, and syncing an
-/// append to disk. They show whether the machine or the server caused a slow minute.
+/// append to disk. They show saturated cores or a saturated disk, but not which process is the
+/// cause.
 ///
 /// Thread-safe.
 final class MachineProbe {
@@ -34,12 +35,17 @@ final class MachineProbe {
         long due = System.nanoTime() + INTERVAL.toNanos();
         Schedule.sleepUntil(due);
         long awake = System.nanoTime();
-        wakeUps.recordValue((awake - due) / 1_000);
+        record(wakeUps, awake - due);
         channel.write(ByteBuffer.allocate(APPEND_BYTES));
         channel.force(false);
-        syncs.recordValue((System.nanoTime() - awake) / 1_000);
+        record(syncs, System.nanoTime() - awake);
       }
     }
+  }
+
+  /// A long stall also counts for the probes that it prevented, as it does for requests.
+  private static void record(Recorder recorder, long nanos) {
+    recorder.recordValueWithExpectedInterval(nanos / 1_000, INTERVAL.toNanos() / 1_000);
   }
 
   /// Returns the p99 of the wake-ups since the previous call, in milliseconds.

@@ -26,7 +26,7 @@ record Options(Plan plan, int minutes, boolean cluster, int failoverMinutes, Pat
         --failover N   minutes between two kills of the leader (10; with --quick 1)
         --pins N       pins in the store (10,000,000; with --quick 50,000)
         --rate N       requests per second (default: half the peak rate, which is measured first)
-        --out DIR      where to write minutes.csv and minutes.svg (target/endurance)
+        --out DIR      where to write minutes.csv, minutes.svg and slow.csv (target/endurance)
         --quick        a short smoke test with a small store
 
       --data, --json, --jvm, --jfr and --jar are those of ./dev bench-pins.\

@@ -6,6 +6,8 @@ import dev.pinfold.bench.served.PinSets;
 import dev.pinfold.bench.served.Scrape;
 import dev.pinfold.bench.served.ServerProcess;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -62,8 +64,16 @@ final class Sampler {
     sampledAt = now;
     latencies(seconds);
     machine(seconds);
-    processes(seconds);
-    Scrape leader = deployment.scrapeLeader();
+    // A scrape delays requests, so each server is scraped only once.
+    Map<ServerProcess, Scrape> scrapes = new LinkedHashMap<>();
+    Scrape leader = null;
+    for (ServerProcess server : deployment.servers()) {
+      Scrape scrape = server.scrape();
+      scrapes.put(server, scrape);
+      leader = Double.isNaN(scrape.sum("ipfscluster_pins")) ? leader : scrape;
+    }
+    leader = leader == null ? deployment.scrapeLeader() : leader;
+    processes(scrapes, seconds);
     disk(leader);
     backlogs(leader);
   }
@@ -88,15 +98,21 @@ final class Sampler {
                 micros.getValueAtPercentile(99) / 1e3));
   }
 
-  private void machine(double seconds) {
+  private void machine(double seconds) throws IOException {
     add("p99 of a thread wake-up (ms)", 0, probe.takeWakeUpP99());
     add("p99 of a disk sync (ms)", 0, probe.takeSyncP99());
     Duration used = ProcessHandle.current().info().totalCpuDuration().orElseThrow();
     double processor = increase(ProcessHandle.current(), "cpu", used.toNanos() / 1e9);
     add("CPU of the load generator (cores)", 0, processor / seconds);
+    // The counters of a process would count a whole page cache folio for each small write.
+    Scrape kibibytes = new Scrape(Files.readString(Path.of("/proc/vmstat")));
+    double read = increase(ProcessHandle.current(), "read", kibibytes.sum("pgpgin"));
+    double written = increase(ProcessHandle.current(), "written", kibibytes.sum("pgpgout"));
+    add("Disk reads of the machine (MiB/s)", 0, read / 1_024 / seconds);
+    add("Disk writes of the machine (MiB/s)", 0, written / 1_024 / seconds);
   }
 
-  private void processes(double seconds) throws IOException {
+  private void processes(Map<ServerProcess, Scrape> scrapes, double seconds) throws IOException {
     double processor = 0;
     double collecting = 0;
     double collections = 0;
@@ -104,8 +120,9 @@ final class Sampler {
     double heap = 0;
     double threads = 0;
     double files = 0;
-    for (ServerProcess server : deployment.servers()) {
-      Scrape scrape = server.scrape();
+    for (Map.Entry<ServerProcess, Scrape> each : scrapes.entrySet()) {
+      ServerProcess server = each.getKey();
+      Scrape scrape = each.getValue();
       processor += increase(server.handle(), "cpu", server.processorNanos() / 1e9);
       collecting += increase(server.handle(), "gc", scrape.sum("jvm_gc_collection_seconds_sum"));
       collections +=
@@ -133,9 +150,15 @@ final class Sampler {
 
   private void disk(Scrape leader) throws IOException {
     double data = 0;
+
     for (ServerProcess server : deployment.servers()) {
       data += PinSets.bytes(server.data());
     }
+    add(
+        "Age of the base backup (min)",
+        0,
+        (System.currentTimeMillis() / 1e3 - leader.sum("pinfold_backup_base_timestamp_seconds"))
+            / 60);
     add("Data directories (MiB)", 64, data / MIB);
     add("Backup archive (MiB)", 64, PinSets.bytes(deployment.archive()) / MIB);
     // The feed keeps the whole history, so its files are expected to grow.
@@ -146,6 +169,7 @@ final class Sampler {
   private void backlogs(Scrape leader) {
     add("Pending compaction (MiB)", 256, leader.sum("pinfold_store_bytes_to_compact") / MIB);
     add("Unfinished placements", 1_000, unfinishedPlacements(leader));
+    add("Pending sweeps", 1, leader.sum("pinfold_sweeps_pending"));
     add("Parquet lag (s)", 30, feedLag(leader, Deployment.FEED));
     add("Search index lag (s)", 5, feedLag(leader, "index"));
     add("Backup lag (s)", 5, leader.sum("pinfold_backup_lag_seconds"));

@@ -2,13 +2,16 @@ package dev.pinfold.bench.served;
 
 import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -156,12 +159,27 @@ public final class PinSets {
     return directory;
   }
 
-  /// Returns the size of all files in a directory, which a running server may be changing.
-  public static long bytes(Path directory) {
-    File[] entries = directory.toFile().listFiles();
-    return entries == null
-        ? directory.toFile().length()
-        : Stream.of(entries).mapToLong(entry -> bytes(entry.toPath())).sum();
+  /// Returns the size of all files in a directory, which a running server may be changing. A file
+  /// with several hard links, as in a checkpoint, counts once.
+  public static long bytes(Path directory) throws IOException {
+    Map<Object, Long> sizes = new HashMap<>();
+    Files.walkFileTree(
+        directory,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            sizes.put(Objects.requireNonNullElse(attributes.fileKey(), file), attributes.size());
+            return FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
+            return e instanceof NoSuchFileException
+                ? FileVisitResult.CONTINUE
+                : super.visitFileFailed(file, e);
+          }
+        });
+    return sizes.values().stream().mapToLong(Long::longValue).sum();
   }
 
   static void delete(Path directory) throws IOException {

@@ -83,7 +83,10 @@ public final class SimulatedPeers implements AutoCloseable {
     try (Client client = Client.admin(servers)) {
       while (true) {
         List<String> items =
-            client.call("GET", path + "/work?max=1000&wait_ms=30000", "").lines().toList();
+            client
+                .call("GET", path + "/work?max=1000&per_group=256&wait_ms=30000", "")
+                .lines()
+                .toList();
         StringBuilder acknowledgements = new StringBuilder();
         for (String item : items) {
           acknowledgements.append(acknowledgement(Client.JSON.readTree(item)));
