@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +45,12 @@ final class FeedWork implements Feeds, AutoCloseable {
   private static final String SHARDED_NOTES = ShardedDatabase.INTERNAL + "feeds";
 
   private final FeedsConfig config;
-  private final Path data;
+
+  /// Gives each leader term its own directories, because the feeds of the previous term may still
+  /// be
+  /// closing.
+  private final Function<String, Path> scratch;
+
   private final Path localDocuments;
 
   /// Whether the feeds run on the elected leader of a replicated store.
@@ -58,9 +64,9 @@ final class FeedWork implements Feeds, AutoCloseable {
   private volatile RequestIndex search = RequestIndex.NONE;
   private boolean closed;
 
-  FeedWork(NodeConfig config, Store store, SearchIndex index) {
+  FeedWork(NodeConfig config, Store store, SearchIndex index, Function<String, Path> scratch) {
     this.config = config.feeds();
-    this.data = config.data().toAbsolutePath();
+    this.scratch = scratch;
     this.localDocuments = DocumentStore.localDirectory(config);
     this.isElected = config.replicated() != null;
     this.serving = store.mover().serving();
@@ -122,7 +128,7 @@ final class FeedWork implements Feeds, AutoCloseable {
   }
 
   private Sink sink(FeedConfig named) {
-    return Sinks.of(named, data.resolve("feeds").resolve(named.name()), clock);
+    return Sinks.of(named, scratch.apply("feeds/" + named.name()).toAbsolutePath(), clock);
   }
 
   private Feed run(Feed feed, BooleanSupplier isShared) {

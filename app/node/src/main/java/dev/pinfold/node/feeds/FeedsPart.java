@@ -48,7 +48,7 @@ public final class FeedsPart implements Part {
         index = new SearchIndex(config);
         index.maintain(context.store(), context.closing());
       }
-      FeedWork feeds = new FeedWork(config, context.store(), index);
+      FeedWork feeds = new FeedWork(config, context.store(), index, context.scratch());
       context.closing().add("feeds", feeds::close);
       feeds.start(context);
       return new Running(

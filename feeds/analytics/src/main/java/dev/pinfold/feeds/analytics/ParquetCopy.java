@@ -43,6 +43,7 @@ final class ParquetCopy implements Copy {
   private LocalDate day = LocalDate.EPOCH;
   private long lastStamp;
   private int count;
+  private long bufferedBytes;
 
   /// When the files and the lines last had all changes; null if not since this was opened.
   private @Nullable Instant current;
@@ -103,7 +104,7 @@ final class ParquetCopy implements Copy {
         recorded != null
             && !recorded.truncatedTo(ChronoUnit.DAYS).equals(now.truncatedTo(ChronoUnit.DAYS));
     boolean outdated = recorded == null || now.isAfter(recorded.plus(REACH_INTERVAL));
-    if (newDay || (outdated && !Files.exists(lines))) {
+    if (newDay || (outdated && bufferedBytes == 0)) {
       flush();
       saveHistory();
     }
@@ -122,13 +123,14 @@ final class ParquetCopy implements Copy {
   @Override
   public Map<String, Refusal> write(Batch batch) throws IOException {
     LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
-    if (!today.equals(day) || lines.toFile().length() >= LINES_BYTES_MAX) {
+    if (!today.equals(day) || bufferedBytes >= LINES_BYTES_MAX) {
       flush();
     }
     day = today;
     lastStamp = batch.stamp();
     byte[] more = lines(batch);
     Files.write(lines, more, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    bufferedBytes += more.length;
     if (digests != null) {
       digests.add(kind.key(), rowsOf(Files.write(scratch.resolve("batch.ndjson"), more)));
     }
@@ -179,7 +181,11 @@ final class ParquetCopy implements Copy {
   }
 
   private void flush() throws IOException {
-    if (Files.exists(lines)) {
+    if (lines.toFile().length() != bufferedBytes) {
+      // Saving the progress now would skip these rows permanently.
+      throw new IOException("the buffered rows in " + lines + " were changed or deleted");
+    }
+    if (bufferedBytes > 0) {
       Path file = scratch.resolve("rows.parquet");
       duck.run(
           "COPY (FROM "
@@ -192,6 +198,7 @@ final class ParquetCopy implements Copy {
       history.count(YearMonth.from(day));
       Files.delete(file);
       Files.delete(lines);
+      bufferedBytes = 0;
     }
   }
 
@@ -207,7 +214,7 @@ final class ParquetCopy implements Copy {
         Files.delete(file);
       }
     }
-    if (Files.exists(lines)) {
+    if (bufferedBytes > 0) {
       loaded.add(kind.key(), rowsOf(lines));
     }
     // A key whose files were deleted is still in the opening, so its removal must be written too.

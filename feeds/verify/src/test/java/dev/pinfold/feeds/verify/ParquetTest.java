@@ -1,9 +1,13 @@
 package dev.pinfold.feeds.verify;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.backup.targets.DirectoryTarget;
+import dev.pinfold.feeds.Batch;
+import dev.pinfold.feeds.Copy;
 import dev.pinfold.feeds.Row;
 import dev.pinfold.feeds.Sink;
 import dev.pinfold.feeds.analytics.ParquetFiles;
@@ -85,6 +89,19 @@ final class ParquetTest extends SinkContract {
     system.close();
     system = SystemProcess.disk(true);
     super.isRightAfterAHundredThousandChangesInAllTrouble();
+  }
+
+  @Test
+  void savesNoProgressIfAnotherWriterHasDeletedItsBuffer() throws Exception {
+    pins.want(1, 1, "buffered");
+    try (Sink sink = sink(Row.Kind.PINS);
+        Copy first = sink.open()) {
+      first.write(new Batch(pins.source.page(null, 1).items(), Map.of(), 1));
+      try (Copy second = sink.open()) {
+        assertThrows(IOException.class, () -> first.save("after the row", 2));
+        assertNull(second.progress());
+      }
+    }
   }
 
   @Test
