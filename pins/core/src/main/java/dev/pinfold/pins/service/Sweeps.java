@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +52,9 @@ public final class Sweeps {
   private static final int PAGE = 500;
   private static final int SWEEPS_MAX = 20_000;
 
-  /// The id of the sweep for several new peers. It sorts before the sweeps that wait for it.
-  private static final String ANY_JOINED = Reason.JOINED + " ";
+  /// The start of the id of a sweep for several new peers. It sorts before the sweeps that wait for
+  /// it.
+  private static final String MERGED = Reason.JOINED + "  merged ";
 
   /// A throttled scan uses a tenth of one thread.
   private static final int REST_FACTOR = 9;
@@ -199,12 +201,13 @@ public final class Sweeps {
   /// never restarted, so a peer that keeps returning cannot prevent it from finishing.
   private boolean mergeJoined(Set<String> ids) {
     List<String> joined = ids.stream().filter(id -> Reason.of(id) == Reason.JOINED).toList();
-    if (joined.size() < 2 || joined.contains(ANY_JOINED)) {
+    if (joined.size() < 2 || joined.stream().anyMatch(id -> id.startsWith(MERGED))) {
       return false;
     }
     // Another server may have recorded a peer that this one has not read yet.
     peers.refresh();
-    begin(Reason.JOINED, "");
+    // The id is new, because another server may be about to remove the previous merged sweep.
+    registry.put(SWEEPS, MERGED + UUID.randomUUID(), new Progress("").encode());
     joined.forEach(id -> registry.remove(SWEEPS, id));
     return true;
   }
@@ -239,7 +242,7 @@ public final class Sweeps {
     // The sweep may be of another server, for a peer that has joined there.
     peers.gracePeriod().refresh();
     List<String> joined =
-        id.equals(ANY_JOINED) ? peers.all().stream().map(Peer::id).toList() : List.of(about);
+        id.startsWith(MERGED) ? peers.all().stream().map(Peer::id).toList() : List.of(about);
     List<Submission> changes = new ArrayList<>();
     for (Pin pin : page) {
       if (concerns(reason, about, joined, pin)) {

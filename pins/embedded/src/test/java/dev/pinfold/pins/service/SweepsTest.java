@@ -114,6 +114,21 @@ class SweepsTest {
   }
 
   @Test
+  void aServerThatFinishesASharedSweepLateDoesNotEndTheNextOne() {
+    want(0, PINS, Stage.everywhere());
+    stage.alive("c", "d");
+    assertTrue(stage.sweeps.step());
+    String first = stage.registry.list("sweeps", "", 1).firstKey();
+    stage.sweep();
+    stage.alive("e", "f");
+    assertTrue(stage.sweeps.step());
+
+    stage.registry.remove("sweeps", first);
+    stage.sweep();
+    assertEquals(PINS, placements("f"));
+  }
+
+  @Test
   void aSweepIsNotThrottledWhileARepairWaitsForIt() {
     want(0, PINS, some(1, 1));
     stage.alive("c");
