@@ -53,6 +53,8 @@ final class Retention {
         group.purgeBefore(index);
         index = now.index();
       }
+      // A follower has no archiver that enforces the limit of the journal.
+      database.trimJournal();
       bytes = machine.bytes();
       time = System.nanoTime();
     }

@@ -14,6 +14,7 @@ import dev.pinfold.documents.storage.Store;
 import dev.pinfold.documents.storage.StoreOptions;
 import dev.pinfold.documents.storage.Table;
 import dev.pinfold.documents.storage.WriteBuffer;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,6 +114,28 @@ class CatchingUpTest extends OnCluster {
     assertTrue(sent(away) > 100_000 && sent(away) < 600_000, "sent " + sent(away));
     cluster.startAll();
     assertAllHave(330);
+  }
+
+  @Test
+  void aFollowerLimitsTheJournalThatItKeepsForBackups() {
+    cluster.logAge = Duration.ofSeconds(2);
+    cluster.journalBytes = 1 << 20;
+    cluster.startAll();
+    put(0, 1);
+    cluster.awaitWhole();
+    String follower = cluster.followers().getFirst();
+    for (int round = 0; round < 4; round++) {
+      put(round * 60, (round + 1) * 60);
+      // A flush moves the write-ahead log to the retained journal.
+      cluster.read(follower, Database::compact);
+    }
+    File retained = cluster.database(follower).resolve("archive").toFile();
+    cluster.await(
+        "the journal is trimmed",
+        () -> {
+          long bytes = Stream.of(retained.listFiles()).mapToLong(File::length).sum();
+          return bytes > 0 && bytes <= cluster.journalBytes;
+        });
   }
 
   @Test

@@ -50,6 +50,7 @@ public final class TestCluster implements AutoCloseable {
   // How members are started from now on.
   Duration election = Duration.ofMillis(400);
   long logBytes = 64 << 20;
+  long journalBytes;
   Duration logAge = Duration.ofDays(1);
   long checkpointRate = 1 << 30;
   Duration compareEvery = Duration.ofDays(1);
@@ -124,7 +125,7 @@ public final class TestCluster implements AutoCloseable {
             database(name),
             home(name),
             DatabaseOptions.DEFAULT,
-            0,
+            journalBytes,
             new MemberOptions.Tuning(
                 election, logBytes, logAge, checkpointRate, compareEvery, underWay));
     Tenant tenant =
