@@ -48,8 +48,7 @@ final class BaseBackupWriter {
   private final InstantSource clock;
 
   /// The chunks of the SST files in the last base backup, which were verified. An open database
-  /// never
-  /// reuses the name of a file.
+  /// never reuses the name of a file.
   private Map<String, List<Chunk>> verified = Map.of();
 
   /// @param scratch a directory on the database's file system, so that the checkpoint can use hard

@@ -47,8 +47,7 @@ final class FeedWork implements Feeds, AutoCloseable {
   private final FeedsConfig config;
 
   /// Gives each leader term its own directories, because the feeds of the previous term may still
-  /// be
-  /// closing.
+  /// be closing.
   private final Function<String, Path> scratch;
 
   private final Path localDocuments;

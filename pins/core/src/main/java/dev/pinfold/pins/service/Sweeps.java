@@ -167,8 +167,7 @@ public final class Sweeps {
   }
 
   /// Like [#step], but rests after a page that needed no change. Most sweeps change few pins, and
-  /// at
-  /// full speed they would take a core from the requests for minutes.
+  /// at full speed they would take a core from the requests for minutes.
   boolean throttledStep() {
     Throttle throttle = new Throttle(REST_FACTOR, REST_MAX);
     Step step = advance();

@@ -32,7 +32,7 @@ public final class LuceneSink implements Sink.Rebuildable {
   private static final Pace PACE =
       new Pace(500, 4_000, Duration.ofMillis(500), Duration.ofSeconds(30));
 
-  /// How long after a restart or a failover searches wait for an existing index to catch up.
+  /// How long after a restart searches wait for an existing index to catch up.
   /// Otherwise each would scan the store for many seconds, and slow down the index as well.
   private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(10);
 
