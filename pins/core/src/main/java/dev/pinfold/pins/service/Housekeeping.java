@@ -80,7 +80,7 @@ public final class Housekeeping implements AutoCloseable {
             this::findLostPeers,
             this::countQueues,
             service.retentions()::step,
-            sweeps::throttledStep,
+            sweeps::step,
             this::deleteOldOperations);
     this.tasks = Stream.concat(Stream.of(others), own).toList();
     this.thread =

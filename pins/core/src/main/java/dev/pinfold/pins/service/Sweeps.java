@@ -56,6 +56,9 @@ public final class Sweeps {
   /// it.
   private static final String MERGED = Reason.JOINED + "  merged ";
 
+  /// The subject of the sweep at the end of the join grace period.
+  private static final String GRACE_OVER = "grace period";
+
   /// A throttled scan uses a tenth of one thread.
   private static final int REST_FACTOR = 9;
 
@@ -97,11 +100,15 @@ public final class Sweeps {
     static Reason of(String id) {
       return valueOf(id.substring(0, id.indexOf(' ')));
     }
+  }
 
-    /// Returns whether the sweep is known to be needed for restoring lost replicas.
-    boolean isUrgent() {
-      return this == LOST || this == REMOVED;
-    }
+  /// Returns whether a sweep is known to have pins to repair.
+  private static boolean isUrgent(String id) {
+    return switch (Reason.of(id)) {
+      case LOST, REMOVED, CLOCK -> true;
+      case SHORT -> !id.endsWith(GRACE_OVER);
+      case JOINED, RULES -> false;
+    };
   }
 
   /// The result of one step.
@@ -136,7 +143,7 @@ public final class Sweeps {
     begin(Reason.CLOCK, now.toString());
   }
 
-  /// @param about a peer, or a time, or empty
+  /// @param about a peer, a time, [#GRACE_OVER] or empty
   private void begin(Reason reason, String about) {
     registry.put(SWEEPS, reason + " " + about, new Progress("").encode());
   }
@@ -159,16 +166,11 @@ public final class Sweeps {
     lost.keySet().retainAll(all.stream().map(Peer::id).collect(Collectors.toSet()));
   }
 
-  /// Continues a sweep by one page.
+  /// Continues a sweep by one page, and rests if the page needed no change. Most sweeps change few
+  /// pins, and at full speed they would take a core from the requests for minutes.
   ///
   /// @return whether there was anything to do
   boolean step() {
-    return advance() != Step.IDLE;
-  }
-
-  /// Like [#step], but rests after a page that needed no change. Most sweeps change few pins, and
-  /// at full speed they would take a core from the requests for minutes.
-  boolean throttledStep() {
     Throttle throttle = new Throttle(REST_FACTOR, REST_MAX);
     Step step = advance();
     if (step == Step.SCANNED) {
@@ -180,7 +182,7 @@ public final class Sweeps {
   synchronized Step advance() {
     beginShort();
     beginRules();
-    peers.gracePeriod().whenOver(() -> begin(Reason.SHORT, ""));
+    peers.gracePeriod().whenOver(() -> begin(Reason.SHORT, GRACE_OVER));
     SortedMap<String, byte[]> all = registry.list(SWEEPS, "", SWEEPS_MAX);
     if (mergeJoined(all.keySet())) {
       all = registry.list(SWEEPS, "", SWEEPS_MAX);
@@ -191,7 +193,7 @@ public final class Sweeps {
       return Step.IDLE;
     }
     Step step = sweepPage(first.getKey(), Progress.decode(first.getValue()));
-    return step == Step.SCANNED && all.keySet().stream().map(Reason::of).anyMatch(Reason::isUrgent)
+    return step == Step.SCANNED && all.keySet().stream().anyMatch(Sweeps::isUrgent)
         ? Step.BUSY
         : step;
   }
@@ -240,8 +242,7 @@ public final class Sweeps {
     List<Pin> page = PinBatches.page(service.store(), last, PAGE);
     // The sweep may be of another server, for a peer that has joined there.
     peers.gracePeriod().refresh();
-    List<String> joined =
-        id.startsWith(MERGED) ? peers.all().stream().map(Peer::id).toList() : List.of(about);
+    List<String> joined = id.startsWith(MERGED) ? presentPeers() : List.of(about);
     List<Submission> changes = new ArrayList<>();
     for (Pin pin : page) {
       if (concerns(reason, about, joined, pin)) {
@@ -261,6 +262,12 @@ public final class Sweeps {
       registry.remove(SWEEPS, id);
     }
     return changes.isEmpty() ? Step.SCANNED : Step.BUSY;
+  }
+
+  /// Returns the peers that are not recorded as lost. The others get a sweep when they return.
+  private List<String> presentPeers() {
+    Set<String> absent = registry.list(LOST, "", SWEEPS_MAX).keySet();
+    return peers.all().stream().map(Peer::id).filter(id -> !absent.contains(id)).toList();
   }
 
   private static boolean lacks(String peer, Pin pin) {

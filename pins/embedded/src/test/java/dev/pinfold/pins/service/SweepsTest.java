@@ -138,6 +138,39 @@ class SweepsTest {
     assertEquals(Collections.nCopies(2 + 3, Sweeps.Step.BUSY), pages());
   }
 
+  @Test
+  void aSweepIsNotThrottledAfterTheClockWasSetBack() {
+    want(0, PINS, some(1, 1));
+    stage.sweeps.clockSetBack(stage.clock.instant().plusSeconds(60));
+    assertEquals(Collections.nCopies(3, Sweeps.Step.BUSY), pages());
+  }
+
+  @Test
+  void aSweepIsNotThrottledWhenANeededPeerReturns() {
+    want(0, PINS, some(1, 1));
+    stage.clock.advance(Duration.ofMinutes(1));
+    stage.alive("a");
+    want(PINS, PINS + 1, some(1, 2));
+    stage.alive("b");
+    assertEquals(Collections.nCopies(3, Sweeps.Step.BUSY), pages());
+    assertEquals(2, stage.pin(Stage.cid(PINS)).allocations().size());
+  }
+
+  @Test
+  void aSharedSweepSkipsALostPeerUntilItReturns() {
+    stage.clock.advance(Duration.ofMinutes(6));
+    stage.alive("b");
+    stage.sweeps.findLost();
+    stage.sweep();
+    stage.alive("c", "d");
+    want(0, PINS, Stage.everywhere());
+    assertEquals(Collections.nCopies(3, Sweeps.Step.SCANNED), pages());
+    stage.alive("a");
+    stage.sweeps.findLost();
+    stage.sweep();
+    assertEquals(PINS, placements("a"));
+  }
+
   private void imported(String... peers) {
     List<PinService.Imported> pins = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
