@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /// Reads all requests from the database of a stopped server. It scans in key order, because a list
 /// costs a random read per request.
@@ -51,8 +53,11 @@ final class DatabaseScan {
   /// Returns the digest of each owner's requests. The result has a further entry if the pins or the
   /// index of the lists disagree with the requests. Every CID must have only one request.
   static Map<String, Digest> digests(Database database) throws IOException {
-    try (ReadView view = database.readView()) {
-      CompletableFuture<Digest> pins = CompletableFuture.supplyAsync(() -> pins(database));
+    // Closing the executor waits for its scan, also after a failure.
+    try (ExecutorService executor = Executors.newSingleThreadExecutor();
+        ReadView view = database.readView()) {
+      CompletableFuture<Digest> pins =
+          CompletableFuture.supplyAsync(() -> pins(database), executor);
       Map<Long, String> owners = owners(view);
       Map<String, Digest> found = new HashMap<>();
       Digest expectedEntries = Digest.EMPTY;
