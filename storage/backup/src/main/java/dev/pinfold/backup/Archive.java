@@ -7,6 +7,7 @@ import dev.pinfold.base.Disk;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -133,14 +134,21 @@ public final class Archive implements AutoCloseable {
   }
 
   void put(String name, byte[] content) {
-    byte[] object = seal.close(prefix + name, content);
+    put(name, ByteBuffer.wrap(content), new byte[content.length + Seal.OVERHEAD_MAX]);
+  }
+
+  /// Stores an object without allocating memory for it.
+  ///
+  /// @param buffer has room for the content and [Seal#OVERHEAD_MAX] more bytes
+  void put(String name, ByteBuffer content, byte[] buffer) {
+    int length = seal.close(prefix + name, content, buffer);
     call(
         counts.writes,
         () -> {
-          target.put(prefix + name, object);
+          target.put(prefix + name, buffer, length);
           return true;
         });
-    counts.bytesWritten.add(object.length);
+    counts.bytesWritten.add(length);
   }
 
   boolean putIfAbsent(String name, byte[] content) {

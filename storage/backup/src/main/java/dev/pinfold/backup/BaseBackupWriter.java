@@ -12,12 +12,12 @@ import dev.pinfold.documents.storage.Replay;
 import dev.pinfold.documents.storage.StoreOptions;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -75,16 +75,15 @@ final class BaseBackupWriter {
       database.checkpoint(copy);
 
       Throttle throttle = new Throttle(throttled ? REST_FACTOR : 0, REST_MAX);
-      Upload upload = new Upload(there, hold, throttle);
-      List<Chunk> chunks = new ArrayList<>();
-      try (Stream<Path> files = Files.list(copy)) {
-        for (Path file : files.sorted().toList()) {
-          chunks.addAll(upload.send(file));
-        }
-      }
+      Runnable rest =
+          () -> {
+            hold.keep();
+            throttle.rest();
+          };
+      List<Chunk> chunks = upload(copy, there, rest);
       BaseBackup base =
           new BaseBackup(
-              term, checkedEnd(copy, upload::rest), chunks.stream().mapToLong(Chunk::length).sum());
+              term, checkedEnd(copy, rest), chunks.stream().mapToLong(Chunk::length).sum());
       if (!areThere(chunks)) {
         throw Archive.damaged("chunks were deleted while a base backup was in progress");
       }
@@ -101,6 +100,20 @@ final class BaseBackupWriter {
     }
   }
 
+  private List<Chunk> upload(Path copy, Set<String> archived, Runnable rest) throws IOException {
+    List<Path> files;
+    try (Stream<Path> listed = Files.list(copy)) {
+      files = listed.sorted().toList();
+    }
+    long largest = files.stream().mapToLong(file -> file.toFile().length()).max().orElse(0);
+    Upload upload = new Upload(archived, rest, (int) Math.min(largest, Chunk.BYTES));
+    List<Chunk> chunks = new ArrayList<>();
+    for (Path file : files) {
+      chunks.addAll(upload.send(file));
+    }
+    return chunks;
+  }
+
   /// Returns whether the archive has all the given chunks.
   private boolean areThere(List<Chunk> chunks) {
     return archive
@@ -112,16 +125,18 @@ final class BaseBackupWriter {
   /// The upload of one checkpoint. It reuses its buffers, because every array of this size can
   /// trigger a garbage collection.
   private final class Upload {
-    private final byte[] whole = new byte[Chunk.BYTES];
-    private final byte[] compressed = new byte[(int) Zstd.compressBound(Chunk.BYTES)];
     private final Set<String> archived;
-    private final Hold hold;
-    private final Throttle throttle;
+    private final Runnable rest;
+    private final byte[] content;
+    private final byte[] compressed;
+    private final byte[] sealed;
 
-    Upload(Set<String> archived, Hold hold, Throttle throttle) {
+    Upload(Set<String> archived, Runnable rest, int largestChunk) {
       this.archived = archived;
-      this.hold = hold;
-      this.throttle = throttle;
+      this.rest = rest;
+      this.content = new byte[largestChunk];
+      this.compressed = new byte[(int) Zstd.compressBound(largestChunk)];
+      this.sealed = new byte[compressed.length + Seal.OVERHEAD_MAX];
     }
 
     List<Chunk> send(Path file) throws IOException {
@@ -135,24 +150,19 @@ final class BaseBackupWriter {
         // An empty file also gets a chunk.
         for (long offset = 0; offset == 0 || offset < in.length(); offset += Chunk.BYTES) {
           Archive.stopIfInterrupted();
-          long left = in.length() - offset;
-          byte[] content = left < Chunk.BYTES ? new byte[(int) left] : whole;
-          in.readFully(content);
-          Chunk chunk = Chunk.of(name, offset, content);
+          int length = (int) Math.min(in.length() - offset, Chunk.BYTES);
+          in.readFully(content, 0, length);
+          Chunk chunk = Chunk.of(name, offset, content, length);
           if (!archived.contains(chunk.name())) {
-            int length = (int) Zstd.compress(compressed, content, LEVEL);
-            archive.put(chunk.name(), Arrays.copyOf(compressed, length));
+            long size =
+                Zstd.compressByteArray(compressed, 0, compressed.length, content, 0, length, LEVEL);
+            archive.put(chunk.name(), ByteBuffer.wrap(compressed, 0, (int) size), sealed);
           }
           chunks.add(chunk);
-          rest();
+          rest.run();
         }
       }
       return chunks;
-    }
-
-    void rest() {
-      hold.keep();
-      throttle.rest();
     }
   }
 
@@ -160,16 +170,14 @@ final class BaseBackupWriter {
   /// must run after the upload.
   private static Position checkedEnd(Path copy, Runnable afterTable) {
     List<String> damage = new ArrayList<>();
-    try (Replay opened = new Replay(copy, SMALL)) {
-      opened.checkFiles(damage::add, afterTable);
-      if (!damage.isEmpty()) {
-        throw new ProblemException(
-            Problem.of(
-                Problem.Kind.CORRUPT,
-                "storage_corrupt",
-                "the database is damaged: " + damage.getFirst()));
-      }
-      return Position.of(opened.last());
+    Position end = Position.of(Replay.verify(copy, SMALL, damage::add, afterTable));
+    if (!damage.isEmpty()) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CORRUPT,
+              "storage_corrupt",
+              "the database is damaged: " + damage.getFirst()));
     }
+    return end;
   }
 }

@@ -18,9 +18,15 @@ record Chunk(String sha256, long offset, int length, String file) {
       Pattern.compile("([0-9a-f]{64}) (\\d{1,18}) (\\d{1,7}) (\\w[\\w.-]*)");
 
   static Chunk of(String file, long offset, byte[] content) {
+    return of(file, offset, content, content.length);
+  }
+
+  /// Returns the chunk that consists of the first `length` bytes of a buffer.
+  static Chunk of(String file, long offset, byte[] buffer, int length) {
     try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(content);
-      return new Chunk(HexFormat.of().formatHex(digest), offset, content.length, file);
+      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+      sha256.update(buffer, 0, length);
+      return new Chunk(HexFormat.of().formatHex(sha256.digest()), offset, length, file);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("SHA-256 is not available", e);
     }

@@ -35,6 +35,9 @@ final class Seal {
   private static final int TAG = 16;
   private static final int KEY_BYTES = 32;
 
+  /// The maximum number of bytes by which an object is larger than its content.
+  static final int OVERHEAD_MAX = HEAD + NONCE + TAG + Integer.BYTES;
+
   private final @Nullable SecretKeySpec key;
   private final SecureRandom random = new SecureRandom();
 
@@ -47,7 +50,14 @@ final class Seal {
 
   byte[] close(String name, byte[] content) {
     int more = key == null ? 0 : NONCE + TAG;
-    ByteBuffer out = ByteBuffer.allocate(HEAD + more + content.length + Integer.BYTES);
+    byte[] object = new byte[HEAD + more + content.length + Integer.BYTES];
+    close(name, ByteBuffer.wrap(content), object);
+    return object;
+  }
+
+  /// Writes the object to the start of a buffer, and returns its length.
+  int close(String name, ByteBuffer content, byte[] buffer) {
+    ByteBuffer out = ByteBuffer.wrap(buffer);
     out.put((byte) FORMAT).put((byte) (key == null ? 0 : 1));
     if (key == null) {
       out.put(content);
@@ -56,12 +66,12 @@ final class Seal {
       random.nextBytes(nonce);
       out.put(nonce);
       try {
-        cipher(Cipher.ENCRYPT_MODE, name, out.array()).doFinal(ByteBuffer.wrap(content), out);
+        cipher(Cipher.ENCRYPT_MODE, name, buffer).doFinal(content, out);
       } catch (GeneralSecurityException e) {
         throw new IllegalStateException("AES-GCM is not available", e);
       }
     }
-    return out.putInt(checksum(name, out.array())).array();
+    return out.putInt(checksum(name, buffer, out.position())).position();
   }
 
   /// Verifies and decrypts an object, and returns its content.
@@ -69,7 +79,7 @@ final class Seal {
   /// @throws ProblemException `backup_damaged`, `backup_newer`, `backup_key`
   byte[] open(String name, byte[] object) {
     int end = object.length - Integer.BYTES;
-    if (end < HEAD || ByteBuffer.wrap(object).getInt(end) != checksum(name, object)) {
+    if (end < HEAD || ByteBuffer.wrap(object).getInt(end) != checksum(name, object, end)) {
       throw Archive.damaged(name + " has a checksum mismatch");
     }
     if (object[0] != FORMAT) {
@@ -107,10 +117,10 @@ final class Seal {
     return cipher;
   }
 
-  private static int checksum(String name, byte[] object) {
+  private static int checksum(String name, byte[] object, int end) {
     CRC32C sum = new CRC32C();
     sum.update(name.getBytes(UTF_8));
-    sum.update(object, 0, object.length - Integer.BYTES);
+    sum.update(object, 0, end);
     return (int) sum.getValue();
   }
 

@@ -42,6 +42,18 @@ class SealTest {
   }
 
   @Test
+  void aReusedBufferDoesNotAffectTheNextObject() {
+    for (Seal seal : List.of(PLAIN, KEYED)) {
+      byte[] buffer = new byte[CONTENT.length + Seal.OVERHEAD_MAX];
+      for (int length = CONTENT.length; length >= 0; length--) {
+        int end = seal.close("a/b", ByteBuffer.wrap(CONTENT, 0, length), buffer);
+        assertArrayEquals(
+            Arrays.copyOf(CONTENT, length), seal.open("a/b", Arrays.copyOf(buffer, end)));
+      }
+    }
+  }
+
+  @Test
   void aLaterFormatIsRefused() {
     CRC32C sum = new CRC32C();
     sum.update(new byte[] {'a', 2, 0});

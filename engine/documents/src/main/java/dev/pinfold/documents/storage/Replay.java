@@ -79,10 +79,16 @@ public final class Replay implements AutoCloseable {
     store.checkFiles(found);
   }
 
-  /// Verifies all files, and runs `afterTable` after each table file, for example to throttle the
-  /// reads.
-  public void checkFiles(Consumer<String> found, Runnable afterTable) {
-    store.checkFiles(found, afterTable);
+  /// Verifies all files of a copy without compacting it, and returns its last entry.
+  ///
+  /// @param found receives a description of each damaged file
+  /// @param afterTable runs after each table file, for example to throttle the reads
+  public static Envelope verify(
+      Path copy, StoreOptions options, Consumer<String> found, Runnable afterTable) {
+    try (Replay opened = new Replay(new Store(copy, options, 0, /* compacts= */ false))) {
+      opened.store.checkFiles(found, afterTable);
+      return opened.last;
+    }
   }
 
   /// Writes what was applied to tables, so that opening the copy does not apply it again.

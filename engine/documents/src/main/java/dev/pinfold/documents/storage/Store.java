@@ -104,6 +104,10 @@ public final class Store implements Tables, AutoCloseable {
   /// @param journalBytes of the journal to keep for readers, beyond what the database needs itself
   /// @throws ProblemException as the other
   public Store(Path directory, StoreOptions options, long journalBytes) {
+    this(directory, options, journalBytes, /* compacts= */ true);
+  }
+
+  Store(Path directory, StoreOptions options, long journalBytes, boolean compacts) {
     this.directory = directory;
     this.journalBytes = journalBytes;
     boolean opened = false;
@@ -114,6 +118,7 @@ public final class Store implements Tables, AutoCloseable {
       parts.push(() -> Trash.empty(directory));
       this.rocks = new RocksOptions(options, journalBytes);
       parts.push(rocks::close);
+      rocks.families().forEach(family -> family.getOptions().setDisableAutoCompactions(!compacts));
       List<ColumnFamilyHandle> handles = new ArrayList<>();
       this.db = RocksDB.open(rocks.database(), directory.toString(), rocks.families(), handles);
       parts.push(db::closeE);

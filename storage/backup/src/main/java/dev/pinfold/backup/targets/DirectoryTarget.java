@@ -39,15 +39,20 @@ public final class DirectoryTarget implements Target {
 
   @Override
   public void put(String name, byte[] bytes) throws IOException {
-    write(name, bytes, true);
+    put(name, bytes, bytes.length);
+  }
+
+  @Override
+  public void put(String name, byte[] buffer, int length) throws IOException {
+    write(name, buffer, length, true);
   }
 
   @Override
   public boolean putIfAbsent(String name, byte[] bytes) throws IOException {
-    return write(name, bytes, false);
+    return write(name, bytes, bytes.length, false);
   }
 
-  private boolean write(String name, byte[] bytes, boolean replace) throws IOException {
+  private boolean write(String name, byte[] bytes, int length, boolean replace) throws IOException {
     Path file = root.resolve(name);
     Path folder = Objects.requireNonNull(file.getParent());
     Path incoming = root.resolve(INCOMING).resolve(UUID.randomUUID().toString());
@@ -59,7 +64,7 @@ public final class DirectoryTarget implements Target {
     }
     try {
       try (FileOutputStream out = new FileOutputStream(incoming.toFile())) {
-        out.write(bytes);
+        out.write(bytes, 0, length);
         out.getFD().sync();
       }
       if (replace) {

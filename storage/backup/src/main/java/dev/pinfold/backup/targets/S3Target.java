@@ -3,6 +3,7 @@ package dev.pinfold.backup.targets;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.PemContext;
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
@@ -93,28 +95,36 @@ public final class S3Target implements Target {
 
   @Override
   public void put(String name, byte[] bytes) throws IOException {
+    put(name, bytes, bytes.length);
+  }
+
+  @Override
+  public void put(String name, byte[] buffer, int length) throws IOException {
     try {
-      put(name, bytes, null);
+      put(name, buffer, length, null);
     } catch (SdkException e) {
       throw failed(e);
     }
   }
 
-  private void put(String name, byte[] bytes, @Nullable String ifNoneMatch) {
+  private void put(String name, byte[] bytes, int length, @Nullable String ifNoneMatch)
+      throws IOException {
+    ContentStreamProvider content = () -> new ByteArrayInputStream(bytes, 0, length);
+    String md5 = Md5Utils.md5AsBase64(content.newStream());
     client.putObject(
         put ->
             put.bucket(bucket.name())
                 .key(bucket.prefix() + name)
-                .contentMD5(Md5Utils.md5AsBase64(bytes))
+                .contentMD5(md5)
                 .ifNoneMatch(ifNoneMatch),
-        RequestBody.fromBytes(bytes));
+        RequestBody.fromContentProvider(content, length, "application/octet-stream"));
   }
 
   /// @throws ProblemException `backup_target_unsuitable` if the store rejects the condition
   @Override
   public boolean putIfAbsent(String name, byte[] bytes) throws IOException {
     try {
-      put(name, bytes, "*");
+      put(name, bytes, bytes.length, "*");
       return true;
     } catch (SdkException e) {
       if (e instanceof S3Exception refusal

@@ -1,6 +1,7 @@
 package dev.pinfold.backup.targets;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,11 @@ public interface Target extends AutoCloseable {
 
   /// Stores an object, replacing any with the same name.
   void put(String name, byte[] bytes) throws IOException;
+
+  /// Stores the first `length` bytes of a buffer, which the caller may reuse afterwards.
+  default void put(String name, byte[] buffer, int length) throws IOException {
+    put(name, Arrays.copyOf(buffer, length));
+  }
 
   /// Stores an object unless one with the same name exists.
   ///
