@@ -33,6 +33,10 @@ final class IndexChooser {
   /// An entry that a request must have in an index of owner, values and time.
   private record Condition(String index, List<Object> values) {
 
+    static Condition of(PinStatus status) {
+      return new Condition(PinIndexes.BY_STATUS, List.of(status.number()));
+    }
+
     IndexScan scan(ReadView view, int owner) {
       return view.entries(DocumentPinStore.REQUESTS, index).equal(owner).equal(values.toArray());
     }
@@ -108,7 +112,7 @@ final class IndexChooser {
   }
 
   /// Counts up to `max` requests of a query that [#isDecidedByEntries].
-  static int count(ReadView view, RequestQuery query, int max) {
+  static int count(ReadView view, RequestQuery query, int max, StatusCounter counter) {
     Set<PinStatus> wanted = statuses(query);
     Set<PinStatus> others = EnumSet.complementOf(EnumSet.copyOf(wanted));
     List<IndexScan> required = scans(view, query, conditions(query));
@@ -122,8 +126,15 @@ final class IndexChooser {
               scans(view, query, ofStatuses(view, query.owner(), others)));
     }
     int count = 0;
-    for (IndexScan status : scans(view, query, ofStatuses(view, query.owner(), wanted))) {
-      count += status.count(max - count, required, List.of());
+    for (PinStatus status : wanted) {
+      long length = view.counter(CounterDeltas.requests(query.owner(), status));
+      if (length > 0 && count < max) {
+        IndexScan scan = inTime(Condition.of(status).scan(view, query.owner()), query);
+        count +=
+            length > max && required.isEmpty() && query.after() == null
+                ? counter.count(query.owner(), status.number(), scan, max - count)
+                : scan.count(max - count, required, List.of());
+      }
     }
     return count;
   }
@@ -158,7 +169,7 @@ final class IndexChooser {
     for (PinStatus status : statuses) {
       // The index may have to step over old entries of a status that no request has now.
       if (view.counter(CounterDeltas.requests(owner, status)) > 0) {
-        alternatives.add(new Condition(PinIndexes.BY_STATUS, List.of(status.number())));
+        alternatives.add(Condition.of(status));
       }
     }
     return alternatives;

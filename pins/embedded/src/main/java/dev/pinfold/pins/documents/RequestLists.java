@@ -54,6 +54,7 @@ final class RequestLists {
   private static final int COMMON = 10;
 
   private final Database database;
+  private final StatusCounter counter = new StatusCounter();
 
   RequestLists(Database database) {
     this.database = database;
@@ -130,7 +131,8 @@ final class RequestLists {
     }
     if (IndexChooser.isDecidedByEntries(query)) {
       try (ReadView view = database.readView()) {
-        int count = IndexChooser.count(view, query, max == Integer.MAX_VALUE ? max : max + 1);
+        int count =
+            IndexChooser.count(view, query, max == Integer.MAX_VALUE ? max : max + 1, counter);
         return new Tally(Math.min(count, max), count <= max);
       }
     }
