@@ -31,6 +31,11 @@ public final class EnduranceBenchmark {
   private static final int P99_MILLIS_MAX = 25;
   private static final double TREND_MAX = 1.1;
 
+  /// A run of two hours ages the store for twelve minutes, and measures the peak rate for four.
+  private static final int AGING_DIVISOR = 10;
+
+  private static final int PEAK_DIVISOR = 30;
+
   private final Options options;
   private final Plan plan;
   private final Report report;
@@ -105,22 +110,45 @@ public final class EnduranceBenchmark {
     report.note("warming up");
     // A lower rate leaves processor time to the compilers.
     generator.run(Schedule.fromNow(200, Duration.ofSeconds(plan.quick() ? 5 : 30)), () -> false);
-    double peak = peakRate();
-    if (given == null) {
-      peak = peakRate();
-      figure("peak rate, including background work", peak, "/s", null, "");
-    }
-    summarize(load(given == null ? peak / 2 : given));
+    burst();
+    summarize(load(given == null ? peakRate() / 2 : given));
     audit();
   }
 
-  /// Returns the highest rate at which the background work keeps up: the requests of a burst,
-  /// divided by the time until its backlogs are gone.
+  /// Returns the highest rate at which the background work keeps up, measured on an aged store.
+  ///
+  /// A freshly loaded store has no tombstones and nothing to compact, and most owners have no pins.
+  /// Its peak can be twice the rate that the server sustains later.
   private double peakRate() throws IOException, InterruptedException {
+    Duration run = MINUTE.multipliedBy(options.minutes());
+    if (!plan.quick()) {
+      report.note("aging the store");
+      rateOfBursts(run.dividedBy(AGING_DIVISOR));
+    }
+    report.note("measuring the peak rate");
+    double peak = rateOfBursts(run.dividedBy(PEAK_DIVISOR));
+    figure("peak rate, including background work", peak, "/s", null, "");
+    return peak;
+  }
+
+  /// Sends bursts for at least the given time, and returns the requests per second.
+  private double rateOfBursts(Duration time) throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    long requests = 0;
+    do {
+      requests += burst();
+    } while (System.nanoTime() - start < time.toNanos());
+    return requests * 1e9 / (System.nanoTime() - start);
+  }
+
+  /// Sends requests at full speed, waits until their backlogs are gone, and returns their number.
+  private long burst() throws IOException, InterruptedException {
     Schedule burst = Schedule.fromNow(0, Duration.ofSeconds(plan.quick() ? 15 : 45));
     long requests = generator.run(burst, () -> false);
     awaitBacklogs();
-    return requests * 1e9 / (System.nanoTime() - burst.start());
+    double rate = requests * 1e9 / (System.nanoTime() - burst.start());
+    report.note("burst: " + Report.print(rate) + " requests per second");
+    return requests;
   }
 
   private void awaitBacklogs() throws IOException, InterruptedException {
