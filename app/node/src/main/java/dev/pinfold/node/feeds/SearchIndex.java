@@ -36,8 +36,11 @@ import org.slf4j.LoggerFactory;
 public final class SearchIndex {
   private static final Logger LOG = LoggerFactory.getLogger(SearchIndex.class);
 
-  /// Below this number of requests, a scan takes only milliseconds.
+  /// A query that covers this many requests justifies building the index.
   private static final long INDEXED_FROM = 10_000;
+
+  /// An index that exists is faster than a scan of this many names.
+  private static final int USED_FROM = 1_000;
 
   /// A larger index needs so much disk space that the operator must enable it explicitly.
   private static final long UNASKED_MAX = 100_000_000;
@@ -90,7 +93,9 @@ public final class SearchIndex {
     if (mode == FeedsConfig.Index.NEVER) {
       return RequestIndex.NONE;
     }
-    RequestIndex index = new LuceneIndex(pins(store), INDEXED_FROM, () -> open(false));
+    RequestIndex index =
+        new LuceneIndex(
+            pins(store), () -> open == null ? INDEXED_FROM : USED_FROM, () -> open(false));
     store.mover().serving().use(index);
     return index;
   }

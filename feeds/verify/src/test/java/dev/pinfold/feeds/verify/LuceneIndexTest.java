@@ -17,6 +17,7 @@ import dev.pinfold.pins.move.Serving;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,19 @@ final class LuceneIndexTest extends WithPins {
     serving.use(index);
     assertNotNull(index.list(ANY, 3, null));
     assertEquals(second, serving.pins().requests(ANY, 3, first.next()));
+  }
+
+  @Test
+  void aLowerThresholdAppliesToTheNextQuery() throws Exception {
+    pins.change(300, 300);
+    Feed feed = feed(pins.source, sink);
+    feed.start(() -> false);
+    awaitCurrent(feed);
+    AtomicLong threshold = new AtomicLong(10_000);
+    index = new LuceneIndex(pins.source, threshold::get, () -> sink);
+    assertNull(index.list(ANY, 10, null));
+    threshold.set(1);
+    assertTrue(pins.assertAnswers(index, ANY) > 0);
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.lucene.index.LeafReaderContext;
@@ -30,13 +31,18 @@ public final class LuceneIndex implements RequestIndex {
   private static final System.Logger LOG = System.getLogger(LuceneIndex.class.getName());
 
   private final PinSource pins;
-  private final long least;
+  private final LongSupplier least;
   private final Supplier<@Nullable LuceneSink> sink;
   private final Seldom seldom = new Seldom();
 
-  /// @param least requests from which on an owner's lists are worth it
-  /// @param sink is asked only for lists that are; null if there is to be no index
+  /// Creates an index with a fixed threshold.
   public LuceneIndex(PinSource pins, long least, Supplier<@Nullable LuceneSink> sink) {
+    this(pins, () -> least, sink);
+  }
+
+  /// @param least the minimum number of requests that a query must cover to use the index
+  /// @param sink called only for such queries; returns null if there is no index
+  public LuceneIndex(PinSource pins, LongSupplier least, Supplier<@Nullable LuceneSink> sink) {
     this.pins = pins;
     this.least = least;
     this.sink = sink;
@@ -137,7 +143,7 @@ public final class LuceneIndex implements RequestIndex {
       return false;
     }
     if (query.owner() == RequestSearch.EVERYBODY) {
-      return pins.count() >= least;
+      return pins.count() >= least.getAsLong();
     }
     NameMatch name = query.name();
     boolean walks =
@@ -148,6 +154,6 @@ public final class LuceneIndex implements RequestIndex {
         && pins.store().requestCounts(query.owner()).values().stream()
                 .mapToLong(Long::longValue)
                 .sum()
-            >= least;
+            >= least.getAsLong();
   }
 }
