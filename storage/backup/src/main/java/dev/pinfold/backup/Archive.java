@@ -139,7 +139,7 @@ public final class Archive implements AutoCloseable {
 
   /// Stores an object without allocating memory for it.
   ///
-  /// @param buffer has room for the content and [Seal#OVERHEAD_MAX] more bytes
+  /// @param buffer must be at least [Seal#OVERHEAD_MAX] bytes longer than the content
   void put(String name, ByteBuffer content, byte[] buffer) {
     int length = seal.close(prefix + name, content, buffer);
     call(
