@@ -41,8 +41,9 @@ record BackupPart(Plan plan, PinSets sets, Report report) {
           seconds / plain,
           "times",
           Report.print(plain) + " s");
+      // The base backup can begin before the server is ready.
+      long begun = Instant.now().getEpochSecond();
       try (ServerProcess server = start(data, archive, "1s")) {
-        long begun = Instant.now().getEpochSecond() - 5;
         Scrape scrape = await(server, now -> now.value(BASE) >= begun);
         double sent = journal + scrape.value(BYTES);
         figure(
@@ -102,7 +103,7 @@ record BackupPart(Plan plan, PinSets sets, Report report) {
       while (server.scrape().pins() < based.pins() + pins / 100) {
         post(server, RATE, Duration.ofMillis(500));
       }
-      Settling.run(server, pins / 100, report);
+      Settling.first(server, pins / 100, report);
       Thread.sleep(2_000);
       return server.scrape().value(BYTES) - based.value(BYTES);
     }

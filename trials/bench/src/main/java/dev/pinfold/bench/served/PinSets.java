@@ -93,7 +93,7 @@ public final class PinSets {
       report.note("reporting the pins as pinned");
       try (ServerProcess server = ServerProcess.start(plan, set);
           SimulatedPeers _ = SimulatedPeers.idle(server)) {
-        Settling.run(server, pins, report);
+        Settling.all(server, pins, report);
       }
       mark(set, "settled");
     }

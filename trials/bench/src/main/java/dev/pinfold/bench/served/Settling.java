@@ -16,30 +16,47 @@ final class Settling {
 
   private static final JsonMapper JSON = new JsonMapper();
   private static final int PAGE = 1_000;
+  private static final int PEERS_PER_PIN = 2;
   static final int RARE = 100;
 
   private final int adminPort;
   private final long pins;
+  private final long limit;
   private final Report report;
-  private final AtomicLong told = new AtomicLong();
+  private final AtomicLong settledPlacements = new AtomicLong();
 
-  private Settling(int adminPort, long pins, Report report) {
+  private Settling(int adminPort, long pins, long limit, Report report) {
     this.adminPort = adminPort;
     this.pins = pins;
+    this.limit = limit;
     this.report = report;
   }
 
-  static void run(ServerProcess server, long pins, Report report)
+  /// Settles the whole store, which has about `pins` pins.
+  static void all(ServerProcess server, long pins, Report report)
       throws IOException, InterruptedException {
-    Settling settling = new Settling(server.adminPort(), pins, report);
-    Crew.run(PinLines.PEERS.size(), (peer, crew) -> settling.work(PinLines.PEERS.get(peer), crew));
+    new Settling(server.adminPort(), pins, Long.MAX_VALUE, report).run();
+  }
+
+  /// Settles the placements of `pins` pins, and at most one more page per peer.
+  static void first(ServerProcess server, long pins, Report report)
+      throws IOException, InterruptedException {
+    new Settling(server.adminPort(), pins, pins, report).run();
+  }
+
+  private void run() throws IOException, InterruptedException {
+    Crew.run(PinLines.PEERS.size(), (peer, crew) -> work(PinLines.PEERS.get(peer), crew));
+  }
+
+  private long settledPins() {
+    return settledPlacements.get() / PEERS_PER_PIN;
   }
 
   private void work(String peer, Crew crew) throws IOException {
     String path = "/v1/peers/" + peer;
     try (RawHttp http = new RawHttp(adminPort)) {
       String after = "";
-      while (after != null && !crew.hasFailed()) {
+      while (after != null && settledPins() < limit && !crew.hasFailed()) {
         List<String> lines =
             http.ask("GET", path + "/placements?max=" + PAGE + after, "", "")
                 .orThrow()
@@ -49,9 +66,8 @@ final class Settling {
         if (!held.isEmpty()) {
           http.ask("POST", path + "/drift", "", held).orThrow();
         }
-        // A pin has two peers.
-        report.progress(
-            "reported as pinned", Math.min(pins, told.addAndGet(lines.size() - 1) / 2), pins);
+        settledPlacements.addAndGet(lines.size() - 1);
+        report.progress("reported as pinned", Math.min(pins, settledPins()), pins);
         String next = JSON.readTree(lines.getLast()).path("next").textValue();
         after = next == null ? null : "&after=" + next;
       }
