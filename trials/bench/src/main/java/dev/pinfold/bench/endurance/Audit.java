@@ -122,6 +122,8 @@ final class Audit {
     ServerProcess.run(plan, "restore", "--from=" + archive, data.toString());
     int listed;
     try (ServerProcess server = ServerProcess.start(plan, data);
+        // Without heartbeats, the API soon shows the pins of the Kubo peer as queued.
+        SimulatedPeers _ = SimulatedPeers.idle(server, List.of(RealPeer.PEER));
         SimulatedPeers _ = SimulatedPeers.working(List.of(server), PinLines.PEERS, Duration.ZERO)) {
       listed = lists(List.of(server));
     }

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /// One thread calls [#step].
 final class RealPeer implements AutoCloseable {
 
-  private static final String PEER = "kubo";
+  static final String PEER = "kubo";
   private static final int BLOCKS = 1_000;
 
   private final Kubo kubo;

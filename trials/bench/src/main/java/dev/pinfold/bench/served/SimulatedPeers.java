@@ -35,7 +35,8 @@ public final class SimulatedPeers implements AutoCloseable {
     return idle(server, PinLines.PEERS);
   }
 
-  static SimulatedPeers idle(ServerProcess server, List<String> ids)
+  /// Starts peers that only send heartbeats.
+  public static SimulatedPeers idle(ServerProcess server, List<String> ids)
       throws IOException, InterruptedException {
     return new SimulatedPeers(List.of(server), ids);
   }
