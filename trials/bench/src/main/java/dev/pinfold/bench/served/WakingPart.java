@@ -14,6 +14,9 @@ final class WakingPart {
 
   private static final double PINS_A_SECOND = 100;
 
+  /// The server checks a peer's queue once more, a second after its last assignment.
+  private static final Duration TIME_UNTIL_IDLE = Duration.ofSeconds(2);
+
   private final Plan plan;
   private final Report report;
 
@@ -27,6 +30,7 @@ final class WakingPart {
     try (ServerProcess server = ServerProcess.start(plan, data);
         SimulatedPeers agents = SimulatedPeers.working(List.of(server), ids, Duration.ZERO)) {
       post(server);
+      Thread.sleep(TIME_UNTIL_IDLE);
       measure(server, agents, peers);
     }
     PinSets.delete(data);
@@ -50,6 +54,7 @@ final class WakingPart {
         Report.print(share) + " % of a core");
     long done = agents.assignments();
     post(server);
+    Thread.sleep(TIME_UNTIL_IDLE);
     done = agents.assignments() - done;
     report.figure(
         Part.WAKING,
