@@ -16,7 +16,6 @@ import dev.pinfold.documents.Replica;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -26,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Compares the copies of the data with the load generator's record, after the load has ended. Each
 /// comparison describes its differences, and returns the number of owners that have one.
@@ -120,11 +120,12 @@ final class Audit {
   /// Restores the latest state into a new directory, serves it, and compares that store.
   int backup(Path archive, Path data) throws IOException, InterruptedException {
     ServerProcess.run(plan, "restore", "--from=" + archive, data.toString());
+    List<String> peers = Stream.concat(PinLines.PEERS.stream(), Stream.of(RealPeer.PEER)).toList();
     int listed;
     try (ServerProcess server = ServerProcess.start(plan, data);
-        // Without heartbeats, the API soon shows the pins of the Kubo peer as queued.
-        SimulatedPeers _ = SimulatedPeers.idle(server, List.of(RealPeer.PEER));
-        SimulatedPeers _ = SimulatedPeers.working(List.of(server), PinLines.PEERS, Duration.ZERO)) {
+        // Without heartbeats, the API soon shows a peer's pins as queued. The peers do no work,
+        // because that would hide a pin that was wrongly restored as queued.
+        SimulatedPeers _ = SimulatedPeers.idle(server, peers)) {
       listed = lists(List.of(server));
     }
     return Math.max(listed, store(data));
