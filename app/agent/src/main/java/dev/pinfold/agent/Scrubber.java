@@ -87,6 +87,22 @@ final class Scrubber {
     return damaged.contains(cid);
   }
 
+  /// Hashes the local blocks of a replica, without a rate limit. Damage is remembered, and the
+  /// caller reports it to the server.
+  ///
+  /// @param recursive whether to read all blocks, or only the root
+  /// @return whether the blocks that were read are intact
+  boolean inspect(String cid, boolean recursive) throws InterruptedException {
+    if (blocks.check(cid, recursive, _ -> {}) != null) {
+      damaged.add(cid);
+      return false;
+    }
+    if (recursive) {
+      damaged.remove(cid);
+    }
+    return true;
+  }
+
   /// Forgets the damage of a replica that is no longer wanted.
   void forget(String cid) {
     damaged.remove(cid);
