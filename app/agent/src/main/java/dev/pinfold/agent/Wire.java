@@ -106,7 +106,8 @@ final class Wire {
         optionalText(node, "update_from"),
         node.path("owner").asInt(),
         Priority.of(node.path("priority").asText()).orElse(Priority.NORMAL),
-        node.path("bytes_max").asLong(WorkItem.UNLIMITED));
+        node.path("bytes_max").asLong(WorkItem.UNLIMITED),
+        node.path("check").asBoolean());
   }
 
   static ObjectNode encode(Acknowledgement acknowledgement) {

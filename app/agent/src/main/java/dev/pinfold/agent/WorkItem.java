@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param updateFrom a CID that the peer has pinned and that shares content with this one
 /// @param owner identifies the owner, for fair scheduling
 /// @param bytesMax the size above which the fetch must stop, or [#UNLIMITED]
+/// @param check whether to hash all blocks before the pin is acknowledged
 public record WorkItem(
     String cid,
     Action action,
@@ -24,7 +25,8 @@ public record WorkItem(
     @Nullable String updateFrom,
     int owner,
     Priority priority,
-    long bytesMax) {
+    long bytesMax,
+    boolean check) {
 
   public static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -39,7 +41,18 @@ public record WorkItem(
       @Nullable String updateFrom,
       int owner,
       Priority priority) {
-    this(cid, action, recursive, epoch, attempts, origins, updateFrom, owner, priority, UNLIMITED);
+    this(
+        cid,
+        action,
+        recursive,
+        epoch,
+        attempts,
+        origins,
+        updateFrom,
+        owner,
+        priority,
+        UNLIMITED,
+        false);
   }
 
   /// An item of normal priority whose owner is unknown.

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import dev.pinfold.pins.Confirmations;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -34,6 +35,7 @@ final class Candidates {
   private final List<Absence> absent;
   private final Consumer<List<Absence>> missing;
   private final Share root;
+  private final Confirmations confirmations;
 
   /// @param tags the tags to balance over, most important first
   /// @param alive the peers whose agent and daemon are up
@@ -45,12 +47,14 @@ final class Candidates {
       List<String> tags,
       Collection<String> everyone,
       Collection<Peer> alive,
+      Confirmations confirmations,
       Predicate<String> eligible,
       Predicate<String> kept,
       Function<String, AtomicLong> queue,
       Consumer<List<Absence>> missing) {
     this.everyone = everyone.stream().sorted().toList();
     this.kept = kept;
+    this.confirmations = confirmations;
     List<Peer> able = new ArrayList<>();
     for (Peer peer : alive) {
       this.alive.add(peer.id());
@@ -143,6 +147,10 @@ final class Candidates {
   /// All peers that are known, by id.
   List<String> everyone() {
     return everyone;
+  }
+
+  Confirmations confirmations() {
+    return confirmations;
   }
 
   boolean isKept(String peer) {

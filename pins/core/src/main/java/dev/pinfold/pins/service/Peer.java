@@ -52,7 +52,11 @@ public record Peer(
   }
 
   Peer seen(Instant now) {
+    return with(error, now, joined);
+  }
+
+  Peer with(String newError, Instant now, Instant first) {
     return new Peer(
-        id, name, ipfsId, ipfsAddresses, error, freeBytes, repoBytes, tags, version, now, joined);
+        id, name, ipfsId, ipfsAddresses, newError, freeBytes, repoBytes, tags, version, now, first);
   }
 }

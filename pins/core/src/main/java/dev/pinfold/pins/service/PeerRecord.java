@@ -12,22 +12,23 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes a peer, its agent's session and the start of its outage as a JSON registry record.
+/// Encodes a peer, its [HostState] and the start of its outage as a JSON registry record.
 final class PeerRecord {
 
   static final String SESSION = "session";
 
+  private static final String HOST = "host";
   private static final String DOWN_SINCE = "daemon_down_since";
   private static final JsonMapper JSON = new JsonMapper();
 
   private PeerRecord() {}
 
   /// @param downSince when the outage of the peer's daemon began; null if the daemon is up
-  static byte[] encode(Peer peer, String session, @Nullable Instant downSince) {
+  static byte[] encode(Peer peer, HostState host, @Nullable Instant downSince) {
     ObjectNode json =
         JSON.createObjectNode()
             .put("name", peer.name())
-            .put(SESSION, session)
+            .put(SESSION, host.session())
             .put("ipfs_id", peer.ipfsId())
             .put("error", peer.error())
             .put("free_bytes", peer.freeBytes())
@@ -38,6 +39,19 @@ final class PeerRecord {
     if (downSince != null) {
       json.put(DOWN_SINCE, downSince.toEpochMilli());
     }
+    ObjectNode state =
+        json.putObject(HOST)
+            .put("generation", host.generation())
+            .put("daemon_id", host.daemon().id())
+            .put("daemon_version", host.daemon().version())
+            .put("daemon_claimed", host.daemon().claimed().toEpochMilli())
+            .put("since", host.since().toEpochMilli())
+            .put("counted", host.counted())
+            .put("synced", host.synced().toEpochMilli());
+    Instant confirmed = host.confirmed();
+    if (confirmed != null) {
+      state.put("confirmed", confirmed.toEpochMilli());
+    }
     peer.ipfsAddresses().forEach(json.putArray("ipfs_addresses")::add);
     ObjectNode tags = json.putObject("tags");
     peer.tags().forEach(tags::put);
@@ -46,6 +60,27 @@ final class PeerRecord {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// Returns the state of a peer's host. In a record without one, no existing replica is confirmed.
+  static HostState host(Peer peer, byte[] json) {
+    JsonNode record = Owners.read(json);
+    JsonNode host = record.path(HOST);
+    return new HostState(
+        record.path(SESSION).asText(),
+        host.path("generation").asLong(HostState.LEGACY),
+        new HostState.Daemon(
+            host.path("daemon_id").asText(peer.ipfsId()),
+            host.path("daemon_version").asText(),
+            time(host, "daemon_claimed", peer.joined())),
+        time(host, "since", peer.seen()),
+        host.path("counted").asBoolean(true),
+        host.has("confirmed") ? Instant.ofEpochMilli(host.path("confirmed").asLong()) : null,
+        time(host, "synced", peer.seen().minus(HostState.WRITEBACK)));
+  }
+
+  private static Instant time(JsonNode json, String field, Instant otherwise) {
+    return Instant.ofEpochMilli(json.path(field).asLong(otherwise.toEpochMilli()));
   }
 
   static String session(byte[] json) {

@@ -6,6 +6,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Allocator;
+import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.service.Candidates.Absence;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +39,7 @@ public final class Peers {
   private static final String REMOVED = "removed-peers";
   private static final String AWAY = "awaited-peers";
   private static final String FULL = "awaited-room";
+  private static final String SHARED_DAEMON = "the daemon is already used by the peer ";
   private static final byte[] NOTHING = "{}".getBytes(StandardCharsets.UTF_8);
   private static final Duration KEEP_EVERY_MOST = Duration.ofMinutes(1);
 
@@ -61,8 +63,7 @@ public final class Peers {
   /// Since when peers could be heard without a gap.
   private volatile Instant started;
 
-  /// Session of each agent at its last heartbeat.
-  private final Map<String, String> sessions = new HashMap<>();
+  private final HostStates hosts = new HostStates();
 
   /// When the outage began, for each peer whose agent reports that its daemon is down.
   private final Map<String, Instant> downSince = new ConcurrentHashMap<>();
@@ -103,8 +104,8 @@ public final class Peers {
     } else {
       downSince.put(peer.id(), PeerRecord.downSince(record));
     }
+    hosts.put(peer.id(), PeerRecord.host(peer, record));
     peers.put(peer.id(), peer);
-    sessions.put(peer.id(), PeerRecord.session(record));
   }
 
   /// The server ran at least until the last heartbeat, and a peer alive then was persisted at most
@@ -138,9 +139,8 @@ public final class Peers {
     for (Peer peer : peers.values()) {
       if (peer.seen().isAfter(now)) {
         Peer heard = peer.seen(now);
-        String session = sessions.getOrDefault(peer.id(), "");
         peers.put(peer.id(), heard);
-        registry.put(PEERS, peer.id(), PeerRecord.encode(heard, session, downSince(heard)));
+        registry.put(PEERS, peer.id(), PeerRecord.encode(heard, hosts.of(heard), downSince(heard)));
       }
     }
     started = now;
@@ -186,7 +186,7 @@ public final class Peers {
   private void forget(String id) {
     peers.remove(id);
     kept.remove(id);
-    sessions.remove(id);
+    hosts.remove(id);
     queues.remove(id);
     downSince.remove(id);
   }
@@ -210,9 +210,20 @@ public final class Peers {
   /// @return whether the peer is new
   /// @throws ProblemException `too_many_peers`, `invalid_peer`, and `peer_removed` if the peer was
   ///     removed and its agent has not been started again since
-  public synchronized boolean heartbeat(Peer told, String session) {
+  public boolean heartbeat(Peer told, String session) {
+    return heartbeat(told, new HostReport(session, "", null));
+  }
+
+  synchronized boolean heartbeat(Peer told, HostReport report) {
     requireId(told.id());
     Instant now = clock.instant();
+    if (!nextState(told.seen(now), report).isEquivalent(hosts.of(told))) {
+      // Another server may have recorded this change, and started a confirmation for it.
+      byte[] record = registry.get(PEERS, told.id());
+      if (record != null) {
+        learn(told.id(), record);
+      }
+    }
     Peer before = peers.get(told.id());
     if (before == null && peers.size() >= PEERS_MAX) {
       throw new ProblemException(
@@ -223,21 +234,12 @@ public final class Peers {
               .with("allowed", PEERS_MAX));
     }
     if (before == null) {
-      comeBack(told.id(), session);
+      comeBack(told.id(), report.session());
     }
     Peer peer =
-        new Peer(
-            told.id(),
-            told.name(),
-            told.ipfsId(),
-            told.ipfsAddresses(),
-            told.error(),
-            told.freeBytes(),
-            told.repoBytes(),
-            told.tags(),
-            told.version(),
-            now,
-            before == null ? now : before.joined());
+        checkDaemon(told.with(told.error(), now, before == null ? now : before.joined()), report);
+    HostState previous = hosts.of(peer);
+    HostState state = nextState(peer, report);
     if (peer.error().isEmpty()) {
       downSince.remove(peer.id());
     } else {
@@ -245,6 +247,7 @@ public final class Peers {
       downSince.putIfAbsent(
           peer.id(), before == null || isAlive(before, now) ? now : heard(before));
     }
+    hosts.put(peer.id(), state);
     peers.put(peer.id(), peer);
     changes++;
     Instant last = kept.get(peer.id());
@@ -254,13 +257,59 @@ public final class Peers {
             && before.tags().equals(peer.tags())
             && before.ipfsId().equals(peer.ipfsId())
             && before.error().equals(peer.error())
-            && session.equals(sessions.get(peer.id()));
+            && state.isEquivalent(previous);
     if (!same || last == null || Duration.between(last, now).compareTo(keepEvery()) > 0) {
-      registry.put(PEERS, peer.id(), PeerRecord.encode(peer, session, downSince(peer)));
+      // If the write fails, the next heartbeat repeats it.
+      kept.remove(peer.id());
+      registry.put(PEERS, peer.id(), PeerRecord.encode(peer, state, downSince(peer)));
       kept.put(peer.id(), now);
-      sessions.put(peer.id(), session);
     }
     return before == null;
+  }
+
+  private HostState nextState(Peer peer, HostReport report) {
+    Peer before = peers.get(peer.id());
+    return hosts
+        .of(peer)
+        .next(peer, report, before != null && !isWell(before, peer.seen()), silence());
+  }
+
+  /// Marks a peer as down if its daemon belongs to another peer, because both have the same copies.
+  private Peer checkDaemon(Peer peer, HostReport report) {
+    Peer rival =
+        hosts.rival(
+            peer,
+            nextState(peer, report),
+            peers.values().stream().filter(other -> isWell(other, peer.seen())));
+    return rival == null
+        ? peer
+        : peer.with(
+            SHARED_DAEMON
+                + rival.id()
+                + "; correct this agent's --ipfs option, or stop it and remove its peer",
+            peer.seen(),
+            peer.joined());
+  }
+
+  /// Returns whether a peer is down because its daemon belongs to another peer.
+  public boolean sharesDaemon(String id) {
+    Peer peer = peers.get(id);
+    return peer != null && peer.error().startsWith(SHARED_DAEMON);
+  }
+
+  /// Returns the version of a peer's daemon, or an empty string if it is unknown.
+  public String daemonVersion(String id) {
+    Peer peer = peers.get(id);
+    return peer == null ? "" : hosts.of(peer).daemon().version();
+  }
+
+  /// Returns the replicas that the live peers have confirmed.
+  public Confirmations confirmations() {
+    return choice().candidates().confirmations();
+  }
+
+  HostState host(Peer peer) {
+    return hosts.of(peer);
   }
 
   static void requireId(String id) {
@@ -294,7 +343,7 @@ public final class Peers {
   public synchronized @Nullable Peer remove(String id) {
     Peer removed = peers.get(id);
     if (removed != null) {
-      String session = sessions.getOrDefault(id, "");
+      String session = hosts.of(removed).session();
       ObjectNode json = JSON.createObjectNode().put(PeerRecord.SESSION, session);
       registry.put(REMOVED, id, json.toString().getBytes(StandardCharsets.UTF_8));
       registry.remove(PEERS, id);
@@ -492,6 +541,7 @@ public final class Peers {
             settings.allocateBy(),
             keeping.keySet(),
             alive,
+            hosts.snapshot(alive, peer -> !peer.seen().plus(silence()).isBefore(now)),
             eligible,
             id -> keeping.getOrDefault(id, patient),
             this::queue,

@@ -8,6 +8,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Allocator.Demand;
+import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.service.Candidates.Absence;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,6 +38,7 @@ class BalancedAllocatorTest {
         tags,
         known,
         alive,
+        new Confirmations(Map.of()),
         _ -> true,
         kept::contains,
         id -> queues.computeIfAbsent(id, _ -> new AtomicLong()),

@@ -1,0 +1,77 @@
+package dev.pinfold.pins;
+
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// A snapshot of the replicas that the live peers have confirmed since their last outage.
+///
+/// A pinned placement records only what a daemon once reported. Its host may have lost the disk or
+/// unwritten blocks since then. Immutable.
+public final class Confirmations {
+
+  /// The state of a live peer. No two live peers have the same daemon.
+  ///
+  /// @param counted whether its replicas count for the health of pins
+  /// @param confirmed whether its agent has checked all replicas since the last outage
+  /// @param legacySince for an agent that cannot confirm all replicas, the end of the last outage;
+  ///     otherwise null
+  /// @param synced all replicas that were acknowledged before this time are on disk
+  public record Host(
+      boolean counted, boolean confirmed, @Nullable Instant legacySince, Instant synced) {}
+
+  private final Map<String, Host> hosts;
+  private final Set<String> counted;
+
+  /// @param hosts the live peers by id
+  public Confirmations(Map<String, Host> hosts) {
+    this.hosts = Map.copyOf(hosts);
+    this.counted =
+        hosts.entrySet().stream()
+            .filter(entry -> entry.getValue().counted())
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /// Returns the peers whose pinned placements count for the health of pins. A restart of an agent
+  /// without an outage does not change this set.
+  public Set<String> counted() {
+    return counted;
+  }
+
+  /// Returns whether a peer's agent and daemon are up.
+  public boolean isLive(String peer) {
+    return hosts.containsKey(peer);
+  }
+
+  /// Returns whether a peer is live and its agent is older than protocol version 3. Such an agent
+  /// confirms a replica only by completing an assignment.
+  public boolean isLegacy(String peer) {
+    Host host = hosts.get(peer);
+    return host != null && host.legacySince() != null;
+  }
+
+  /// Returns whether a placement is a replica that was confirmed after its host's last outage.
+  public boolean isConfirmed(String peer, @Nullable Placement placement) {
+    Host host = hosts.get(peer);
+    if (host == null || placement == null || placement.status() != PlacementStatus.PINNED) {
+      return false;
+    }
+    Instant since = host.legacySince();
+    return since == null ? host.confirmed() : !placement.assigned().isBefore(since);
+  }
+
+  /// Returns whether a live peer has written a replica to disk, and was still up after `decided`.
+  public boolean isDurable(String peer, Placement placement, Instant decided, Instant now) {
+    Host host = hosts.get(peer);
+    // An acknowledgement in the future was recorded by a clock that was later set back.
+    return host != null
+        && host.synced().isAfter(decided)
+        && (host.synced().isAfter(placement.observed())
+            || placement.observed().isAfter(now.plus(Placement.AHEAD_MAX)));
+  }
+}

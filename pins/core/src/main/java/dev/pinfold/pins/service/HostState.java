@@ -1,0 +1,136 @@
+package dev.pinfold.pins.service;
+
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.Confirmations;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Tracks whether a peer has confirmed its replicas. It is stored in the [PeerRecord].
+///
+/// @param generation see [HostReport.Progress]
+/// @param since the end of the last outage or restart; it identifies the confirmation that is due
+/// @param counted false from an outage until the agent has confirmed its replicas
+/// @param confirmed since when the peer's replicas can justify a release; null if they cannot
+/// @param synced all replicas that were acknowledged before this time are on disk
+record HostState(
+    String session,
+    long generation,
+    Daemon daemon,
+    Instant since,
+    boolean counted,
+    @Nullable Instant confirmed,
+    Instant synced) {
+
+  /// The generation of an agent that is older than protocol version 3.
+  static final long LEGACY = -1;
+
+  /// The time within which an operating system is assumed to write data to disk without a sync.
+  static final Duration WRITEBACK = Duration.ofMinutes(2);
+
+  /// A peer whose sync stalls for longer loses its confirmation, so that no unpin waits for it.
+  private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(10);
+
+  /// The last daemon that the agent has reached.
+  ///
+  /// @param claimed when the peer first reported this id
+  record Daemon(String id, String version, Instant claimed) {
+
+    Daemon next(String reportedId, String reportedVersion, Instant now) {
+      return reportedId.isEmpty()
+          ? this
+          : new Daemon(reportedId, reportedVersion, reportedId.equals(id) ? claimed : now);
+    }
+  }
+
+  /// Returns the state of a peer before its first heartbeat.
+  static HostState joining(Instant now) {
+    Instant time = now.truncatedTo(ChronoUnit.MILLIS);
+    return new HostState("", LEGACY, new Daemon("", "", time), time, true, null, time);
+  }
+
+  /// Returns the state after a heartbeat.
+  ///
+  /// @param peer the peer as of this heartbeat
+  /// @param interrupted whether the peer was unavailable before this heartbeat
+  /// @param silence the time without heartbeats after which a peer is unavailable
+  HostState next(Peer peer, HostReport report, boolean interrupted, Duration silence) {
+    Instant now = peer.seen().truncatedTo(ChronoUnit.MILLIS);
+    Daemon current = daemon.next(peer.ipfsId(), report.daemonVersion(), now);
+    if (!peer.error().isEmpty()) {
+      return new HostState(
+          report.session(), report.generation(), current, since, false, null, synced);
+    }
+    boolean outage = interrupted || (!daemon.id().isEmpty() && !daemon.id().equals(current.id()));
+    boolean restart =
+        outage
+            || !session.equals(report.session())
+            || generation != report.generation()
+            || since.isAfter(now.plus(Placement.AHEAD_MAX));
+    HostReport.Progress progress = report.confirmation();
+    boolean complete = progress == null || (!restart && progress.id() == since.toEpochMilli());
+    Instant onDisk = synced;
+    if (progress == null) {
+      onDisk = now.minus(WRITEBACK);
+    } else if (complete && progress.syncedMillis() > 0) {
+      onDisk = Instant.ofEpochMilli(Math.min(progress.syncedMillis(), now.toEpochMilli()));
+    }
+    Instant usable = null;
+    if (complete && onDisk.plus(SYNC_TIMEOUT).plus(silence).isAfter(now)) {
+      usable = restart || confirmed == null ? now : confirmed;
+    }
+    return new HostState(
+        report.session(),
+        report.generation(),
+        current,
+        restart ? now : since,
+        complete || (counted && !outage),
+        usable,
+        onDisk);
+  }
+
+  /// Returns whether the states differ at most in [#synced], which need not be stored at once.
+  boolean isEquivalent(HostState other) {
+    return other.equals(
+        new HostState(session, generation, daemon, since, counted, confirmed, other.synced));
+  }
+
+  /// @param heard false if the peer is only presumed to be alive, because the server has just
+  ///     started. No unpin relies on such a peer
+  Confirmations.Host snapshot(boolean heard) {
+    boolean legacy = generation == LEGACY;
+    Instant onDisk = legacy ? Instant.MAX : synced;
+    return new Confirmations.Host(
+        counted, confirmed != null, legacy ? since : null, heard ? onDisk : Instant.MIN);
+  }
+
+  /// Returns whether the agent must hash a placement's blocks before it confirms or acknowledges
+  /// it. Kubo pins local blocks without hashing them, and a power failure can leave them empty.
+  ///
+  /// @param joined the time of the peer's first heartbeat
+  boolean needsCheck(Pin pin, Placement placement, Instant joined) {
+    return generation != LEGACY
+        && switch (placement.status()) {
+          case PINNED -> confirmed == null && !placement.observed().isBefore(synced);
+          case QUEUED, PINNING, FAILED ->
+              placement.attempts() > 0
+                  || !placement.error().isEmpty()
+                  || (since.isAfter(joined) && placement.assigned().isBefore(since))
+                  || isLaterCopy(pin, placement);
+          case UNPIN_QUEUED, UNPINNING, UNPIN_FAILED -> false;
+        };
+  }
+
+  /// Returns whether a placement may replace another replica.
+  private static boolean isLaterCopy(Pin pin, Placement placement) {
+    return pin.allocations().size() > Math.max(0, pin.replicationMax())
+        || pin.placements().values().stream()
+            .anyMatch(
+                other ->
+                    other.status() == PlacementStatus.PINNED
+                        && other.observed().isBefore(placement.assigned()));
+  }
+}
