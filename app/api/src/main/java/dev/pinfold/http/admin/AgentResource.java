@@ -315,7 +315,7 @@ final class AgentResource {
             if (placement != null
                 && statuses.contains(placement.status())
                 && buckets.get(PinDigests.bucket(pin.cid()))) {
-              sink.item(Json.document(json -> placement(pin, placement, json)));
+              sink.item(Json.document(json -> placement(peer, pin, placement, json)));
             }
           }
           sink.item(
@@ -356,12 +356,13 @@ final class AgentResource {
     return statuses;
   }
 
-  private static void placement(Pin pin, Placement placement, JsonWriter json) {
+  private void placement(String peer, Pin pin, Placement placement, JsonWriter json) {
     json.beginObject().text("cid", pin.cid().toString()).text("status", word(placement.status()));
     if (pin.mode() == PinMode.DIRECT) {
       json.text("mode", pin.mode().word());
     }
-    if (placement.status() == PlacementStatus.PINNED && pin.size() == 0) {
+    if (placement.status() == PlacementStatus.PINNED
+        && work.sizeDisputes().needsMeasurement(pin, peer)) {
       json.number("measure", placement.epoch());
     }
     json.endObject();

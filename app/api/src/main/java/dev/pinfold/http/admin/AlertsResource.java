@@ -3,6 +3,7 @@ package dev.pinfold.http.admin;
 import dev.pinfold.base.Problem;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.json.Json;
+import dev.pinfold.model.Cid;
 import dev.pinfold.pins.move.MoveStatus;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.service.Peer;
@@ -30,6 +31,11 @@ record AlertsResource(
     alerts.addAll(ofParts.get());
     ofMove(alerts);
     ofPeers(alerts);
+    services
+        .work()
+        .sizeDisputes()
+        .suspects()
+        .forEach((peer, cids) -> alerts.add(disputed(peer, cids)));
     exchange.json(
         Json.document(
             json -> {
@@ -44,6 +50,15 @@ record AlertsResource(
               }
               json.endArray().endObject();
             }));
+  }
+
+  private static Alert disputed(String peer, List<Cid> cids) {
+    String more = cids.size() > 1 ? " and " + (cids.size() - 1) + " more" : "";
+    return new Alert(
+        "peers",
+        "size_disputed",
+        peer,
+        "its reported size is disputed for " + cids.getFirst() + more);
   }
 
   private void ofMove(List<Alert> alerts) {

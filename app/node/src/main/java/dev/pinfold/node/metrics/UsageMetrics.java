@@ -30,6 +30,10 @@ public final class UsageMetrics implements MultiCollector {
         "pinfold_byte_quota_rejections",
         "Requests, uploads and fetches that were rejected or stopped by a byte quota.",
         services.pins().byteQuotas().rejections());
+    scrape.gauge(
+        "pinfold_size_disputed_peers",
+        "Peers that have reported a size that other reports contradict.",
+        services.work().sizeDisputes().suspects().size());
     try {
       UsageCounters usage = services.store().usage();
       scrape.gauge(

@@ -27,6 +27,7 @@ public record Backend(String name, MovablePinStore pins, Registry registry)
           "former-owners",
           "byte-quotas",
           "quota-failures",
+          "size-disputes",
           "tokens",
           "enrollments",
           "publications",

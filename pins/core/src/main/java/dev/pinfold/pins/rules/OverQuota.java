@@ -1,10 +1,12 @@
 package dev.pinfold.pins.rules;
 
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command;
+import java.util.Collection;
 
 /// The failure of a pin whose content exceeds the byte quota of all its owners. It is recognized by
 /// the start of its error, so stores, exports and older versions treat it as any other failure.
@@ -12,6 +14,9 @@ public final class OverQuota {
 
   /// The start of the error. It is part of the agent protocol.
   private static final String PREFIX = "byte quota exceeded";
+
+  /// The error of a stopped fetch that the server does not accept as an exceeded quota.
+  public static final String OUTDATED = "the fetch stopped at a byte limit that no longer applies";
 
   private OverQuota() {}
 
@@ -40,7 +45,42 @@ public final class OverQuota {
 
   /// Returns whether the pin as a whole has failed for this reason.
   public static boolean hasFailed(Pin pin) {
-    return pin.status() == PinStatus.FAILED
-        && pin.placements().values().stream().anyMatch(OverQuota::hasFailed);
+    return pin.status() == PinStatus.FAILED && hasStopped(pin);
+  }
+
+  /// Returns whether any placement of a pin has failed because of a quota.
+  public static boolean hasStopped(Pin pin) {
+    return stopped(pin.placements().values()) > 0;
+  }
+
+  /// Returns whether a placement's peer can still report a size that fits.
+  public static boolean canRefute(Placement placement) {
+    return placement.status() == PlacementStatus.PINNED
+        || (placement.status().intent() == PinIntent.HELD && placement.due() != null);
+  }
+
+  /// Returns the status of a pin as [PinStatus#of(Collection, int, PinStatus)] does, except that an
+  /// exceeded quota needs two reports, whatever the replication factor. One report is enough if no
+  /// other peer can refute it.
+  public static PinStatus status(Collection<Placement> placements, int needed, PinStatus before) {
+    PinStatus status = PinStatus.of(placements, needed, before);
+    int stopped = stopped(placements);
+    if (stopped == 0 || status == PinStatus.PINNED) {
+      return status;
+    }
+    if (stopped > 1
+        || before == PinStatus.FAILED
+        || placements.stream().noneMatch(OverQuota::canRefute)) {
+      return PinStatus.FAILED;
+    }
+    return status == PinStatus.FAILED ? PinStatus.PINNING : status;
+  }
+
+  private static int stopped(Collection<Placement> placements) {
+    int count = 0;
+    for (Placement placement : placements) {
+      count += hasFailed(placement) ? 1 : 0;
+    }
+    return count;
   }
 }

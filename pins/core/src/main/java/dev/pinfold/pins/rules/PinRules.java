@@ -107,6 +107,9 @@ public final class PinRules {
 
   private Change acknowledge(
       @Nullable Pin pin, Command.Acknowledge told, Instant now, long version) {
+    if (pin != null && SizeRules.isVerdict(told)) {
+      return changedIfDifferent(pin, SizeRules.judged(pin, told, now, version));
+    }
     String peer = told.peer();
     Placement placement = pin == null ? null : pin.placements().get(peer);
     if (pin == null || placement == null) {
@@ -130,7 +133,11 @@ public final class PinRules {
     }
     String error = Texts.kept(told.error(), ERROR_CHARS_MAX);
     if (OverQuota.isReported(told) && status.intent() == PinIntent.HELD) {
-      return failOverQuota(pin, peer, error, now, version);
+      if (pin.size() == 0) {
+        return failOverQuota(pin, peer, placement, error, now, version);
+      }
+      // Another report has admitted the content since the quota was checked.
+      error = OverQuota.OUTDATED;
     }
     boolean known =
         switch (told.observation()) {
@@ -143,14 +150,7 @@ public final class PinRules {
         };
     if (known) {
       // Agents measure the size after they have reported the pin.
-      return told.observation() == Command.Observation.PINNED
-              && told.size() > 0
-              && told.size() != pin.size()
-          ? changed(
-              pin,
-              pin.withSize(told.size()).with(pin.placements(), pin.status(), now, version),
-              List.of())
-          : unchanged(pin);
+      return changedIfDifferent(pin, SizeRules.measured(pin, told, now, version));
     }
     SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
     List<PinEvent> events = new ArrayList<>(1);
@@ -172,22 +172,20 @@ public final class PinRules {
       }
     }
     Pin after = pin.with(placements, PlacementRules.status(pin, placements), now, version);
-    if (told.size() > 0) {
-      after = after.withSize(told.size());
+    after = SizeRules.measured(after, told, now, version);
+    if (OverQuota.hasStopped(after)) {
+      // A substitute would only fetch the same excess.
+      return changed(pin, after, events);
     }
     return changed(
         pin, PlacementRules.settle(after, told.allocator(), now, version, events), events);
   }
 
-  /// Fails the pin on all peers without a retry, because its size is the same everywhere.
+  /// Fails one peer's placement without a retry. The other peers check the size themselves.
   private static Change failOverQuota(
-      Pin pin, String peer, String error, Instant now, long version) {
+      Pin pin, String peer, Placement placement, String error, Instant now, long version) {
     SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
-    placements.replaceAll(
-        (_, placement) ->
-            placement.status().intent() == PinIntent.HELD
-                ? placement.failed(PlacementStatus.FAILED, error, now, null)
-                : placement);
+    placements.put(peer, placement.failed(PlacementStatus.FAILED, error, now, null));
     return changed(
         pin,
         pin.with(placements, PlacementRules.status(pin, placements), now, version),
@@ -264,6 +262,10 @@ public final class PinRules {
 
   private static Change unchanged(Pin pin) {
     return Change.nothing(pin, new Outcome.Done(pin, null, false));
+  }
+
+  private static Change changedIfDifferent(Pin before, Pin after) {
+    return after.equals(before) ? unchanged(before) : changed(before, after, List.of());
   }
 
   private static Change changed(Pin before, Pin after, List<PinEvent> events) {

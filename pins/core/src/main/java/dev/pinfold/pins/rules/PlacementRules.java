@@ -175,6 +175,6 @@ final class PlacementRules {
     if (pin.isSharded()) {
       return PinStatus.PINNED;
     }
-    return PinStatus.of(placements.values(), Math.max(1, pin.replicationMin()), pin.status());
+    return OverQuota.status(placements.values(), Math.max(1, pin.replicationMin()), pin.status());
   }
 }

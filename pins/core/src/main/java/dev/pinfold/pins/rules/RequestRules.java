@@ -84,9 +84,10 @@ final class RequestRules {
     // the pin failed for lack of quota.
     boolean newOrigins = !found.spec().origins().containsAll(spec.origins());
     Retry retry =
-        before == null && !newOrigins && !OverQuota.hasFailed(found) ? Retry.NONE : Retry.FAILED;
+        before == null && !newOrigins && !OverQuota.hasStopped(found) ? Retry.NONE : Retry.FAILED;
     if (pin != null && pin.mode() == PinMode.DIRECT && wanted.mode() == PinMode.RECURSIVE) {
-      // Peers have only the first block.
+      // Peers have only the first block, and have measured only that.
+      wanted = wanted.withSize(0);
       retry = Retry.ALL;
     }
     Pin after =

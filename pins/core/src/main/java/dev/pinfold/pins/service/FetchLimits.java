@@ -18,6 +18,7 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.OverQuota;
+import dev.pinfold.pins.rules.SizeRules;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,28 +26,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /// Enforces byte quotas on content whose size is learned while or after a peer fetches it.
 ///
 /// A fetch is limited to the largest remaining quota among the owners of the pin. When a peer
 /// reports a size, or stops at that limit, each owner's quota is checked:
 ///
-/// - If the content fits no request, the pin fails ([OverQuota]).
-/// - If it fits only some, the others are removed and recorded in [QuotaFailures], because all
-///   requests of a pin have the same status.
+/// - If the content fits no request, that peer's placement fails ([OverQuota]).
+/// - If it fits only some, and a second peer confirms that, the others are removed and recorded in
+///   [QuotaFailures], because all requests of a pin have the same status.
+///
+/// A pin with a size is admitted and is not checked again. [SizeDisputes] handles later reports.
 ///
 /// Thread-safe.
 final class FetchLimits {
-
-  private static final String OUTDATED = "the fetch stopped at a byte limit that no longer applies";
 
   private final PinService service;
   private final PinStore store;
   private final ByteQuotas quotas;
   private final AcknowledgementBatcher batcher;
+  private final SizeDisputes disputes;
 
-  FetchLimits(PinService service) {
+  FetchLimits(PinService service, SizeDisputes disputes) {
+    this.disputes = disputes;
     this.service = service;
     this.store = service.store();
     this.quotas = service.byteQuotas();
@@ -95,8 +97,7 @@ final class FetchLimits {
   /// @return one outcome per acknowledgement, in order
   List<Outcome> acknowledge(List<Acknowledge> reports) {
     boolean stopped = reports.stream().anyMatch(OverQuota::isReported);
-    List<Cid> sized =
-        reports.stream().filter(report -> report.size() > 0).map(Acknowledge::cid).toList();
+    List<Cid> sized = reports.stream().filter(FetchLimits::hasSize).map(Acknowledge::cid).toList();
     if (!stopped && (sized.isEmpty() || !quotas.areInUse())) {
       return applyUnlimited(reports);
     }
@@ -111,6 +112,18 @@ final class FetchLimits {
     return outcomes;
   }
 
+  /// The size in any other report is ignored.
+  private static boolean hasSize(Acknowledge report) {
+    return report.size() > 0
+        && (report.observation() == Observation.PINNED || OverQuota.isReported(report));
+  }
+
+  private void compare(Acknowledge report, Outcome outcome) {
+    if (hasSize(report) && outcome instanceof Outcome.Done(Pin after, _, _) && after != null) {
+      disputes.compare(report, after);
+    }
+  }
+
   private Map<Cid, Pin> pins(List<Cid> cids) {
     Map<Cid, Pin> pins = new HashMap<>();
     for (Pin pin : PinBatches.abridged(store, cids)) {
@@ -123,9 +136,14 @@ final class FetchLimits {
 
   /// Applies acknowledgements that no quota affects.
   private List<Outcome> applyUnlimited(List<Acknowledge> reports) {
-    return store.combinesAcknowledgements() && !reports.isEmpty()
-        ? batcher.apply(reports.stream().map(Submission::of).toList())
-        : apply(reports);
+    List<Outcome> outcomes =
+        store.combinesAcknowledgements() && !reports.isEmpty()
+            ? batcher.apply(reports.stream().map(Submission::of).toList())
+            : apply(reports);
+    for (int i = 0; i < outcomes.size(); i++) {
+      compare(reports.get(i), outcomes.get(i));
+    }
+    return outcomes;
   }
 
   private List<Outcome> apply(List<? extends Command> commands) {
@@ -138,17 +156,23 @@ final class FetchLimits {
     private final Set<Integer> exceeded = new HashSet<>();
     private final List<Command> retries = new ArrayList<>();
 
+    /// Pins that have lost their last recursive request, so the reported size no longer applies.
+    private final Set<Cid> narrowed = new HashSet<>();
+
     List<Outcome> run(List<Acknowledge> reports, Map<Cid, Pin> pins) {
       List<Acknowledge> decided = reports.stream().map(report -> decide(report, pins)).toList();
       List<Outcome> outcomes = new ArrayList<>(apply(decided));
       for (int i = 0; i < outcomes.size(); i++) {
         Acknowledge report = reports.get(i);
+        if (!narrowed.contains(report.cid())) {
+          compare(report, outcomes.get(i));
+        }
         if (OverQuota.isReported(decided.get(i))
             && outcomes.get(i) instanceof Outcome.Done(Pin after, _, _)
             && after != null) {
           Pin checked = Objects.requireNonNull(pins.get(report.cid()));
-          if (!after.requests().equals(checked.requests())) {
-            // A request arrived in the meantime, and its owner may have enough quota.
+          if (after.size() > 0 || !after.requests().equals(checked.requests())) {
+            // A size that fits, or a request whose owner may have enough quota, has arrived.
             retries.add(new Command.Recover(report.cid(), null));
           } else if (report.observation() == Observation.PINNED) {
             outcomes.set(i, new Outcome.Stale(PinIntent.RELEASED, report.epoch()));
@@ -164,34 +188,54 @@ final class FetchLimits {
     /// Returns the acknowledgement to apply in place of a peer's report.
     private Acknowledge decide(Acknowledge report, Map<Cid, Pin> pins) {
       Pin pin = pins.get(report.cid());
-      if (pin != null && report.size() > pin.size() && isCurrent(report, pin)) {
-        long more = report.size() - pin.size();
-        Set<Integer> limited = limitedOwners(pin);
-        Set<Integer> over =
-            limited.stream().filter(owner -> room(owner) < more).collect(Collectors.toSet());
-        exceeded.addAll(over);
+      boolean stopped = OverQuota.isReported(report);
+      if (pin == null || pin.size() > 0 || !hasSize(report) || !isCurrent(report, pin)) {
+        return stopped ? failed(report, OverQuota.OUTDATED) : report;
+      }
+      List<RequestRef> failing = exceeding(pin, report.size());
+      if (!failing.isEmpty()) {
+        List<RequestRef> confirmed = exceeding(pin, disputes.corroborate(pin, report));
+        boolean isConfirmed = confirmed.size() == failing.size();
         PinMode mode = pin.mode();
-        List<RequestRef> failing =
-            pin.requests().stream()
-                .filter(request -> needsAll(request, mode) && over.contains(request.owner()))
-                .toList();
-        if (failing.size() == pin.requests().size()) {
+        boolean fitsNone =
+            failing.size()
+                == pin.requests().stream().filter(request -> needsAll(request, mode)).count();
+        confirmed.forEach(request -> exceeded.add(request.owner()));
+        if (failing.size() == pin.requests().size() || (stopped && fitsNone && !isConfirmed)) {
           return failed(report, OverQuota.error(report.size()));
         }
-        failing.forEach(request -> remove(request.id(), report.size()));
-        if (!OverQuota.isReported(report)) {
-          limited.removeAll(over);
-          limited.forEach(owner -> remaining.put(owner, room(owner) - more));
-          pins.put(pin.cid(), pin.withSize(report.size()));
+        if (isConfirmed) {
+          failing.forEach(request -> remove(request.id(), report.size()));
+          if (pin.requests().stream().filter(request -> request.mode() == mode).count()
+              == failing.size()) {
+            narrowed.add(pin.cid());
+          }
+        } else if (!stopped) {
+          return withoutSize(report);
         }
       }
-      if (!OverQuota.isReported(report)) {
-        return report;
+      if (stopped) {
+        retries.add(
+            new Command.Recover(pin.cid(), OverQuota.hasStopped(pin) ? null : report.peer()));
+        return failed(report, OverQuota.OUTDATED);
       }
-      if (pin != null && isCurrent(report, pin)) {
-        retries.add(new Command.Recover(report.cid(), report.peer()));
+      if (SizeRules.isMeasurement(report)) {
+        Set<Integer> charged = limitedOwners(pin);
+        failing.forEach(request -> charged.remove(request.owner()));
+        charged.forEach(owner -> remaining.put(owner, room(owner) - report.size()));
+        pins.put(pin.cid(), pin.withSize(report.size()));
       }
-      return failed(report, OUTDATED);
+      return report;
+    }
+
+    /// Returns the requests whose owners cannot add this many bytes.
+    private List<RequestRef> exceeding(Pin pin, long bytes) {
+      Set<Integer> limited = limitedOwners(pin);
+      PinMode mode = pin.mode();
+      return pin.requests().stream()
+          .filter(request -> needsAll(request, mode) && limited.contains(request.owner()))
+          .filter(request -> room(request.owner()) < bytes)
+          .toList();
     }
 
     private long room(int owner) {
@@ -230,6 +274,17 @@ final class FetchLimits {
         report.epoch(),
         Observation.FAILED,
         error,
+        0,
+        report.allocator());
+  }
+
+  private static Acknowledge withoutSize(Acknowledge report) {
+    return new Acknowledge(
+        report.cid(),
+        report.peer(),
+        report.epoch(),
+        report.observation(),
+        "",
         0,
         report.allocator());
   }

@@ -34,6 +34,7 @@ public final class PeerWork {
   private final PinService service;
   private final Peers peers;
   private final Leases leases;
+  private final SizeDisputes sizeDisputes;
   private final FetchLimits fetchLimits;
   private final ServiceSettings settings;
   private final Sweeps sweeps;
@@ -61,7 +62,8 @@ public final class PeerWork {
     this.service = service;
     this.peers = peers;
     this.leases = new Leases(settings.lease());
-    this.fetchLimits = new FetchLimits(service);
+    this.sizeDisputes = new SizeDisputes(service, peers, clock);
+    this.fetchLimits = new FetchLimits(service, sizeDisputes);
     this.settings = settings;
     this.sweeps = sweeps;
     this.mark = mark;
@@ -166,6 +168,11 @@ public final class PeerWork {
   /// Returns the work item for a pin that was handed out to a peer.
   public Assignment assignment(String peer, Pin pin) {
     return Assignment.of(pin, peer, service.store(), peers);
+  }
+
+  /// Returns the pins whose peers report different sizes.
+  public SizeDisputes sizeDisputes() {
+    return sizeDisputes;
   }
 
   /// Returns the most bytes that a peer may fetch for a pin, or [ByteQuotas#UNLIMITED].

@@ -74,6 +74,7 @@ public record Services(
         audit::forget,
         sessions::forget,
         work.restoreMark()::step,
+        work.sizeDisputes()::step,
         departures::step,
         history::step);
   }

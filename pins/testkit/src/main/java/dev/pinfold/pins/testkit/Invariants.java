@@ -16,6 +16,7 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
+import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.usage.Usage;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -83,7 +84,8 @@ public final class Invariants {
           new TreeSet<>(pin.allocations()), held, () -> "the chosen are to hold it: " + pin);
     }
     int needed = Math.max(1, pin.replicationMin());
-    assertEquals(PinStatus.of(pin.placements().values(), needed, pin.status()), pin.status(), what);
+    assertEquals(
+        OverQuota.status(pin.placements().values(), needed, pin.status()), pin.status(), what);
   }
 
   private static @Nullable RequestId lead(List<RequestRef> refs) {

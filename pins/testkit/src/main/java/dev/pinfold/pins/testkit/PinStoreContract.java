@@ -109,6 +109,13 @@ public abstract class PinStoreContract {
   }
 
   @Nested
+  class Reports extends ReportsContract {
+    Reports() {
+      super(PinStoreContract.this);
+    }
+  }
+
+  @Nested
   class StoredBytes extends UsageContract {
     StoredBytes() {
       super(PinStoreContract.this);

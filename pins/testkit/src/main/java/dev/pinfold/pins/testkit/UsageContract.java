@@ -254,7 +254,7 @@ abstract class UsageContract extends ContractSection {
   }
 
   @Test
-  void aStoppedFetchFailsOnAllPeersUntilAnOwnerWithRoomAsks() {
+  void aFetchThatStopsOnAllPeersFailsUntilAnOwnerWithRoomAsks() {
     heartbeat("q");
     limit(alice, 100);
     RequestId id =
@@ -263,6 +263,10 @@ abstract class UsageContract extends ContractSection {
             .id();
     assertEquals(100, services.work().bytesMax(pin(A)));
     stopped(A, 150);
+    assertEquals(PlacementStatus.QUEUED, placement(A, "q").status());
+    long epoch = placement(A, "q").epoch();
+    acknowledge(
+        new Command.Acknowledge(A, "q", epoch, Observation.FAILED, "byte quota exceeded", 150));
     assertEquals(PinStatus.FAILED, request(id).status());
     assertEquals(OverQuota.error(150), placement(A, "q").error());
     assertEquals(List.of(), store.work("q", PinIntent.HELD, clock.instant().plusSeconds(HOUR), 9));
@@ -273,6 +277,8 @@ abstract class UsageContract extends ContractSection {
     assertEquals(PinStatus.QUEUED, request(other).status());
     assertEquals(ByteQuotas.UNLIMITED, services.work().bytesMax(pin(A)));
     pinned(A, 300);
+    acknowledge(
+        new Command.Acknowledge(A, "q", placement(A, "q").epoch(), Observation.PINNED, "", 300));
     assertEquals(PinStatus.PINNED, request(other).status());
     assertEquals(List.of(Usage.ZERO, new Usage(1, 300)), List.of(usage(alice), usage(bob)));
     QuotaFailures failures = services.pins().quotaFailures();

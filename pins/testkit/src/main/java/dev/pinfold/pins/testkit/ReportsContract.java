@@ -1,0 +1,329 @@
+package dev.pinfold.pins.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.ReadCache;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Peer;
+import dev.pinfold.pins.service.Quota;
+import dev.pinfold.pins.service.ServiceSettings;
+import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.service.Wish;
+import dev.pinfold.pins.service.Withdrawal;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Tests that a peer's wrong report affects only its own replica, and that quotas still apply.
+abstract class ReportsContract extends ContractSection {
+
+  private static final long SIZE = 1_000;
+  private static final long QUOTA = 1_000_000;
+  private static final long HUGE = 1_000_000_000_000L;
+  private static final List<String> PEERS = List.of("a", "b", "c");
+
+  private final MemoryRegistry registry = new MemoryRegistry();
+  private final List<String> live = new ArrayList<>(PEERS);
+  private Services services;
+  private Owner limited;
+  private Owner unlimited;
+  private int cids;
+  private Cid cid = Samples.v1(0);
+
+  ReportsContract(PinStoreContract contract) {
+    super(contract);
+  }
+
+  @BeforeEach
+  void createOwners() {
+    startServer();
+    limited = services.owners().create("limited", Quota.UNLIMITED);
+    unlimited = services.owners().create("unlimited", Quota.UNLIMITED);
+    services.pins().byteQuotas().set(limited, QUOTA);
+  }
+
+  /// Continues on a server with empty caches, as after a failover or behind a load balancer.
+  private void startServer() {
+    services =
+        Services.over(
+            store,
+            registry,
+            ReadCache.NONE,
+            ServiceSettings.DEFAULT,
+            Duration.ofDays(1),
+            clock,
+            new SecureRandom());
+    heartbeats();
+  }
+
+  private void heartbeats() {
+    for (String id : live) {
+      services
+          .work()
+          .heartbeat(
+              new Peer(id, id, id, List.of(), "", 100, 0, Map.of(), "1", START, START), "session");
+    }
+  }
+
+  private void pass(int seconds) {
+    for (int i = 0; i < seconds; i += 5) {
+      clock.advance(Duration.ofSeconds(5));
+      heartbeats();
+    }
+    services.housekeeping().round();
+  }
+
+  private static PinSpec on(int min, int max) {
+    return Samples.some(min, max).toBuilder().userAllocations(PEERS.subList(0, max)).build();
+  }
+
+  private RequestId want(Owner owner, PinSpec spec) {
+    return Objects.requireNonNull(services.pins().want(owner, Wish.of(cid, spec, false)).request())
+        .id();
+  }
+
+  private void report(String peer, Observation observation, String error, long size) {
+    long epoch = placement(cid, peer).epoch();
+    services
+        .work()
+        .acknowledge(List.of(new Command.Acknowledge(cid, peer, epoch, observation, error, size)));
+  }
+
+  private void pinned(String peer, long size) {
+    report(peer, Observation.PINNED, "", size);
+  }
+
+  private void stopped(String peer) {
+    report(peer, Observation.FAILED, "byte quota exceeded", HUGE);
+  }
+
+  private long billed(Owner owner) {
+    return store.usage().of(owner.number()).bytes();
+  }
+
+  private Set<String> suspects() {
+    return services.work().sizeDisputes().suspects().entrySet().stream()
+        .filter(entry -> entry.getValue().contains(cid))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  private Set<String> records() {
+    return registry.list("size-disputes", "", 10).keySet();
+  }
+
+  @Test
+  void wrongReportInAnyOrderIsOutvotedAndChangesNoOtherPlacement() {
+    List<Runnable> faults =
+        List.of(
+            () -> pinned("a", 1),
+            () -> pinned("a", 2 * SIZE),
+            () -> pinned("a", HUGE),
+            () -> pinned("a", Long.MAX_VALUE),
+            () -> stopped("a"));
+    for (String order : List.of("abc", "bac", "bca", "aabaca")) {
+      for (Runnable fault : faults) {
+        for (int variant = 0; variant < 4; variant++) {
+          outvote(order, fault, variant % 2 == 0, variant >= 2);
+        }
+      }
+    }
+  }
+
+  private void outvote(String order, Runnable fault, boolean shared, boolean newServers) {
+    cid = Samples.v1(++cids);
+    String what = "case " + cids + ", order " + order;
+    RequestId id = want(limited, on(3, 3));
+    if (shared) {
+      want(unlimited, on(3, 3));
+    }
+    for (int i = 0; i < order.length(); i++) {
+      if (newServers) {
+        startServer();
+      }
+      if (order.charAt(i) == 'a') {
+        Map<String, Placement> others = new TreeMap<>(pin(cid).placements().tailMap("b"));
+        fault.run();
+        assertEquals(others, pin(cid).placements().tailMap("b"), what);
+      } else {
+        pinned(order.substring(i, i + 1), SIZE);
+      }
+      assertNotEquals(PinStatus.FAILED, request(id).status(), what);
+    }
+    pass(5);
+    assertEquals(cids * SIZE, billed(limited), what);
+    assertEquals(Set.of("a"), suspects(), what);
+
+    pinned("a", SIZE);
+    pass(5);
+    assertEquals(PinStatus.PINNED, request(id).status(), what);
+    assertEquals(Set.of(), suspects(), what);
+    assertEquals(Set.of(), records(), what);
+  }
+
+  @Test
+  void agreeingReportsAndSizesOnOtherStatesWriteNoRecord() {
+    want(limited, on(2, 2));
+    report("a", Observation.PINNING, "", HUGE);
+    report("a", Observation.FAILED, "disk error", 7);
+    assertEquals(0, billed(limited));
+    pinned("b", 0);
+    pinned("a", SIZE);
+    long version = pin(cid).version();
+    pinned("b", SIZE);
+    assertEquals(version, pin(cid).version());
+    assertEquals(Set.of(), records());
+  }
+
+  @Test
+  void tieBillsTheLowerSizeAndNamesBothUntilAThirdPeerDecides() {
+    for (long wrong : List.of(1L, HUGE)) {
+      for (boolean first : List.of(true, false)) {
+        cid = Samples.v1(++cids);
+        want(unlimited, on(2, 2));
+        pinned("a", first ? wrong : SIZE);
+        pinned("b", SIZE);
+        pinned("a", wrong);
+        assertEquals(Math.min(wrong, SIZE), pin(cid).size());
+        assertEquals(Set.of("a", "b"), suspects());
+        want(unlimited, on(3, 3));
+        pinned("c", SIZE);
+        assertEquals(cids * SIZE, billed(unlimited));
+        assertEquals(Set.of("a"), suspects());
+      }
+    }
+  }
+
+  @Test
+  void onlyHolderCannotRaiseTheSizeOrFailAnAdmittedRequest() {
+    RequestId id = want(limited, on(1, 1));
+    pinned("a", SIZE);
+    stopped("a");
+    pinned("a", HUGE);
+    assertEquals(PinStatus.PINNED, request(id).status());
+    assertEquals(SIZE, billed(limited));
+    assertEquals(Set.of("a"), suspects());
+    pinned("a", 1);
+    assertEquals(Set.of("a"), suspects());
+    pinned("a", SIZE);
+    assertEquals(SIZE, billed(limited));
+    assertEquals(Set.of(), suspects());
+  }
+
+  @Test
+  void holderWithoutAReportIsAskedToMeasureAndUnpinClearsTheAlertOnAllServers() {
+    RequestId id = want(unlimited, on(3, 3));
+    pinned("c", 0);
+    pinned("a", HUGE);
+    pinned("b", SIZE);
+    pass(65);
+    assertTrue(Objects.requireNonNull(services.work().takeChecks("c")).all());
+    assertTrue(services.work().sizeDisputes().needsMeasurement(pin(cid), "c"));
+    pass(5);
+    assertNull(services.work().takeChecks("c"));
+    pinned("c", SIZE);
+    assertFalse(services.work().sizeDisputes().needsMeasurement(pin(cid), "c"));
+    assertEquals(SIZE, billed(unlimited));
+    assertEquals(Set.of("a"), suspects());
+
+    Services first = services;
+    startServer();
+    services.pins().release(unlimited, List.of(Withdrawal.of(cid, id))).getFirst().orThrow();
+    pass(5);
+    services = first;
+    pass(5);
+    assertEquals(Set.of(), suspects());
+  }
+
+  @Test
+  void excessFailsThePinWhileTheOtherPeerIsDownAndThatPeerCanRefuteIt() {
+    RequestId id = want(limited, on(1, 2));
+    live.remove("b");
+    stopped("a");
+    assertEquals(PinStatus.QUEUED, request(id).status());
+    pass((int) ServiceSettings.DEFAULT.heartbeat().toSeconds() * 4);
+    assertEquals(PinStatus.FAILED, request(id).status());
+    assertEquals(PlacementStatus.QUEUED, placement(cid, "b").status());
+
+    live.add("b");
+    pass(5);
+    pinned("b", SIZE);
+    assertEquals(PinStatus.PINNED, request(id).status());
+    assertEquals(PlacementStatus.QUEUED, placement(cid, "a").status());
+  }
+
+  @Test
+  void excessOnASharedPinRemovesTheRequestAfterTheSecondReport() {
+    RequestId id = want(limited, on(2, 2));
+    want(unlimited, on(2, 2));
+    pinned("a", HUGE);
+    assertNotNull(store.request(id));
+    startServer();
+    pinned("b", HUGE);
+    assertNull(store.request(id));
+    assertEquals(List.of(0L, HUGE), List.of(billed(limited), billed(unlimited)));
+    assertEquals(Set.of(), suspects());
+  }
+
+  @Test
+  void excessOnASharedPinIsBilledIfNoSecondPeerIsAvailable() {
+    RequestId id = want(limited, on(1, 2));
+    want(unlimited, on(1, 2));
+    live.remove("b");
+    pinned("a", HUGE);
+    pass((int) ServiceSettings.DEFAULT.heartbeat().toSeconds() * 4);
+    assertEquals(PinStatus.PINNED, request(id).status());
+    assertEquals(HUGE, billed(limited));
+  }
+
+  @Test
+  void lateSizesOfOlderAgentsFailAPinThatExceedsTheQuota() {
+    RequestId id = want(limited, on(3, 3));
+    PEERS.forEach(peer -> pinned(peer, 0));
+    PEERS.forEach(peer -> pinned(peer, HUGE));
+    pass(5);
+    assertEquals(PinStatus.FAILED, request(id).status());
+    assertEquals(0, billed(limited));
+    assertEquals(Set.of(), records());
+  }
+
+  @Test
+  void wideningADirectPinMeasuresItAgainAndChecksTheQuota() {
+    want(unlimited, on(2, 2).toBuilder().mode(PinMode.DIRECT).build());
+    List<String> both = List.of("a", "b");
+    both.forEach(peer -> pinned(peer, 10));
+    RequestId id = want(limited, on(2, 2));
+    both.forEach(this::stopped);
+    assertNull(store.request(id));
+    both.forEach(peer -> pinned(peer, 10));
+    assertEquals(PinStatus.PINNED, pin(cid).status());
+    assertEquals(10, billed(unlimited));
+
+    want(unlimited, on(2, 2));
+    both.forEach(peer -> pinned(peer, HUGE));
+    assertEquals(HUGE, billed(unlimited));
+    assertEquals(Set.of(), suspects());
+  }
+}
