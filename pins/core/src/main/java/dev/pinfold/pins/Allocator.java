@@ -5,13 +5,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Chooses the IPFS peers for one command. It must return the same result for the same input,
 /// because a store may call it again when it retries.
 public interface Allocator {
 
-  /// Peers for a pin with a replication factor: those that should hold it, and those of its peers
-  /// that keep it until enough others hold it.
+  /// Returns the peers that should hold a pin with a replication factor. Its other peers keep it
+  /// until the [#confirmations] justify their release.
   ///
   /// An implementation must override this method. The default exists for older implementations,
   /// which override [#allocate(List, int, int, List)] instead.
@@ -41,6 +42,12 @@ public interface Allocator {
   ///
   /// @throws dev.pinfold.base.ProblemException `too_many_peers_for_pin`
   List<String> everyone();
+
+  /// Returns the replicas that can justify the release of others. With null, which is the default,
+  /// every peer that [#allocate(Demand)] omits is scheduled to unpin.
+  default @Nullable Confirmations confirmations() {
+    return null;
+  }
 
   /// The demand of a pin.
   ///

@@ -80,7 +80,7 @@ final class AgentResource {
     String peer = PeersResource.id(exchange);
     Members body = Members.body(exchange);
     Heartbeat heartbeat = Heartbeat.read(peer, body, clock.instant());
-    Duration interval = work.heartbeat(heartbeat.peer(), heartbeat.session());
+    Duration interval = work.heartbeat(heartbeat.peer(), heartbeat.host());
     String collection = collections.heartbeat(peer, heartbeat.collection());
     // Agents of protocol version 1 neither run checks nor connect their daemons.
     Heartbeat.Swarm swarm = heartbeat.swarm();
@@ -93,8 +93,14 @@ final class AgentResource {
             json -> {
               json.beginObject().number("interval_ms", interval.toMillis());
               if (swarm != null) {
-                json.number("protocol", 2);
+                json.number("protocol", heartbeat.host().confirmation() == null ? 2 : 3);
                 neighbors(peers.mesh().neighbors(heartbeat.peer()), swarm.version(), json);
+              }
+              if (heartbeat.host().confirmation() != null) {
+                json.beginObject("confirmation")
+                    .number("id", work.confirmationId(peer))
+                    .number("time", clock.millis())
+                    .endObject();
               }
               if (checks != null) {
                 checks(checks, json);
@@ -165,12 +171,12 @@ final class AgentResource {
         sink -> {
           for (Pin pin : pins) {
             Assignment assignment = work.assignment(peer, pin);
-            sink.item(Json.document(json -> item(assignment, work.bytesMax(pin), json)));
+            sink.item(Json.document(json -> item(peer, assignment, work.bytesMax(pin), json)));
           }
         });
   }
 
-  private static void item(Assignment assignment, long bytesMax, JsonWriter json) {
+  private void item(String peer, Assignment assignment, long bytesMax, JsonWriter json) {
     Pin pin = assignment.pin();
     Placement placement = assignment.placement();
     boolean held = placement.status().intent() == PinIntent.HELD;
@@ -196,6 +202,9 @@ final class AgentResource {
       }
       if (bytesMax != ByteQuotas.UNLIMITED) {
         json.number("bytes_max", bytesMax);
+      }
+      if (work.needsCheck(peer, pin)) {
+        json.bool("check", true);
       }
       Cid from = pin.spec().pinUpdate();
       if (from != null) {
@@ -364,6 +373,9 @@ final class AgentResource {
     if (placement.status() == PlacementStatus.PINNED
         && work.sizeDisputes().needsMeasurement(pin, peer)) {
       json.number("measure", placement.epoch());
+    }
+    if (work.needsCheck(peer, pin)) {
+      json.bool("check", true);
     }
     json.endObject();
   }

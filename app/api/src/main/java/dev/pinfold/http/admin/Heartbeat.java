@@ -5,6 +5,7 @@ import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.pins.service.DaemonMesh;
 import dev.pinfold.pins.service.GarbageCollections.Outcome;
 import dev.pinfold.pins.service.GarbageCollections.Told;
+import dev.pinfold.pins.service.HostReport;
 import dev.pinfold.pins.service.Peer;
 import java.time.Instant;
 import java.util.List;
@@ -13,10 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A parsed heartbeat. Unknown fields are ignored, so that agents may be newer than the server.
 ///
-/// @param session changes with each start of the agent
 /// @param collection the last garbage collection that the agent started; null if there was none
 /// @param swarm null for an agent of protocol version 1
-record Heartbeat(Peer peer, String session, @Nullable Told collection, @Nullable Swarm swarm) {
+record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, @Nullable Swarm swarm) {
 
   /// @param version the version of the neighbor list that the agent has
   /// @param connected the IPFS peer ids of the neighbors that its daemon is connected to
@@ -52,11 +52,27 @@ record Heartbeat(Peer peer, String session, @Nullable Told collection, @Nullable
             body.text("agent_version", "", VERSION_CHARS_MAX),
             now,
             now);
+    String version = ipfs.text("version", "", Integer.MAX_VALUE);
     return new Heartbeat(
         peer,
-        body.required("session", NAME_CHARS_MAX),
+        new HostReport(
+            body.required("session", NAME_CHARS_MAX),
+            version.substring(0, Math.min(VERSION_CHARS_MAX, version.length())),
+            confirmation(body.object())),
         collection(body.object()),
         swarm(body.object()));
+  }
+
+  private static HostReport.@Nullable Progress confirmation(JsonObject body) {
+    JsonValue value = body.optional("confirmation");
+    if (value == null) {
+      return null;
+    }
+    Members fields = Members.of(value.asObject());
+    return new HostReport.Progress(
+        fields.number("generation", 0, 0, Long.MAX_VALUE),
+        fields.number("id", 0, 0, Long.MAX_VALUE),
+        fields.number("synced", 0, 0, Long.MAX_VALUE));
   }
 
   private static @Nullable Swarm swarm(JsonObject body) {

@@ -6,6 +6,7 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Allocator;
+import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.PinEvent;
 import java.time.Instant;
 import java.util.Collection;
@@ -16,10 +17,14 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Assigns a pin to the peers that its requests need and schedules an unpin on all other peers.
 final class PlacementRules {
+
+  /// The start of the error of a failed repair. It is part of the agent protocol.
+  private static final String DAMAGED = "the replica is damaged";
 
   private PlacementRules() {}
 
@@ -47,33 +52,31 @@ final class PlacementRules {
       Instant now,
       long version,
       List<PinEvent> events) {
-    int min = pin.replicationMin();
-    int max = pin.replicationMax();
+    Collection<String> reconfirmed = List.of();
     List<String> allocations = List.of();
     Collection<String> wanted = List.of();
     if (pin.isSharded()) {
       allocations = nominalAllocations(pin, allocator);
     } else if (!pin.isReleased()) {
-      if (min < 0 || max < 0) {
+      if (pin.replicationMin() < 0 || pin.replicationMax() < 0) {
         wanted = allocator.everyone();
       } else {
-        allocations =
-            allocator.allocate(
-                new Allocator.Demand(
-                    current(pin),
-                    retry == Retry.ALL ? Set.of() : peers(pin, PlacementRules::isPinned),
-                    retry == Retry.NONE ? peers(pin, PlacementRules::isGivenUp) : Set.of(),
-                    Math.max(1, min),
-                    Math.max(1, max),
-                    preferred,
-                    strict));
+        Allocation allocation =
+            allocate(
+                retry == Retry.ALL ? requeued(pin, now, version) : pin,
+                allocator,
+                preferred,
+                strict,
+                retry);
+        allocations = allocation.peers();
+        reconfirmed = allocation.reconfirmed();
         wanted = allocations;
       }
     }
     SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
     for (String peer : wanted) {
       Placement old = placements.get(peer);
-      if (old == null || isAssignedAgain(old.status(), retry)) {
+      if (old == null || isAssignedAgain(old.status(), retry) || reconfirmed.contains(peer)) {
         placements.put(peer, Placement.assigned(PlacementStatus.QUEUED, version, now));
         events.add(PinEvent.on(peer, PinEvent.Kind.ASSIGNED, "", now));
       }
@@ -87,6 +90,54 @@ final class PlacementRules {
       }
     }
     return pin.withAllocations(allocations).with(placements, status(pin, placements), now, version);
+  }
+
+  /// @param peers the chosen peers, followed by the surplus ones that cannot be released yet
+  /// @param reconfirmed see [SurplusRule#toReconfirm]
+  private record Allocation(List<String> peers, List<String> reconfirmed) {}
+
+  private static Allocation allocate(
+      Pin pin, Allocator allocator, List<String> preferred, boolean strict, Retry retry) {
+    Confirmations confirmations = pin.placements().isEmpty() ? null : allocator.confirmations();
+    List<String> current = current(pin);
+    int max = Math.max(1, pin.replicationMax());
+    if (confirmations != null) {
+      current = union(current, SurplusRule.reclaimed(pin, confirmations));
+      if (current.size() > max) {
+        current = union(SurplusRule.confirmed(pin, current, confirmations), current);
+      }
+    }
+    List<String> chosen =
+        allocator.allocate(
+            new Allocator.Demand(
+                current,
+                peers(pin, PlacementRules::isPinned),
+                retry == Retry.NONE ? peers(pin, PlacementRules::needsSubstitute) : Set.of(),
+                Math.max(1, pin.replicationMin()),
+                max,
+                preferred,
+                strict));
+    if (confirmations == null) {
+      return new Allocation(chosen, List.of());
+    }
+    List<String> retained = SurplusRule.retained(pin, current, chosen, confirmations);
+    return new Allocation(
+        union(chosen, retained),
+        retained.isEmpty() ? List.of() : SurplusRule.toReconfirm(pin, chosen, confirmations));
+  }
+
+  private static List<String> union(List<String> first, List<String> second) {
+    return second.isEmpty()
+        ? first
+        : Stream.concat(first.stream(), second.stream()).distinct().toList();
+  }
+
+  /// Returns the pin without replicas, for an allocation after its mode was widened.
+  private static Pin requeued(Pin pin, Instant now, long version) {
+    SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
+    placements.replaceAll(
+        (_, old) -> isPinned(old) ? Placement.assigned(PlacementStatus.QUEUED, version, now) : old);
+    return pin.with(placements, pin.status(), now, version);
   }
 
   /// Returns the allocations to show for the root of sharded content, which no peer stores. They
@@ -123,14 +174,14 @@ final class PlacementRules {
         };
   }
 
-  /// Reallocates a pin if a peer has used up its attempts or the pin has too many peers.
+  /// Reallocates a pin if a peer needs a substitute or the pin has too many peers.
   static Pin settle(
       Pin pin, @Nullable Allocator allocator, Instant now, long version, List<PinEvent> events) {
     if (allocator == null
         || pin.isReleased()
         || pin.replicationMin() < 0
         || (pin.allocations().size() <= pin.replicationMax()
-            && pin.placements().values().stream().noneMatch(PlacementRules::isGivenUp))) {
+            && pin.placements().values().stream().noneMatch(PlacementRules::needsSubstitute))) {
       return pin;
     }
     List<String> preferred = pin.spec().userAllocations();
@@ -165,8 +216,10 @@ final class PlacementRules {
     return placement.status() == PlacementStatus.PINNED;
   }
 
-  private static boolean isGivenUp(Placement placement) {
-    return placement.status() == PlacementStatus.FAILED && placement.due() == null;
+  /// Returns whether a peer has used up its attempts, or cannot repair its replica in place.
+  private static boolean needsSubstitute(Placement placement) {
+    return placement.status() == PlacementStatus.FAILED
+        && (placement.due() == null || placement.error().startsWith(DAMAGED));
   }
 
   /// The status of a pin as a whole, with these placements. One that all peers should hold needs

@@ -2,6 +2,7 @@ package dev.pinfold.pins.service;
 
 import dev.pinfold.model.Cid;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 final class Arrivals {
 
+  private static final Duration SYNC_REQUEST_INTERVAL = Duration.ofMillis(900);
+
   private final Map<String, Mailbox> peers = new ConcurrentHashMap<>();
   private volatile boolean ended;
 
@@ -19,6 +22,7 @@ final class Arrivals {
   private static final class Mailbox {
     private long count;
     private boolean heartbeatWanted;
+    private Instant syncRequested = Instant.EPOCH;
 
     /// Null until the peer's agent has asked this server for fairly queued work.
     private volatile @Nullable RecentWork recent;
@@ -79,6 +83,19 @@ final class Arrivals {
     synchronized (mailbox) {
       mailbox.heartbeatWanted = true;
       mailbox.wake();
+    }
+  }
+
+  /// Requests a heartbeat, which reports the peer's last sync. The rate is limited, because peers
+  /// that wait for each other would otherwise wake each other continuously.
+  void requestSync(String peer, Instant now) {
+    Mailbox mailbox = of(peer);
+    synchronized (mailbox) {
+      if (Duration.between(mailbox.syncRequested, now).abs().compareTo(SYNC_REQUEST_INTERVAL)
+          >= 0) {
+        mailbox.syncRequested = now;
+        requestHeartbeat(peer);
+      }
     }
   }
 

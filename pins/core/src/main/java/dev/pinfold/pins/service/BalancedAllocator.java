@@ -3,6 +3,7 @@ package dev.pinfold.pins.service;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Allocator;
+import dev.pinfold.pins.Confirmations;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -17,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// 1. Lost peers count towards the maximum while the remaining peers meet the minimum. Below the
 ///    minimum, other peers take over.
-/// 2. Lost peers stay allocated, so they still have their copies when they return.
+/// 2. Lost peers stay allocated, so they still have their copies when they return. They are listed
+///    last, so that their substitutes remain the first choices.
 /// 3. A peer that has used up its attempts is replaced, at most as often as the maximum factor.
-/// 4. If a pin has too many peers, the surplus ones unpin after all first choices hold the pin.
+/// 4. Surplus peers are omitted. [dev.pinfold.pins.rules.SurplusRule] decides when they unpin.
 ///
 /// An instance serves one command. Thread-safe.
 final class BalancedAllocator implements Allocator {
@@ -59,6 +61,11 @@ final class BalancedAllocator implements Allocator {
   }
 
   @Override
+  public Confirmations confirmations() {
+    return candidates.confirmations();
+  }
+
+  @Override
   public List<String> allocate(Demand demand) {
     List<String> current = demand.current();
     List<String> present = new ArrayList<>();
@@ -81,11 +88,10 @@ final class BalancedAllocator implements Allocator {
     if (demand.strict() && chosen.size() + counted < demand.min()) {
       throw notEnough(demand, present.size());
     }
-    List<String> ordered = ordered(demand, chosen);
-    if (ordered.size() != demand.max() || present.size() < demand.min()) {
+    if (chosen.size() + counted < demand.max()) {
       candidates.missAbsent();
     }
-    return ordered;
+    return ordered(demand, chosen);
   }
 
   /// Preferred peers, then those that hold the pin, then its others.
@@ -139,31 +145,21 @@ final class BalancedAllocator implements Allocator {
     }
   }
 
-  /// The chosen peers with those of the others that keep the pin for now, the first choice first.
+  /// Returns the chosen peers, the first choice first, and then the lost ones.
   private List<String> ordered(Demand demand, Set<String> chosen) {
     if (demand.preferred().isEmpty() && demand.current().isEmpty()) {
       return List.copyOf(chosen);
     }
-    int lacking = demand.max();
-    for (String peer : chosen) {
-      lacking -= demand.pinned().contains(peer) && candidates.isAlive(peer) ? 1 : 0;
-    }
+
     Set<String> ordered = new LinkedHashSet<>();
     for (String peer : demand.preferred()) {
       if (chosen.contains(peer)) {
         ordered.add(peer);
       }
     }
-    for (String peer : demand.current()) {
-      if (chosen.contains(peer) || !candidates.isKept(peer)) {
-        ordered.add(peer);
-      } else if (lacking > 0
-          && (demand.pinned().contains(peer) || demand.failed().contains(peer))) {
-        ordered.add(peer);
-        lacking -= demand.pinned().contains(peer) && candidates.isAlive(peer) ? 1 : 0;
-      }
-    }
+    demand.current().stream().filter(chosen::contains).forEach(ordered::add);
     ordered.addAll(chosen);
+    demand.current().stream().filter(peer -> !candidates.isKept(peer)).forEach(ordered::add);
     return List.copyOf(ordered);
   }
 

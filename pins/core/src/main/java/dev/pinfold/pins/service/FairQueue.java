@@ -58,7 +58,7 @@ final class FairQueue {
   /// @param turn see [Leases#turn]
   /// @param perGroup the maximum number of leases of one group
   /// @param unpins whether unpins may be handed out
-  record Poll(long turn, int max, int perGroup, boolean unpins, Instant now) {}
+  record Poll(long turn, int max, int perGroup, boolean unpins, UnpinGate gate, Instant now) {}
 
   private final String peer;
   private final PinStore store;
@@ -190,6 +190,7 @@ final class FairQueue {
   private void take(Pin pin, WorkGroup group, boolean again, Poll poll, List<Pin> selected) {
     if (selected.size() < poll.max()
         && free(group, poll) > 0
+        && poll.gate().admits(pin)
         && leases.take(peer, poll.turn(), pin, group, again, poll.now())) {
       selected.add(pin);
       if (leases.count(peer, group) >= poll.perGroup()) {

@@ -5,10 +5,12 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.Placement;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.rules.SurplusRule;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the agents: leases work to their peers and records the results.
@@ -81,14 +84,38 @@ public final class PeerWork {
   /// @return the heartbeat interval
   /// @throws ProblemException see [Peers#heartbeat(Peer, String)]
   public Duration heartbeat(Peer told, String session) {
-    if (peers.heartbeat(told, session)) {
+    return heartbeat(told, new HostReport(session, "", null));
+  }
+
+  /// Records a heartbeat with the agent's progress in confirming its replicas.
+  ///
+  /// @return the heartbeat interval
+  /// @throws ProblemException see [Peers#heartbeat(Peer, String)]
+  public Duration heartbeat(Peer told, HostReport report) {
+    if (peers.heartbeat(told, report)) {
       sweeps.joined(told.id());
     }
     FairQueue queue = queues.get(told.id());
-    if (leases.session(told.id(), session) && queue != null) {
+    // An agent drops its waiting unpins when its daemon restarts, which starts a new generation.
+    if (leases.session(told.id(), report.session() + " " + report.generation()) && queue != null) {
       queue.rereadHead();
     }
     return settings.heartbeat();
+  }
+
+  /// Returns the id of the confirmation that a peer has to complete, or 0 while it is down.
+  public long confirmationId(String peer) {
+    Peer known = peers.find(peer);
+    return known == null || !known.error().isEmpty() ? 0 : peers.host(known).since().toEpochMilli();
+  }
+
+  /// Returns whether a peer must hash the blocks of a pin before it reports the pin as stored.
+  public boolean needsCheck(String peer, Pin pin) {
+    Peer known = peers.find(peer);
+    Placement placement = pin.placements().get(peer);
+    return known != null
+        && placement != null
+        && peers.host(known).needsCheck(pin, placement, known.joined());
   }
 
   /// Removes and returns the checks that [PinRecovery] has requested from a peer; null if there are
@@ -137,9 +164,11 @@ public final class PeerWork {
       if (!leases.isCurrent(peer, turn) || service.arrivals().takeHeartbeatRequest(peer)) {
         return List.of();
       }
+      Instant now = clock.instant();
+      UnpinGate gate = new UnpinGate(service, peers, peer, now);
       List<Pin> work =
-          queue.select(
-              new FairQueue.Poll(turn, wanted, perGroup, !mark.holdsUnpins(), clock.instant()));
+          queue.select(new FairQueue.Poll(turn, wanted, perGroup, !mark.holdsUnpins(), gate, now));
+      gate.finish();
       if (!work.isEmpty()) {
         return work;
       }
@@ -199,6 +228,7 @@ public final class PeerWork {
 
   /// Wakes all waiting agents, because the new store may receive work without notifying them.
   public void storeSwitched() {
+    sweeps.storeSwitched();
     queues.values().forEach(FairQueue::rereadHead);
     service.arrivals().arriveForAll();
   }
@@ -218,6 +248,9 @@ public final class PeerWork {
           service.store().work(peer, PinIntent.RELEASED, now, leased + Math.max(1, max / 4)));
     }
     candidates.addAll(service.store().work(peer, PinIntent.HELD, now, leased + max));
+    UnpinGate gate = new UnpinGate(service, peers, peer, now);
+    candidates.removeIf(pin -> !gate.admits(pin));
+    gate.finish();
     return leases.take(peer, turn, candidates, max, now);
   }
 
@@ -246,15 +279,30 @@ public final class PeerWork {
         .filter(this::canUnblock)
         .forEach(roomy::add);
     service.arrivals().arrive(roomy);
-    return mark.holdsUnpins() ? outcomes.stream().map(PeerWork::withoutUnpin).toList() : outcomes;
+    return IntStream.range(0, told.size())
+        .mapToObj(i -> withoutUnsafeUnpin(told.get(i), outcomes.get(i)))
+        .toList();
   }
 
-  /// Removes an unpin from a stale outcome, which the agent would execute immediately. Epoch 0
-  /// means no action.
-  private static Outcome withoutUnpin(Outcome outcome) {
-    return outcome instanceof Outcome.Stale(PinIntent now, _) && now == PinIntent.RELEASED
-        ? new Outcome.Stale(now, 0)
-        : outcome;
+  /// Removes an unpin from a stale outcome, which the agent would execute immediately, if unpins
+  /// are
+  /// suspended or it has to pass the [UnpinGate]. Epoch 0 means no action.
+  private Outcome withoutUnsafeUnpin(Command.Acknowledge report, Outcome outcome) {
+    if (!(outcome instanceof Outcome.Stale(PinIntent now, long epoch))
+        || now != PinIntent.RELEASED
+        || epoch == 0) {
+      return outcome;
+    }
+    Pin pin = service.store().pin(report.cid());
+    Placement placement = pin == null ? null : pin.placements().get(report.peer());
+    boolean safe =
+        pin != null
+            && placement != null
+            && placement.epoch() == epoch
+            && !mark.holdsUnpins()
+            && !peers.sharesDaemon(report.peer())
+            && !SurplusRule.isLeaving(pin, report.peer());
+    return safe ? outcome : new Outcome.Stale(now, 0);
   }
 
   /// Returns the pins placed on a peer, in a stable order and without their metadata.

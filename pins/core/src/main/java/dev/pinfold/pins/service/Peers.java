@@ -308,6 +308,17 @@ public final class Peers {
     return choice().candidates().confirmations();
   }
 
+  /// Returns when a peer confirmed its replicas, or null if it has not, or if other servers may not
+  /// have read that yet.
+  @Nullable Instant confirmedOnAllServers(Peer peer) {
+    Instant time = hosts.of(peer).confirmed();
+    return time == null
+            || !isWell(peer, clock.instant())
+            || time.plus(settings.heartbeat()).isAfter(clock.instant())
+        ? null
+        : time;
+  }
+
   HostState host(Peer peer) {
     return hosts.of(peer);
   }

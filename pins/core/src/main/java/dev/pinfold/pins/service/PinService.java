@@ -13,6 +13,7 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
@@ -64,7 +65,7 @@ public final class PinService {
     this.byteQuotas = new ByteQuotas(peers.registry(), store, quotaEvents, clock);
     this.quotaFailures = new QuotaFailures(peers.registry(), clock);
     this.arrivals = new Arrivals();
-    this.retentions = new Retentions(this, store, clock);
+    this.retentions = new Retentions(this, store, peers, clock);
     this.sharded = new ShardedContent(this, store);
   }
 
@@ -404,6 +405,11 @@ public final class PinService {
       }
 
       @Override
+      public @Nullable Confirmations confirmations() {
+        return allocator.confirmations();
+      }
+
+      @Override
       public List<String> everyone() {
         return allocator.everyone();
       }
@@ -421,6 +427,12 @@ public final class PinService {
         Demand here = demand.lenient();
         boolean replaced = here.current().isEmpty() || (moving && !holders.isEmpty());
         return allocator.allocate(replaced ? here.on(holders) : here);
+      }
+
+      @Override
+      public @Nullable Confirmations confirmations() {
+        // The other system has already moved the content.
+        return moving && !holders.isEmpty() ? null : allocator.confirmations();
       }
 
       @Override

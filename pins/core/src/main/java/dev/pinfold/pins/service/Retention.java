@@ -11,6 +11,8 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.Confirmations;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,14 +71,30 @@ record Retention(Cid successorCid, RequestId successor) {
   /// the root. A failed successor still needs the root, because it can be recovered.
   ///
   /// @param next the pin of [#successorCid], or null if it does not exist
-  boolean isNeeded(Pin root, @Nullable Pin next, Outages outages) {
+  boolean isNeeded(Pin root, @Nullable Pin next, Confirmations confirmations, Instant now) {
     RequestRef request = next == null ? null : find(next);
     if (next == null || request == null) {
       return false;
     }
     return next.status() != PinStatus.PINNED
-        || outages.liveCopies(next) < Math.max(1, request.replicationMin())
-        || (request.replicationMin() < 0 && isAnyHolderFetching(root, next, outages));
+        || safeCopies(next, confirmations, now) < Math.max(1, request.replicationMin())
+        || (request.replicationMin() < 0 && isAnyHolderFetching(root, next, confirmations, now));
+  }
+
+  /// Returns the number of replicas of a version that can justify the release of an older one.
+  static long safeCopies(Pin pin, Confirmations confirmations, Instant now) {
+    return pin.placements().entrySet().stream()
+        .filter(entry -> isSafe(entry.getKey(), entry.getValue(), confirmations, now))
+        .count();
+  }
+
+  /// A legacy agent never confirms an existing replica unasked, so its report has to suffice.
+  private static boolean isSafe(
+      String peer, Placement placement, Confirmations confirmations, Instant now) {
+    return placement.status() == PlacementStatus.PINNED
+        && (confirmations.isLegacy(peer)
+            || (confirmations.isConfirmed(peer, placement)
+                && confirmations.isDurable(peer, placement, Instant.EPOCH, now)));
   }
 
   private @Nullable RequestRef find(Pin next) {
@@ -88,13 +106,16 @@ record Retention(Cid successorCid, RequestId successor) {
 
   /// A pin on all peers is `pinned` with one copy. Waiting for every live holder of the root keeps
   /// the number of copies from dropping to one.
-  private static boolean isAnyHolderFetching(Pin root, Pin next, Outages outages) {
+  private static boolean isAnyHolderFetching(
+      Pin root, Pin next, Confirmations confirmations, Instant now) {
     for (Map.Entry<String, Placement> held : root.placements().entrySet()) {
       Placement fetching = next.placements().get(held.getKey());
       if (held.getValue().status() == PlacementStatus.PINNED
-          && outages.reason(held.getKey()) == null
+          && confirmations.isLive(held.getKey())
           && fetching != null
-          && fetching.due() != null) {
+          && (fetching.due() != null
+              || (fetching.status() == PlacementStatus.PINNED
+                  && !isSafe(held.getKey(), fetching, confirmations, now)))) {
         return true;
       }
     }

@@ -9,6 +9,7 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
@@ -48,6 +49,7 @@ final class Retentions {
 
   private final PinService service;
   private final PinStore store;
+  private final Peers peers;
   private final Clock clock;
 
   /// Retention ids by their successor's CID. An evicted entry only delays a release until the pass.
@@ -62,7 +64,8 @@ final class Retentions {
   /// The token of the next page of the current pass, or null between passes.
   private @Nullable String cursor;
 
-  Retentions(PinService service, PinStore store, Clock clock) {
+  Retentions(PinService service, PinStore store, Peers peers, Clock clock) {
+    this.peers = peers;
     this.service = service;
     this.store = store;
     this.clock = clock;
@@ -77,11 +80,12 @@ final class Retentions {
     // Only a keyed request can be the target of several updates.
     int free = ROOTS_MAX - (successor.keyed() ? retentionsFor(successor).size() : 0);
     Pin next = store.pin(successor.cid());
-    Outages outages = service.outages();
+    Confirmations confirmations = peers.confirmations();
+    Instant now = clock.instant();
     List<Command.Want> wants =
-        roots(replaced, outages).stream()
+        roots(replaced, confirmations, now).stream()
             .filter(root -> !root.pin().cid().equals(successor.cid()))
-            .filter(root -> link.isNeeded(root.pin(), next, outages))
+            .filter(root -> link.isNeeded(root.pin(), next, confirmations, now))
             .limit(Math.max(0, free))
             .map(root -> want(root.request(), link))
             .toList();
@@ -105,18 +109,18 @@ final class Retentions {
 
   /// Selects the roots to retain from a chain of replacements. A version supersedes an older one
   /// once it has as many copies, which keeps chains short.
-  private List<Root> roots(PinRequest replaced, Outages outages) {
+  private List<Root> roots(PinRequest replaced, Confirmations confirmations, Instant now) {
     // Read before the pins, so that a root released in between is not pinned again.
     List<PinRequest> older = retentionsFor(replaced);
     Root newest = root(replaced);
     if (newest == null) {
       return List.of();
     }
-    int liveCopies = outages.liveCopies(newest.pin());
+    long safeCopies = Retention.safeCopies(newest.pin(), confirmations, now);
     List<Root> roots = new ArrayList<>();
     for (PinRequest retention : older) {
       Root root = root(retention);
-      if (root != null && liveCopies < Math.max(1, root.copies())) {
+      if (root != null && safeCopies < Math.max(1, root.copies())) {
         roots.add(root);
       }
     }
@@ -219,16 +223,27 @@ final class Retentions {
         PinBatches.abridged(store, retentions.stream().map(PinRequest::cid).toList());
     List<@Nullable Pin> next =
         PinBatches.abridged(store, links.stream().map(Retention::successorCid).toList());
-    Outages outages = service.outages();
+    Confirmations confirmations = peers.confirmations();
+    Instant now = clock.instant();
     List<Submission> releases = new ArrayList<>();
     for (int i = 0; i < links.size(); i++) {
       Pin root = roots.get(i);
       RequestId id = retentions.get(i).id();
-      if (root != null && !links.get(i).isNeeded(root, next.get(i), outages)) {
+      if (root != null && !links.get(i).isNeeded(root, next.get(i), confirmations, now)) {
         watched.computeIfPresent(links.get(i).successorCid(), (_, ids) -> without(ids, id));
         releases.add(
             Submission.of(
                 new Command.Release(root.cid(), id.owner(), id, service.allocator(), null, null)));
+      } else if (next.get(i) instanceof Pin successor && successor.status() == PinStatus.PINNED) {
+        successor
+            .placements()
+            .forEach(
+                (peer, placement) -> {
+                  if (confirmations.isConfirmed(peer, placement)
+                      && !confirmations.isDurable(peer, placement, Instant.EPOCH, now)) {
+                    service.arrivals().requestSync(peer, now);
+                  }
+                });
       }
     }
     if (!releases.isEmpty()) {

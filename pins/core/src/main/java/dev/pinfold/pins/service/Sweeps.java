@@ -1,16 +1,20 @@
 package dev.pinfold.pins.service;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Throttle;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
 import java.io.IOException;
@@ -19,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,7 +33,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Reallocates pins by scanning all of them when the set of peers changes.
+/// Reallocates pins when the set of peers changes. A sweep for a peer that is lost, removed, back
+/// or
+/// newly confirmed reads only that peer's pins. The other sweeps scan all pins.
 ///
 /// A new peer is assigned the pins that all peers should hold and the pins with too few peers.
 /// Other peers take over if a lost or removed peer leaves a pin with too few replicas. The return
@@ -43,6 +50,9 @@ public final class Sweeps {
 
   private static final String SWEEPS = "sweeps";
   private static final String LOST = "lost";
+
+  /// The last confirmation of each peer for which a sweep was started.
+  private static final String CONFIRMED = "swept-confirmations";
 
   /// Marks that the pins follow the rules of this version.
   private static final String RULES = "rules";
@@ -74,6 +84,14 @@ public final class Sweeps {
   /// Whether peers are recorded as lost, as far as that was looked up.
   private final Map<String, Boolean> lost = new ConcurrentHashMap<>();
 
+  /// Caches the records of the kind [#CONFIRMED].
+  private final Map<String, Instant> confirmed = new ConcurrentHashMap<>();
+
+  /// The [Progress#run] for which this server last read the peers.
+  private String refreshedFor = "";
+
+  private volatile boolean switched;
+
   /// Whether the pins are known to follow the rules of this version.
   private boolean current;
 
@@ -90,7 +108,7 @@ public final class Sweeps {
     JOINED,
     LOST,
     REMOVED,
-    /// A peer that pins were waiting for has returned, or the join grace period has ended.
+    /// A peer has returned or confirmed its replicas, or the join grace period has ended.
     SHORT,
     /// The pins were stored under other rules.
     RULES,
@@ -106,8 +124,21 @@ public final class Sweeps {
   private static boolean isUrgent(String id) {
     return switch (Reason.of(id)) {
       case LOST, REMOVED, CLOCK -> true;
-      case SHORT -> !id.endsWith(GRACE_OVER);
+      case SHORT -> subject(id).isEmpty();
       case JOINED, RULES -> false;
+    };
+  }
+
+  private static String subject(String id) {
+    return id.substring(id.indexOf(' ') + 1);
+  }
+
+  /// Returns whether a sweep concerns only the pins of the peer that is its subject.
+  private static boolean isByPeer(String id) {
+    return switch (Reason.of(id)) {
+      case LOST, REMOVED -> true;
+      case SHORT -> Peer.isId(subject(id));
+      case JOINED, RULES, CLOCK -> false;
     };
   }
 
@@ -136,6 +167,13 @@ public final class Sweeps {
   /// Starts a sweep for a peer that was permanently removed.
   public void removed(String peer) {
     begin(Reason.REMOVED, peer);
+    registry.remove(CONFIRMED, peer);
+    confirmed.remove(peer);
+  }
+
+  /// Restarts all sweeps, because the new store lists a peer's pins in another order.
+  void storeSwitched() {
+    switched = true;
   }
 
   /// @param now the time by the right clock
@@ -145,10 +183,11 @@ public final class Sweeps {
 
   /// @param about a peer, a time, [#GRACE_OVER] or empty
   private void begin(Reason reason, String about) {
-    registry.put(SWEEPS, reason + " " + about, new Progress("").encode());
+    registry.put(SWEEPS, reason + " " + about, Progress.start().encode());
   }
 
-  /// Records the peers that became lost since the last call.
+  /// Starts sweeps for the peers that were lost, have returned or have confirmed their replicas
+  /// since the last call.
   void findLost() {
     List<Peer> all = peers.all();
     for (Peer peer : all) {
@@ -158,12 +197,29 @@ public final class Sweeps {
         begin(Reason.LOST, peer.id());
         registry.put(LOST, peer.id(), "{}".getBytes(StandardCharsets.UTF_8));
       } else if (!isLost && wasLost) {
+        begin(Reason.SHORT, peer.id());
         registry.remove(LOST, peer.id());
-        begin(Reason.JOINED, peer.id());
       }
       lost.put(peer.id(), isLost);
+      findConfirmed(peer);
     }
     lost.keySet().retainAll(all.stream().map(Peer::id).collect(Collectors.toSet()));
+  }
+
+  /// Starts a sweep for the surplus replicas that were waiting for a peer's confirmation.
+  private void findConfirmed(Peer peer) {
+    Instant time = peers.confirmedOnAllServers(peer);
+    if (time == null || time.equals(confirmed.get(peer.id()))) {
+      return;
+    }
+    byte[] mark = Long.toString(time.toEpochMilli()).getBytes(StandardCharsets.UTF_8);
+    if (!Arrays.equals(mark, registry.get(CONFIRMED, peer.id()))) {
+      if (service.store().placementCounts(peer.id()).getOrDefault(PlacementStatus.PINNED, 0L) > 0) {
+        begin(Reason.SHORT, peer.id());
+      }
+      registry.put(CONFIRMED, peer.id(), mark);
+    }
+    confirmed.put(peer.id(), time);
   }
 
   /// Continues a sweep by one page, and rests if the page needed no change. Most sweeps change few
@@ -180,6 +236,10 @@ public final class Sweeps {
   }
 
   synchronized Step advance() {
+    if (switched) {
+      registry.forEach(SWEEPS, (id, _) -> registry.put(SWEEPS, id, Progress.start().encode()));
+      switched = false;
+    }
     beginShort();
     beginRules();
     peers.gracePeriod().whenOver(() -> begin(Reason.SHORT, GRACE_OVER));
@@ -188,7 +248,12 @@ public final class Sweeps {
       all = registry.list(SWEEPS, "", SWEEPS_MAX);
     }
     pending = all.size();
-    Map.Entry<String, byte[]> first = all.firstEntry();
+    // The repairs after a loss do not wait for a scan of all pins.
+    Map.Entry<String, byte[]> first =
+        all.entrySet().stream()
+            .filter(sweep -> isUrgent(sweep.getKey()) && isByPeer(sweep.getKey()))
+            .findFirst()
+            .orElse(all.firstEntry());
     if (first == null) {
       return Step.IDLE;
     }
@@ -205,10 +270,9 @@ public final class Sweeps {
     if (joined.size() < 2 || joined.stream().anyMatch(id -> id.startsWith(MERGED))) {
       return false;
     }
-    // Another server may have recorded a peer that this one has not read yet.
-    peers.refresh();
+
     // The id is new, because another server may be about to remove the previous merged sweep.
-    registry.put(SWEEPS, MERGED + UUID.randomUUID(), new Progress("").encode());
+    registry.put(SWEEPS, MERGED + UUID.randomUUID(), Progress.start().encode());
     joined.forEach(id -> registry.remove(SWEEPS, id));
     return true;
   }
@@ -237,14 +301,27 @@ public final class Sweeps {
 
   private Step sweepPage(String id, Progress progress) {
     Reason reason = Reason.of(id);
-    String about = id.substring(id.indexOf(' ') + 1);
-    @Nullable Cid last = progress.after().isEmpty() ? null : Cid.parse(progress.after());
-    List<Pin> page = PinBatches.page(service.store(), last, PAGE);
+    String about = subject(id);
+    if (!progress.run().equals(refreshedFor)) {
+      // Another server may have started the sweep for a change that this one has not read yet.
+      peers.refresh();
+      refreshedFor = progress.run();
+    }
+    PinStore.PinPage page =
+        isByPeer(id)
+            ? service
+                .store()
+                .placed(about, PinDigests.allBuckets(), cursor(progress.placed()), PAGE)
+            : scan(cursor(progress.after()));
     // The sweep may be of another server, for a peer that has joined there.
     peers.gracePeriod().refresh();
-    List<String> joined = id.startsWith(MERGED) ? presentPeers() : List.of(about);
+    List<String> joined =
+        id.startsWith(MERGED) ? peers.all().stream().map(Peer::id).toList() : List.of(about);
     List<Submission> changes = new ArrayList<>();
-    for (Pin pin : page) {
+    for (Pin pin : page.pins()) {
+      if (reason == Reason.SHORT && hasRegainedSource(pin, about)) {
+        changes.add(Submission.of(new Command.Recover(pin.cid(), null)));
+      }
       if (concerns(reason, about, joined, pin)) {
         changes.add(
             Submission.of(
@@ -256,18 +333,33 @@ public final class Sweeps {
       // The page is repeated: changes that were made have no effect then.
       return Step.IDLE;
     }
-    if (!page.isEmpty() && !service.store().page(page.getLast().cid(), 1).isEmpty()) {
-      registry.put(SWEEPS, id, new Progress(page.getLast().cid().toString()).encode());
-    } else {
-      registry.remove(SWEEPS, id);
-    }
+    String next = page.next();
+    byte[] advanced = next == null ? null : progress.at(next, isByPeer(id)).encode();
+    // A sweep that was restarted meanwhile keeps its new position.
+    registry.update(
+        SWEEPS,
+        id,
+        stored -> stored != null && Progress.decode(stored).equals(progress) ? advanced : stored);
     return changes.isEmpty() ? Step.SCANNED : Step.BUSY;
   }
 
-  /// Returns the peers that are not recorded as lost. The others get a sweep when they return.
-  private List<String> presentPeers() {
-    Set<String> absent = registry.list(LOST, "", SWEEPS_MAX).keySet();
-    return peers.all().stream().map(Peer::id).filter(id -> !absent.contains(id)).toList();
+  private static @Nullable Cid cursor(String stored) {
+    return stored.isEmpty() ? null : Cid.parse(stored);
+  }
+
+  private PinStore.PinPage scan(@Nullable Cid after) {
+    List<Pin> pins = PinBatches.page(service.store(), after, PAGE);
+    boolean more = !pins.isEmpty() && !service.store().page(pins.getLast().cid(), 1).isEmpty();
+    return new PinStore.PinPage(pins, more ? pins.getLast().cid().toString() : null);
+  }
+
+  /// Returns whether a returned peer has content that other peers have failed to fetch.
+  private static boolean hasRegainedSource(Pin pin, String peer) {
+    Placement source = pin.placements().get(peer);
+    return source != null
+        && source.status() == PlacementStatus.PINNED
+        && pin.placements().values().stream()
+            .anyMatch(other -> other.status() == PlacementStatus.FAILED);
   }
 
   private static boolean lacks(String peer, Pin pin) {
@@ -313,19 +405,34 @@ public final class Sweeps {
 
   /// Progress of a sweep.
   ///
-  /// @param after the last pin that was looked at, or empty
-  private record Progress(String after) {
+  /// @param run changes when the sweep is restarted
+  /// @param after the cursor of a scan of all pins, or empty
+  /// @param placed the cursor in a peer's pins, or empty. Earlier releases scan all pins for every
+  ///     sweep, in another order, and ignore this field
+  private record Progress(String run, String after, String placed) {
+
+    static Progress start() {
+      return new Progress(UUID.randomUUID().toString(), "", "");
+    }
+
+    Progress at(String cursor, boolean byPeer) {
+      return byPeer ? new Progress(run, "", cursor) : new Progress(run, cursor, "");
+    }
 
     byte[] encode() {
       return JSON.createObjectNode()
+          .put("run", run)
           .put("after", after)
+          .put("placed", placed)
           .toString()
           .getBytes(StandardCharsets.UTF_8);
     }
 
     static Progress decode(byte[] json) {
       try {
-        return new Progress(JSON.readTree(json).path("after").asText());
+        JsonNode node = JSON.readTree(json);
+        return new Progress(
+            node.path("run").asText(), node.path("after").asText(), node.path("placed").asText());
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

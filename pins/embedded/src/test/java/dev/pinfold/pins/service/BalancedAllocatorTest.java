@@ -158,15 +158,16 @@ class BalancedAllocatorTest {
             .allocate(on(both, 2, 2)),
         "one is away");
     Candidates lost = candidates(List.of(), alive, Set.of("b", "c"));
-    assertEquals(both, new BalancedAllocator(lost).allocate(on(both, 1, 2)), "one is lost");
     assertEquals(
-        List.of("a", "b", "c"),
+        List.of("b", "a"), new BalancedAllocator(lost).allocate(on(both, 1, 2)), "one is lost");
+    assertEquals(
+        List.of("b", "c", "a"),
         new BalancedAllocator(lost).allocate(on(both, 2, 2)),
         "another takes over, and the copy is kept");
   }
 
   @Test
-  void whoReturnsKeepsItsCopyAndWhoTookOverUnpins() {
+  void allocate_surplusPeers_choosesTheFirstHolders() {
     List<String> three = List.of("a", "b", "c");
     assertEquals(List.of("a", "b"), of(List.of(), THREE).allocate(on(three, 2, 2)));
     Demand copying = new Demand(three, Set.of("a", "c"), Set.of(), 2, 2, List.of(), false);
@@ -174,17 +175,17 @@ class BalancedAllocatorTest {
   }
 
   @Test
-  void otherPeersTakeOverBeforeTheOldOnesUnpin() {
-    assertEquals(List.of("c", "a"), of(List.of(), THREE).allocate(on(List.of("a"), 1, 1, "c")));
+  void allocate_otherPreferredPeer_choosesIt() {
+    assertEquals(List.of("c"), of(List.of(), THREE).allocate(on(List.of("a"), 1, 1, "c")));
     assertEquals(List.of("c"), of(List.of(), THREE).allocate(on(List.of("c", "a"), 1, 1, "c")));
   }
 
   @Test
   void whoGivesUpIsReplacedAFewTimes() {
     Demand one = new Demand(List.of("b"), Set.of(), Set.of("b"), 1, 1, List.of(), false);
-    assertEquals(List.of("b", "c"), of(List.of(), THREE).allocate(one));
+    assertEquals(List.of("c"), of(List.of(), THREE).allocate(one));
     Demand two = new Demand(List.of("b", "c"), Set.of(), Set.of("b", "c"), 1, 1, List.of(), false);
-    assertEquals(List.of("b", "c"), of(List.of(), THREE).allocate(two));
+    assertEquals(List.of(), of(List.of(), THREE).allocate(two));
     Demand done = new Demand(List.of("b", "c"), Set.of("c"), Set.of("b"), 1, 1, List.of(), false);
     assertEquals(List.of("c"), of(List.of(), THREE).allocate(done));
   }

@@ -80,7 +80,7 @@ class OutagesTest {
   }
 
   @Test
-  void anotherPeerTakesOverAndTheDaemonCountsAgainWhenItReturns() {
+  void reallocate_daemonReturnsAfterTakeover_keepsTheSubstitute() {
     downFor(Duration.ofMinutes(5));
     assertEquals(Set.of("a"), placed());
     assertEquals(Stage.START, stage.peers.downSince(peerA()));
@@ -100,8 +100,8 @@ class OutagesTest {
     reallocate();
     assertNull(stage.peers.downSince(peerA()));
     assertEquals(Map.of(), stage.peers.outages().reasons());
-    assertEquals(List.of("a"), stage.pin(CID).allocations());
-    assertEquals(PlacementStatus.UNPIN_QUEUED, placement("b").status());
+    assertEquals(List.of("b"), stage.pin(CID).allocations());
+    assertEquals(PlacementStatus.UNPIN_QUEUED, placement("a").status());
   }
 
   @Test

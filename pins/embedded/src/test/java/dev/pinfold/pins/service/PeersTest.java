@@ -146,7 +146,7 @@ class PeersTest {
     Demand onA = ONE.on(List.of("a"));
     assertEquals(List.of("a"), peers.allocator().allocate(onA));
     advance(Duration.ofMillis(1));
-    assertEquals(List.of("a", "b"), peers.allocator().allocate(onA));
+    assertEquals(List.of("b", "a"), peers.allocator().allocate(onA));
     assertEquals(List.of("a", "b"), peers.allocator().everyone());
   }
 

@@ -114,6 +114,14 @@ final class Stage implements AutoCloseable {
     }
   }
 
+  /// Advances the clock while these peers send their heartbeats.
+  void elapse(Duration time, String... ids) {
+    for (long i = time.dividedBy(settings.heartbeat()); i > 0; i--) {
+      clock.advance(settings.heartbeat());
+      alive(ids);
+    }
+  }
+
   /// Sends the heartbeat of an agent whose daemon is down.
   void daemonDown(String id) {
     work.heartbeat(

@@ -129,13 +129,13 @@ class SweepsTest {
   }
 
   @Test
-  void aSweepIsNotThrottledWhileARepairWaitsForIt() {
+  void advance_repairDuringScan_runsTheRepairFirst() {
     want(0, PINS, some(1, 1));
     stage.alive("c");
     assertEquals(Sweeps.Step.SCANNED, stage.sweeps.advance());
 
     stage.sweeps.removed("unknown");
-    assertEquals(Collections.nCopies(2 + 3, Sweeps.Step.BUSY), pages());
+    assertEquals(List.of(Sweeps.Step.BUSY, Sweeps.Step.SCANNED, Sweeps.Step.SCANNED), pages());
   }
 
   @Test
@@ -333,8 +333,7 @@ class SweepsTest {
   @Test
   void whatALostPeerHadGoesToWhoComesLater() {
     want(0, 10, some(2, 2));
-    stage.clock.advance(Duration.ofMinutes(6));
-    stage.alive("b");
+    stage.elapse(Duration.ofMinutes(6), "b");
     stage.sweeps.findLost();
     stage.sweep();
     assertEquals(10, placements("a", PlacementStatus.QUEUED));
@@ -405,6 +404,12 @@ class SweepsTest {
     stage.sweep();
     assertEquals(had, placements("a", PlacementStatus.PINNED));
     for (int i = 0; i < 20; i++) {
+      List<String> allocations = stage.pin(Stage.cid(i)).allocations();
+      if (allocations.contains("a")) {
+        assertEquals(
+            2, allocations.size(), "an unconfirmed replica does not cancel its substitute");
+        stage.tell(Stage.cid(i), allocations.getLast(), Observation.PINNED);
+      }
       assertEquals(1, stage.pin(Stage.cid(i)).allocations().size());
     }
   }

@@ -1,0 +1,121 @@
+package dev.pinfold.pins.rules;
+
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.Confirmations;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Decides whether a peer may unpin content that is still wanted. It may only if the pin has as
+/// many confirmed replicas on other peers as its maximum replication factor.
+///
+/// The rule applies to placements of every status, because a daemon can have content that it has
+/// not reported. It is checked when an unpin is scheduled, and again when the unpin is handed out,
+/// which can be days later.
+public final class SurplusRule {
+
+  /// The decision on a work item.
+  public enum Verdict {
+    /// The item is not a surplus replica, or enough other replicas are on disk.
+    PROCEED,
+    /// Enough other replicas are confirmed, but their peers have yet to report a sync.
+    WAIT,
+    /// The replica is needed again.
+    KEEP
+  }
+
+  private SurplusRule() {}
+
+  /// Returns whether a peer is scheduled to unpin content that other peers keep.
+  public static boolean isLeaving(Pin pin, String peer) {
+    Placement placement = pin.placements().get(peer);
+    return placement != null
+        && placement.status().intent() == PinIntent.RELEASED
+        && !pin.isReleased()
+        && !pin.isSharded();
+  }
+
+  /// Decides whether a peer's work on a pin may be handed out now.
+  public static Verdict judge(Pin pin, String peer, Confirmations confirmations, Instant now) {
+    Placement own = pin.placements().get(peer);
+    if (own == null || !isLeaving(pin, peer)) {
+      return Verdict.PROCEED;
+    }
+    if (isShort(pin, confirmations)) {
+      return Verdict.KEEP;
+    }
+    long durable =
+        pin.placements().entrySet().stream()
+            .filter(other -> confirmations.isConfirmed(other.getKey(), other.getValue()))
+            .filter(
+                other ->
+                    confirmations.isDurable(other.getKey(), other.getValue(), own.assigned(), now))
+            .count();
+    // A peer that is not live may share its daemon with one of the others.
+    return durable >= needed(pin) && confirmations.isLive(peer) ? Verdict.PROCEED : Verdict.WAIT;
+  }
+
+  /// Returns the live peers whose scheduled unpins have lost their justification.
+  static List<String> reclaimed(Pin pin, Confirmations confirmations) {
+    List<String> leaving =
+        pin.placements().keySet().stream()
+            .filter(peer -> isLeaving(pin, peer) && confirmations.isLive(peer))
+            .toList();
+    return leaving.isEmpty() || isShort(pin, confirmations) ? leaving : List.of();
+  }
+
+  /// Returns those of the `current` peers that must keep the pin although they were not chosen.
+  static List<String> retained(
+      Pin pin, List<String> current, List<String> chosen, Confirmations confirmations) {
+    List<String> surplus = current.stream().filter(peer -> !chosen.contains(peer)).toList();
+    if (surplus.isEmpty()) {
+      return surplus;
+    }
+    int lacking = Math.max(0, needed(pin) - confirmed(pin, chosen, confirmations).size());
+    List<String> spare = confirmed(pin, surplus, confirmations);
+    return spare.size() < lacking ? surplus : spare.subList(0, lacking);
+  }
+
+  /// Returns the chosen peers that have to confirm their replicas by pinning them again, because
+  /// their agents have no other means. One placement always stays pinned, so that the pin does.
+  static List<String> toReconfirm(Pin pin, List<String> chosen, Confirmations confirmations) {
+    List<String> pinned = new ArrayList<>();
+    for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
+      if (entry.getValue().status() == PlacementStatus.PINNED
+          && confirmations.isLive(entry.getKey())) {
+        pinned.add(entry.getKey());
+      }
+    }
+    List<String> ready = chosen.stream().filter(pinned::contains).toList();
+    if (ready.size() < needed(pin)) {
+      return List.of();
+    }
+    return ready.stream()
+        .filter(confirmations::isLegacy)
+        .filter(peer -> !confirmations.isConfirmed(peer, pin.placements().get(peer)))
+        .limit(pinned.size() - 1L)
+        .toList();
+  }
+
+  /// Returns those of `peers` that have a confirmed replica, in their order.
+  static List<String> confirmed(Pin pin, List<String> peers, Confirmations confirmations) {
+    return peers.stream()
+        .filter(peer -> confirmations.isConfirmed(peer, pin.placements().get(peer)))
+        .toList();
+  }
+
+  private static boolean isShort(Pin pin, Confirmations confirmations) {
+    return confirmed(pin, List.copyOf(pin.placements().keySet()), confirmations).size()
+        < needed(pin);
+  }
+
+  /// A pin on all peers has no surplus.
+  private static int needed(Pin pin) {
+    int max = pin.replicationMax();
+    return max < 0 ? Integer.MAX_VALUE : Math.max(1, max);
+  }
+}

@@ -1,0 +1,58 @@
+package dev.pinfold.pins.service;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Confirmations;
+import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.rules.SurplusRule;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/// Applies the [SurplusRule] to the work that one poll would hand to a peer. Not thread-safe.
+final class UnpinGate {
+
+  private final PinService service;
+  private final Peers peers;
+  private final String peer;
+  private final Instant now;
+  private final Set<Cid> needed = new LinkedHashSet<>();
+  private final Set<String> awaited = new LinkedHashSet<>();
+
+  UnpinGate(PinService service, Peers peers, String peer, Instant now) {
+    this.service = service;
+    this.peers = peers;
+    this.peer = peer;
+    this.now = now;
+  }
+
+  /// Returns whether the peer's work on a pin may be handed out.
+  boolean admits(Pin pin) {
+    if (peers.sharesDaemon(peer)) {
+      return false;
+    }
+    Confirmations confirmations = peers.confirmations();
+    SurplusRule.Verdict verdict = SurplusRule.judge(pin, peer, confirmations, now);
+    if (confirmations.isLive(peer)) {
+      switch (verdict) {
+        case KEEP -> needed.add(pin.cid());
+        case WAIT -> awaited.addAll(pin.allocations());
+        case PROCEED -> {}
+      }
+    }
+    return verdict == SurplusRule.Verdict.PROCEED;
+  }
+
+  /// Cancels the unpins that have lost their justification, and asks for the awaited syncs.
+  void finish() {
+    awaited.forEach(keeper -> service.arrivals().requestSync(keeper, now));
+    if (!needed.isEmpty()) {
+      // After a failure the unpin is still queued, so the next poll repeats this.
+      service.apply(
+          needed.stream()
+              .map(cid -> Submission.of(new Command.Assign(cid, peers.allocator(), null, null)))
+              .toList());
+    }
+  }
+}
