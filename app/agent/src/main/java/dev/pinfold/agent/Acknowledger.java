@@ -2,6 +2,7 @@ package dev.pinfold.agent;
 
 import dev.pinfold.base.Backoff;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Priority;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -17,6 +18,7 @@ final class Acknowledger {
   private final WorkTable table;
   private final Outbox outbox;
   private final WorkFetcher fetcher;
+  private final ConfirmationState confirmation;
   private final Backoff backoff;
   private final ServerOutageLog server;
   private final Counter.Board counters;
@@ -28,6 +30,7 @@ final class Acknowledger {
       WorkTable table,
       Outbox outbox,
       WorkFetcher fetcher,
+      ConfirmationState confirmation,
       Backoff backoff,
       ServerOutageLog server,
       Counter.Board counters) {
@@ -36,6 +39,7 @@ final class Acknowledger {
     this.table = table;
     this.outbox = outbox;
     this.fetcher = fetcher;
+    this.confirmation = confirmation;
     this.backoff = backoff;
     this.server = server;
     this.counters = counters;
@@ -51,6 +55,9 @@ final class Acknowledger {
         table.awaitLull(options.times().gather());
       }
       List<Acknowledgement> taken = outbox.take(alone > 0 ? 1 : batch);
+      if (taken.stream().anyMatch(each -> each.state() == Acknowledgement.State.PINNED)) {
+        confirmation.markDirty();
+      }
       try {
         List<Acknowledgement.Answer> answers = coordinator.acknowledge(options.peer(), taken);
         server.answered(ServerOutageLog.Call.ACKS);
@@ -116,7 +123,11 @@ final class Acknowledger {
                       stale.epoch(),
                       0,
                       List.of(),
-                      null));
+                      null,
+                      0,
+                      Priority.NORMAL,
+                      WorkItem.UNLIMITED,
+                      true));
         }
       }
     }

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -68,6 +69,8 @@ public final class Agent implements AutoCloseable {
   private final Verifier verifier;
   private final VerifiedBuckets verified = new VerifiedBuckets();
   private final Scrubber scrubber;
+  private final ConfirmationState confirmation = new ConfirmationState();
+  private final Confirmer confirmer;
 
   /// Orders the updates of the table's open state.
   private final Object gate = new Object();
@@ -123,7 +126,15 @@ public final class Agent implements AutoCloseable {
             options, coordinator, table, outbox, heartbeats, backoff(random), server, counters);
     this.acknowledger =
         new Acknowledger(
-            options, coordinator, table, outbox, fetcher, backoff(random), server, counters);
+            options,
+            coordinator,
+            table,
+            outbox,
+            fetcher,
+            confirmation,
+            backoff(random),
+            server,
+            counters);
     this.sizes = new SizeMeter(options, daemon, coordinator, table, outbox, watch, verified);
     this.scrubber = new Scrubber(options, daemon, coordinator, watch, clock);
     this.worker =
@@ -143,7 +154,26 @@ public final class Agent implements AutoCloseable {
         new SwarmConnector(
             daemon, watch, times.probe().multipliedBy(PROBES_PER_SWARM_CHECK), heartbeats::hurry);
     this.verifier =
-        new Verifier(options, daemon, coordinator, watch, canaries, server, backoff(random));
+        new Verifier(
+            options,
+            daemon,
+            coordinator,
+            watch,
+            canaries,
+            scrubber,
+            this::suspectLoss,
+            server,
+            backoff(random));
+    this.confirmer =
+        new Confirmer(
+            options,
+            daemon,
+            coordinator,
+            confirmation,
+            scrubber,
+            outbox,
+            heartbeats,
+            backoff(random));
   }
 
   private Backoff backoff(RandomGenerator source) {
@@ -170,6 +200,9 @@ public final class Agent implements AutoCloseable {
     producers.add(thread("swarm", swarm::run));
     producers.add(thread("verifier", this::verifyRepeatedly));
     producers.add(thread("canaries", verifier::watchCanaries));
+    producers.add(thread("checks", () -> verifier.runChecks(table::has)));
+    producers.add(thread("confirmer", confirmer::confirmRepeatedly));
+    producers.add(thread("disk-sync", confirmer::syncRepeatedly));
     producers.add(thread("fetcher", this::takeWork));
     producers.add(thread("scrubber", this::scrub));
     producers.add(thread("pin-sizes", sizes::run));
@@ -198,7 +231,14 @@ public final class Agent implements AutoCloseable {
       Verification.Result result =
           comparison.apply(
               new Verification(
-                  options, daemon, coordinator, this::isBusy, this::confirmed, random, verified));
+                  options,
+                  daemon,
+                  coordinator,
+                  this::isBusy,
+                  this::confirmed,
+                  this::isAdoptable,
+                  random,
+                  verified));
       if (result.adopted() > 0) {
         sizes.requestScan();
       }
@@ -214,6 +254,16 @@ public final class Agent implements AutoCloseable {
 
   private boolean isBusy(String cid) {
     return table.has(cid) || outbox.has(cid) || scrubber.isDamaged(cid);
+  }
+
+  private boolean isAdoptable(Placement placement) {
+    confirmation.markDirty();
+    try {
+      return !placement.check() || scrubber.inspect(placement.cid(), placement.recursive());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   private void confirmed(Placement placement) {
@@ -262,6 +312,9 @@ public final class Agent implements AutoCloseable {
 
   /// Work starts only while the daemon is up and is not collecting garbage.
   private void daemonChanged() {
+    if (!watch.state().up()) {
+      confirmation.withdraw();
+    }
     synchronized (gate) {
       table.open(watch.state().up() && !collector.running());
     }
@@ -271,6 +324,13 @@ public final class Agent implements AutoCloseable {
   /// A restarted daemon has lost its connections, and may have another repository.
   private void daemonRestarted() {
     swarm.checkNow();
+    suspectLoss();
+  }
+
+  /// The peer's replicas justify no unpin on another peer until all of them have been checked.
+  private void suspectLoss() {
+    confirmation.withdraw();
+    heartbeats.hurry();
     verifier.request();
   }
 
@@ -280,8 +340,7 @@ public final class Agent implements AutoCloseable {
     LOG.log(Level.WARNING, "the server was restored from a backup; verifying all pins");
     table.dropWaiting();
     session.incrementAndGet();
-    heartbeats.hurry();
-    verifier.request();
+    suspectLoss();
   }
 
   private Heartbeat heartbeat() {
@@ -294,10 +353,15 @@ public final class Agent implements AutoCloseable {
         watch.state(),
         table.inFlight(outbox.size()),
         collector.last(),
-        swarm.state());
+        swarm.state(),
+        confirmation.progress());
   }
 
-  private void instructed(Heartbeat.Answer answer) {
+  private void instructed(Heartbeat sent, Heartbeat.Answer answer) {
+    Heartbeat.ConfirmationRequest request = answer.confirmation();
+    if (request != null) {
+      confirmation.requested(Objects.requireNonNull(sent.confirmation()), request);
+    }
     collector.ask(answer.collection());
     Heartbeat.Neighbors neighbors = answer.neighbors();
     if (neighbors != null) {
@@ -307,9 +371,7 @@ public final class Agent implements AutoCloseable {
       verifier.request();
     }
     if (!answer.checks().isEmpty()) {
-      thread(
-          "check",
-          () -> verifier.check(answer.checks(), cid -> table.has(cid) || scrubber.isDamaged(cid)));
+      verifier.requestChecks(answer.checks());
     }
   }
 

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param tags allocation tags, for example `region` → `eu`
 /// @param collection the running or most recent garbage collection since the agent started, or null
 /// @param swarm null for a peer that uses protocol version 1
+/// @param confirmation null for a peer that uses protocol version 1 or 2
 public record Heartbeat(
     String peer,
     String name,
@@ -22,7 +23,8 @@ public record Heartbeat(
     Daemon daemon,
     InFlight inFlight,
     @Nullable GarbageCollection collection,
-    @Nullable Swarm swarm) {
+    @Nullable Swarm swarm,
+    @Nullable Confirmation confirmation) {
 
   public Heartbeat {
     tags = Map.copyOf(tags);
@@ -61,18 +63,33 @@ public record Heartbeat(
   /// @param neighbors the daemons to connect to; null if the list has not changed
   /// @param verify whether to verify all pins now
   /// @param checks pins to check at the daemon now, and whether each must be recursive
+  /// @param confirmation null if the server does not support confirmations
   public record Answer(
       Duration interval,
       @Nullable String collection,
       @Nullable String restore,
       @Nullable Neighbors neighbors,
       boolean verify,
-      Map<String, Boolean> checks) {
+      Map<String, Boolean> checks,
+      @Nullable ConfirmationRequest confirmation) {
 
     public Answer(Duration interval, @Nullable String collection, @Nullable String restore) {
-      this(interval, collection, restore, null, false, Map.of());
+      this(interval, collection, restore, null, false, Map.of(), null);
     }
   }
+
+  /// The agent's progress in confirming its replicas.
+  ///
+  /// @param generation increases each time the agent withdraws its confirmation
+  /// @param id the completed confirmation, or 0
+  /// @param synced the [ConfirmationRequest#time] that preceded the last sync of the disk, or 0
+  public record Confirmation(long generation, long id, long synced) {}
+
+  /// The confirmation that the server expects.
+  ///
+  /// @param id 0 while the server considers the peer down
+  /// @param time the server's clock in milliseconds
+  public record ConfirmationRequest(long id, long time) {}
 
   /// The daemon's connections to the daemons of other peers.
   ///

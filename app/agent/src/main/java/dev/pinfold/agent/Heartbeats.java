@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ final class Heartbeats {
 
   private final Coordinator coordinator;
   private final Supplier<Heartbeat> current;
-  private final Consumer<Heartbeat.Answer> onAnswer;
+  private final BiConsumer<Heartbeat, Heartbeat.Answer> onAnswer;
   private final Runnable onRestore;
   private final Backoff backoff;
   private final ServerOutageLog server;
@@ -34,12 +34,12 @@ final class Heartbeats {
   private volatile @Nullable Instant last;
   private @Nullable String restore;
 
-  /// @param onAnswer receives each response
+  /// @param onAnswer receives each heartbeat with its response
   /// @param onRestore runs when the server's store has been restored since the previous response
   Heartbeats(
       Coordinator coordinator,
       Supplier<Heartbeat> current,
-      Consumer<Heartbeat.Answer> onAnswer,
+      BiConsumer<Heartbeat, Heartbeat.Answer> onAnswer,
       Runnable onRestore,
       Backoff backoff,
       ServerOutageLog server,
@@ -57,7 +57,8 @@ final class Heartbeats {
     Duration interval = INTERVAL_FIRST;
     while (true) {
       try {
-        Heartbeat.Answer answer = coordinator.heartbeat(current.get());
+        Heartbeat sent = current.get();
+        Heartbeat.Answer answer = coordinator.heartbeat(sent);
         if (last != null && !Objects.equals(restore, answer.restore())) {
           onRestore.run();
         }
@@ -66,7 +67,7 @@ final class Heartbeats {
         known.countDown();
         server.answered(ServerOutageLog.Call.HEARTBEAT);
         backoff.reset();
-        onAnswer.accept(answer);
+        onAnswer.accept(sent, answer);
         interval = clamp(answer.interval());
         now.await(backoff.around(interval));
       } catch (RuntimeException e) {

@@ -153,6 +153,7 @@ public final class InstantPeer implements AutoCloseable {
         new Heartbeat.Daemon(true, null, peer, List.of(), "instant", FREE_BYTES, 0),
         new Heartbeat.InFlight(0, 0, 0, 0),
         collection,
+        null,
         null);
   }
 

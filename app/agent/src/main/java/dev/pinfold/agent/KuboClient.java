@@ -71,6 +71,11 @@ public final class KuboClient implements AutoCloseable {
     this.timeouts = timeouts;
   }
 
+  /// Returns whether the daemon runs on this host, as far as its address shows.
+  boolean isLocal() {
+    return rpc.isLocal();
+  }
+
   /// Returns the daemon's identity. This is also the cheapest health check.
   public Id id() {
     JsonNode answer = rpc.object(RpcCall.of("id"), Deadline.in(timeouts.quick()));

@@ -47,6 +47,10 @@ final class KuboRpc implements AutoCloseable {
     this.http = new HttpEndpoint(api, timeouts.connect(), null);
   }
 
+  boolean isLocal() {
+    return http.isLocal();
+  }
+
   /// Runs a call whose response is one JSON object.
   JsonNode object(RpcCall call, Deadline deadline) {
     return object(call, deadline, ANSWER_BYTES_MAX);

@@ -144,6 +144,21 @@ final class Outbox {
     }
   }
 
+  /// Waits until the entries that are undelivered now have been delivered.
+  void awaitDelivery() throws InterruptedException {
+    lock.lock();
+    try {
+      List<String> cids = new ArrayList<>(underway.keySet());
+      cids.addAll(waiting.keySet());
+      while (!cids.isEmpty()) {
+        changed.await();
+        cids.removeIf(cid -> !has(cid));
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// Waits until all entries are delivered. Returns false on timeout.
   boolean awaitEmpty(Duration time) throws InterruptedException {
     long nanos = time.toNanos();

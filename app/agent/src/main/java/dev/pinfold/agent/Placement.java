@@ -8,10 +8,12 @@ import org.jspecify.annotations.Nullable;
 /// @param recursive whether a recursive pin is required
 /// @param measureEpoch the epoch with which to report the size, if the server lacks it; otherwise
 ///     null
-public record Placement(String cid, Status status, boolean recursive, @Nullable Long measureEpoch) {
+/// @param check whether to hash all blocks before the replica is confirmed or reported as held
+public record Placement(
+    String cid, Status status, boolean recursive, @Nullable Long measureEpoch, boolean check) {
 
   public Placement(String cid, Status status, boolean recursive) {
-    this(cid, status, recursive, null);
+    this(cid, status, recursive, null, false);
   }
 
   /// The state of a placement. Only [#PINNED] means that the daemon has the pin.

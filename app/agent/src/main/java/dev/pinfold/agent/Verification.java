@@ -56,6 +56,7 @@ final class Verification {
   private final Coordinator coordinator;
   private final Predicate<String> busy;
   private final Consumer<Placement> onConfirmed;
+  private final Predicate<Placement> adoptable;
   private final RandomGenerator random;
   private final VerifiedBuckets verified;
 
@@ -76,12 +77,14 @@ final class Verification {
 
   /// @param busy whether the agent works on a CID
   /// @param onConfirmed receives each pinned placement that the daemon has
+  /// @param adoptable whether an unsettled placement that the daemon has may be reported as held
   Verification(
       AgentOptions options,
       KuboClient daemon,
       Coordinator coordinator,
       Predicate<String> busy,
       Consumer<Placement> onConfirmed,
+      Predicate<Placement> adoptable,
       RandomGenerator random,
       VerifiedBuckets verified) {
     this.peer = options.peer();
@@ -90,6 +93,7 @@ final class Verification {
     this.coordinator = coordinator;
     this.busy = busy;
     this.onConfirmed = onConfirmed;
+    this.adoptable = adoptable;
     this.random = random;
     this.verified = verified;
   }
@@ -236,7 +240,12 @@ final class Verification {
       case PINNING, UNPIN_QUEUED, UNPINNING -> pins.mark(cid, false);
       // Left unmarked, so that it is reported if the daemon has the pin. After an import, this
       // settles in minutes a queue that would take hours to pin individually.
-      case QUEUED, FAILED -> {}
+      case QUEUED, FAILED -> {
+        if (pins.unmarked(cid) && (busy.test(cid) || !adoptable.test(placement))) {
+          pins.mark(cid, false);
+          verified.invalidate(cid);
+        }
+      }
     }
   }
 

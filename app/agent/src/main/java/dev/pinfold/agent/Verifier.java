@@ -23,6 +23,9 @@ final class Verifier {
   private final Coordinator coordinator;
   private final DaemonMonitor watch;
   private final Canaries canaries;
+  private final Scrubber scrubber;
+  private final Runnable onLoss;
+  private final RequestedChecks checks = new RequestedChecks();
   private final ServerOutageLog server;
   private final Backoff backoff;
   private final Signal requested = new Signal();
@@ -32,12 +35,15 @@ final class Verifier {
   /// Used only by the verifying thread.
   private long fullRequestsServed;
 
+  /// @param onLoss runs when a single check finds that a pin or its root is gone
   Verifier(
       AgentOptions options,
       KuboClient daemon,
       Coordinator coordinator,
       DaemonMonitor watch,
       Canaries canaries,
+      Scrubber scrubber,
+      Runnable onLoss,
       ServerOutageLog server,
       Backoff backoff) {
     this.options = options;
@@ -45,6 +51,8 @@ final class Verifier {
     this.coordinator = coordinator;
     this.watch = watch;
     this.canaries = canaries;
+    this.scrubber = scrubber;
+    this.onLoss = onLoss;
     this.server = server;
     this.backoff = backoff;
   }
@@ -96,7 +104,7 @@ final class Verifier {
       try {
         if (canaries.isOneLost()) {
           LOG.log(Level.WARNING, "the daemon has lost a pin; verifying all pins");
-          request();
+          onLoss.run();
         }
       } catch (ProblemException e) {
         LOG.log(Level.DEBUG, "cannot check a canary pin", e);
@@ -104,23 +112,46 @@ final class Verifier {
     }
   }
 
-  /// Asks the daemon about single pins and reports every result, because a client is waiting.
+  /// Schedules checks of single pins.
   ///
   /// @param cids whether each CID must be pinned recursively
-  /// @param busy whether the agent is working on a CID, whose result is then reported anyway
-  void check(Map<String, Boolean> cids, Predicate<String> busy) {
-    try {
-      List<Drift> results =
-          cids.entrySet().stream()
-              .filter(pin -> !busy.test(pin.getKey()))
-              .map(pin -> new Drift(pin.getKey(), daemon.holds(pin.getKey(), pin.getValue())))
-              .toList();
-      if (!results.isEmpty()) {
-        coordinator.drift(options.peer(), results);
-      }
-    } catch (RuntimeException e) {
-      failed(e);
+  void requestChecks(Map<String, Boolean> cids) {
+    if (!checks.offer(cids)) {
+      LOG.log(Level.WARNING, "too many pins are waiting for a check; verifying all pins instead");
       request();
+    }
+  }
+
+  /// Runs the scheduled checks until the thread is interrupted. It reports every result, because a
+  /// client is waiting.
+  ///
+  /// @param busy whether the agent is working on a CID, whose result is then reported anyway
+  void runChecks(Predicate<String> busy) throws InterruptedException {
+    while (true) {
+      Map.Entry<String, Boolean> pin = checks.take();
+      try {
+        if (!busy.test(pin.getKey())) {
+          check(pin.getKey(), pin.getValue(), busy);
+        }
+      } catch (RuntimeException e) {
+        failed(e);
+        request();
+      }
+    }
+  }
+
+  private void check(String cid, boolean recursive, Predicate<String> busy)
+      throws InterruptedException {
+    boolean pinned = daemon.holds(cid, recursive);
+    boolean hasRoot = pinned && scrubber.inspect(cid, false);
+    if (pinned && !hasRoot) {
+      onLoss.run();
+    }
+    // Reading all blocks can take long enough for the pin to be removed.
+    boolean intact =
+        hasRoot && (!recursive || scrubber.inspect(cid, true)) && daemon.holds(cid, recursive);
+    if (!intact || !busy.test(cid)) {
+      coordinator.drift(options.peer(), List.of(new Drift(cid, intact)));
     }
   }
 

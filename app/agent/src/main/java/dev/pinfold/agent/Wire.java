@@ -49,6 +49,13 @@ final class Wire {
       ObjectNode links = node.putObject("swarm").put("version", swarm.version());
       swarm.connected().forEach(links.putArray("connected")::add);
     }
+    Heartbeat.Confirmation confirmation = heartbeat.confirmation();
+    if (confirmation != null) {
+      node.putObject("confirmation")
+          .put("generation", confirmation.generation())
+          .put("id", confirmation.id())
+          .put("synced", confirmation.synced());
+    }
     GarbageCollection collection = heartbeat.collection();
     if (collection != null) {
       ObjectNode gc =
@@ -69,13 +76,18 @@ final class Wire {
     node.path("check")
         .properties()
         .forEach(check -> checks.put(check.getKey(), !check.getValue().asText().equals("direct")));
+    JsonNode confirmation = node.path("confirmation");
     return new Heartbeat.Answer(
         Duration.ofMillis(number(node, "interval_ms")),
         optionalText(node, "gc"),
         optionalText(node, "restore"),
         node.has("swarm") ? neighbors(node.path("swarm")) : null,
         node.path("verify").asBoolean(),
-        checks);
+        checks,
+        confirmation.isObject()
+            ? new Heartbeat.ConfirmationRequest(
+                number(confirmation, "id"), number(confirmation, "time"))
+            : null);
   }
 
   private static Heartbeat.Neighbors neighbors(JsonNode swarm) throws JsonLines.BadAnswerException {
@@ -153,7 +165,8 @@ final class Wire {
     for (Placement.Status each : Placement.Status.values()) {
       if (each.name().toLowerCase(Locale.ROOT).equals(status)) {
         Long measure = node.hasNonNull("measure") ? (Long) number(node, "measure") : null;
-        return new Placement(text(node, "cid"), each, recursive(node), measure);
+        return new Placement(
+            text(node, "cid"), each, recursive(node), measure, node.path("check").asBoolean());
       }
     }
     throw unknown("status", status);

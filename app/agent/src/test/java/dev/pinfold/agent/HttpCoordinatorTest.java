@@ -74,7 +74,8 @@ final class HttpCoordinatorTest {
             new Heartbeat.InFlight(12, 10, 1, 3),
             new GarbageCollection(
                 "gc-6", GarbageCollection.State.FAILED, 5, List.of("Qm1"), "no space"),
-            null);
+            null,
+            new Heartbeat.Confirmation(2, 7, 9));
     assertEquals(
         new Heartbeat.Answer(Duration.ofMillis(2500), "gc-7", null),
         coordinator.heartbeat(heartbeat));
@@ -89,6 +90,7 @@ final class HttpCoordinatorTest {
                      "addresses":["/ip4/192.0.2.7/tcp/4001"],"version":"kubo/0.43.1",
                      "free_bytes":9,"repo_bytes":8},
              "in_flight":{"queued":12,"pinning":10,"unpinning":1,"unacknowledged":3},
+             "confirmation":{"generation":2,"id":7,"synced":9},
              "gc":{"id":"gc-6","state":"failed","removed":5,"error":"no space",
                    "freed":["Qm1"]}}
             """)

@@ -206,7 +206,7 @@ final class MemoryCoordinator implements Coordinator {
               now.swarm() == null || now.swarm().version().equals(neighbors.version());
           Heartbeat.Answer answer =
               new Heartbeat.Answer(
-                  INTERVAL, collection, restore, current ? null : neighbors, verify, checks);
+                  INTERVAL, collection, restore, current ? null : neighbors, verify, checks, null);
           checks = Map.of();
           verify = false;
           return answer;
@@ -328,7 +328,9 @@ final class MemoryCoordinator implements Coordinator {
                   entry.status == Status.PINNED && entry.size == 0
                       ? (Long) entry.item.epoch()
                       : null;
-              page.add(new Placement(each.getKey(), entry.status, entry.item.recursive(), measure));
+              page.add(
+                  new Placement(
+                      each.getKey(), entry.status, entry.item.recursive(), measure, false));
             }
           }
           return new Placement.Page(page, null);

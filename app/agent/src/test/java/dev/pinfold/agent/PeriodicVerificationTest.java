@@ -42,6 +42,7 @@ final class PeriodicVerificationTest extends AgentFixture {
             server,
             busy::contains,
             _ -> {},
+            _ -> true,
             new SplittableRandom(1),
             verified)
         .runOnChanged();

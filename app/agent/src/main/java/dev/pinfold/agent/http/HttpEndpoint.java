@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -31,6 +32,9 @@ public final class HttpEndpoint implements AutoCloseable {
 
   /// The prefix of a Unix socket address, as in Kubo's `Addresses.API`.
   private static final String UNIX = "/unix/";
+
+  private static final Pattern LOOPBACK =
+      Pattern.compile("(?i)localhost|127(\\.[0-9]+){3}|\\[[0:]+:1]");
 
   private static final int IDLE_MAX = 64;
 
@@ -68,6 +72,11 @@ public final class HttpEndpoint implements AutoCloseable {
     this.secure = "https".equalsIgnoreCase(base.getScheme());
     this.unix = base.toString().startsWith(UNIX);
     this.proxy = !unix && this.options.contains(Option.SYSTEM_PROXY) ? proxyFor(base) : null;
+  }
+
+  /// Returns whether the address is a Unix socket or a loopback address.
+  public boolean isLocal() {
+    return unix || LOOPBACK.matcher(String.valueOf(base.getHost())).matches();
   }
 
   private static @Nullable InetSocketAddress proxyFor(URI base) {
