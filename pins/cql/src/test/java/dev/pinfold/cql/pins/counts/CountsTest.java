@@ -235,10 +235,12 @@ class CountsTest {
   private Map<CountSubject, long[]> truth() {
     Map<CountSubject, long[]> truth = new TreeMap<>();
     truth.put(CountSubject.PINS, new long[1]);
+    truth.put(CountSubject.BYTES, new long[1]);
     truth.put(CountSubject.PLACEMENTS, new long[7]);
     PEERS.forEach(peer -> truth.put(CountSubject.peer(peer), new long[7]));
     for (int owner = 0; owner < 5; owner++) {
       truth.put(CountSubject.owner(owner), new long[4]);
+      truth.put(CountSubject.usage(owner), new long[2]);
     }
     for (Pin pin : pins.values()) {
       CountDeltas.of(null, pin)
@@ -268,7 +270,8 @@ class CountsTest {
     for (int i = random.nextInt(3); i >= 0; i--) {
       owners.add(random.nextInt(5));
     }
-    return SamplePins.pin(PinStatus.of(random.nextInt(4)), owners, placements);
+    return SamplePins.pin(PinStatus.of(random.nextInt(4)), owners, placements)
+        .withSize(random.nextInt(1_000));
   }
 
   @ParameterizedTest
