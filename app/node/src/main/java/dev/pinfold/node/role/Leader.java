@@ -8,6 +8,7 @@ import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
+import dev.pinfold.node.metrics.HealthMetrics;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.metrics.UsageMetrics;
 import dev.pinfold.node.part.Components;
@@ -15,6 +16,7 @@ import dev.pinfold.node.part.Part;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.HotRanges;
 import dev.pinfold.node.store.Store;
+import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.service.Housekeeping;
 import dev.pinfold.pins.service.Services;
@@ -100,6 +102,13 @@ public record Leader(
     }
 
     // 4. Background work.
+    HealthMonitor health = services.pins().health();
+    health.configure(
+        scratch.apply("health"),
+        HealthMonitor.CACHED_MAX,
+        () -> store.mover().serving().now().pins().history());
+    closing.add("pin health", health::close);
+    closing.add("metrics", metrics.offer(new HealthMetrics(health)));
     Housekeeping housekeeping = services.housekeeping();
     closing.add("housekeeping", housekeeping::close);
     housekeeping.start();

@@ -41,6 +41,7 @@ public record Backend(String name, MovablePinStore pins, Registry registry)
           "removed-peers",
           "sweeps",
           "webhooks",
+          "webhook-losses",
           "webhook-messages",
           "webhook-queues",
           "webhook-state",

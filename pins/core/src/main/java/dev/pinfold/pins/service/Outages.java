@@ -5,6 +5,7 @@ import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.health.PinHealth;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +42,7 @@ public record Outages(Map<String, String> reasons) {
   public boolean isUnavailable(Pin pin) {
     return !isEmpty()
         && pin.status() == PinStatus.PINNED
-        && !pin.isSharded()
-        && liveCopies(pin) == 0;
+        && PinHealth.of(pin, peer -> !reasons.containsKey(peer)) == PinHealth.UNAVAILABLE;
   }
 
   /// Returns the status to show for a pin. An [unavailable][#isUnavailable] pin is `pinning` while

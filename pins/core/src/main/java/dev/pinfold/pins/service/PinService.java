@@ -18,6 +18,7 @@ import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.health.HealthMonitor;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -50,6 +51,7 @@ public final class PinService {
   private final Arrivals arrivals;
   private final Retentions retentions;
   private final ShardedContent sharded;
+  private final HealthMonitor health;
   private final LongAdder pinned = new LongAdder();
   private final QuotaEvents quotaEvents = new QuotaEvents();
   private volatile @Nullable ContentFilter filter;
@@ -67,6 +69,7 @@ public final class PinService {
     this.arrivals = new Arrivals();
     this.retentions = new Retentions(this, store, peers, clock);
     this.sharded = new ShardedContent(this, store);
+    this.health = new HealthMonitor(store, () -> peers.confirmations().counted(), clock);
   }
 
   /// The store, for reading.
@@ -77,6 +80,11 @@ public final class PinService {
   /// Returns the peers that cannot serve content now.
   public Outages outages() {
     return peers.outages();
+  }
+
+  /// Returns the health of the pins. [Services#housekeeping] keeps its counts current.
+  public HealthMonitor health() {
+    return health;
   }
 
   /// Returns the channel for reporting exceeded quotas.

@@ -76,6 +76,7 @@ public record Services(
         work.restoreMark()::step,
         work.sizeDisputes()::step,
         departures::step,
-        history::step);
+        history::step,
+        pins.health()::step);
   }
 }

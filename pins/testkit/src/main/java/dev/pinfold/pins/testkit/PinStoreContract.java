@@ -116,6 +116,13 @@ public abstract class PinStoreContract {
   }
 
   @Nested
+  class Health extends HealthContract {
+    Health() {
+      super(PinStoreContract.this);
+    }
+  }
+
+  @Nested
   class StoredBytes extends UsageContract {
     StoredBytes() {
       super(PinStoreContract.this);

@@ -1,0 +1,265 @@
+package dev.pinfold.pins.health;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
+import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinStore;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Counts and lists the pins of a store by [PinHealth]. Its state is derived from the store, and is
+/// rebuilt by one scan after each start.
+///
+/// Thread-safe. It starts no thread, and makes progress only in [#step].
+public final class HealthMonitor implements AutoCloseable {
+
+  /// The default for the number of healthy pins that are cached, which takes about 200 MB of disk.
+  public static final long CACHED_MAX = 2_000_000;
+
+  private static final Duration RETRY = Duration.ofMinutes(5);
+  private static final int PAGE = 1_000;
+
+  /// The most pages of a peer's pins that one count of last replicas reads.
+  private static final int PEER_PAGES_MAX = 100;
+
+  /// The number of pins by health.
+  ///
+  /// @param pins empty until the first scan is complete
+  /// @param current false while changes of pins or peers are waiting to be counted
+  /// @param failure the reason why the last step failed, or null
+  /// @param misplacedSince the time since which some pin has always been misplaced, or null
+  /// @param availabilityVersion changes whenever the set of unavailable pins does
+  public record Counts(
+      Map<PinHealth, Long> pins,
+      boolean current,
+      @Nullable String failure,
+      @Nullable Instant misplacedSince,
+      long availabilityVersion) {
+
+    /// Returns one count, or 0 until the first scan is complete.
+    public long of(PinHealth health) {
+      return pins.getOrDefault(health, 0L);
+    }
+  }
+
+  /// A page of CIDs. It may be short or empty without being the last.
+  ///
+  /// @param next the CID to continue after; null on the last page
+  public record Page(List<Cid> cids, @Nullable Cid next) {}
+
+  private final PinStore store;
+  private final Supplier<Set<String>> counted;
+  private final Clock clock;
+
+  private volatile @Nullable TableUpdater updater;
+  private volatile Counts counts = new Counts(Map.of(), false, null, null, 0);
+
+  private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
+  private long cachedMax = CACHED_MAX;
+  private Supplier<String> history = () -> "";
+  private String followedHistory = "";
+  private Instant discardedAt = Instant.EPOCH;
+  private boolean backingOff;
+  private long versionBase;
+
+  /// @param counted supplies an immutable set of the peers whose replicas count
+  public HealthMonitor(PinStore store, Supplier<Set<String>> counted, Clock clock) {
+    this.store = store;
+    this.counted = counted;
+    this.clock = clock;
+  }
+
+  /// Replaces the defaults. Call it before the first step.
+  ///
+  /// @param directory the location of the temporary file
+  /// @param cachedMax the number of healthy pins above which none is cached
+  /// @param history supplies the [history][dev.pinfold.pins.MovablePinStore#history] of the store
+  public synchronized void configure(Path directory, long cachedMax, Supplier<String> history) {
+    this.directory = directory;
+    this.cachedMax = cachedMax;
+    this.history = history;
+  }
+
+  /// Judges one pin by the current state of the peers. This needs no previous step.
+  public PinHealth of(Pin pin) {
+    return Replicas.read(pin, store).health(counted.get()::contains);
+  }
+
+  /// Returns the counts as of the last step, without blocking.
+  public Counts counts() {
+    return counts;
+  }
+
+  /// Does a limited amount of work, and returns whether more is waiting.
+  public synchronized boolean step() {
+    if (backingOff && Duration.between(discardedAt, clock.instant()).abs().compareTo(RETRY) < 0) {
+      return false;
+    }
+    backingOff = false;
+    try {
+      return advance();
+    } catch (ProblemException e) {
+      if (e.problem().code().equals("changes_gone")) {
+        close();
+        return false;
+      }
+      publishFailure(e.problem().message());
+      throw e;
+    } catch (RuntimeException | Error e) {
+      // Unlike a failed read of the store, this may have left the table inconsistent.
+      backingOff = true;
+      discardedAt = clock.instant();
+      close();
+      publishFailure(e.toString());
+      throw e;
+    }
+  }
+
+  private boolean advance() {
+    String active = history.get();
+    TableUpdater running = updater;
+    if (running == null || !active.equals(followedHistory)) {
+      close();
+      running = new TableUpdater(store, new HealthTable(directory), cachedMax, clock);
+      updater = running;
+      followedHistory = active;
+    }
+    boolean more = running.step(counted.get());
+    Map<PinHealth, Long> pins = running.isScanned() ? count(running) : Map.of();
+    Instant misplacedSince =
+        pins.getOrDefault(PinHealth.MISPLACED, 0L) == 0
+            ? null
+            : Objects.requireNonNullElse(counts.misplacedSince(), clock.instant());
+    counts =
+        new Counts(
+            pins, !more, null, misplacedSince, versionBase + running.table().availabilityChanges());
+    return more;
+  }
+
+  private Map<PinHealth, Long> count(TableUpdater running) {
+    Map<PinHealth, Long> pins = new EnumMap<>(PinHealth.class);
+    long others = 0;
+    for (PinHealth health : PinHealth.values()) {
+      long count = running.table().count(health);
+      pins.put(health, count);
+      others += health == PinHealth.HEALTHY ? 0 : count;
+    }
+    if (!running.hasAllPins()) {
+      pins.put(PinHealth.HEALTHY, Math.max(0, store.pinCount() - others));
+    }
+    return Collections.unmodifiableMap(pins);
+  }
+
+  private void publishFailure(String reason) {
+    Counts last = counts;
+    counts =
+        new Counts(last.pins(), false, reason, last.misplacedSince(), last.availabilityVersion());
+  }
+
+  /// Lists the pins with a health, in a stable order. Only the list of healthy pins reads the
+  /// store.
+  ///
+  /// @throws ProblemException `health_not_ready`
+  public Page list(PinHealth health, @Nullable Cid after, int max) {
+    if (health != PinHealth.HEALTHY) {
+      return page(health, _ -> true, after, max);
+    }
+    List<Pin> pins = PinBatches.page(store, after, max);
+    Set<String> peers = counted.get();
+    return new Page(
+        pins.stream()
+            .filter(pin -> PinHealth.of(pin, peers::contains) == health)
+            .map(Pin::cid)
+            .toList(),
+        pins.isEmpty() ? null : pins.getLast().cid());
+  }
+
+  /// Lists the unavailable pins by the time at which this monitor found them to be unavailable.
+  ///
+  /// @throws ProblemException `health_not_ready`
+  public Page unavailable(Predicate<Instant> since, @Nullable Cid after, int max) {
+    return page(PinHealth.UNAVAILABLE, since, after, max);
+  }
+
+  private Page page(PinHealth health, Predicate<Instant> since, @Nullable Cid after, int max) {
+    List<HealthTable.Row> rows = table().list(health, after, max);
+    return new Page(
+        rows.stream()
+            .filter(row -> since.test(Instant.ofEpochMilli(row.since())))
+            .map(HealthTable.Row::cid)
+            .toList(),
+        rows.size() < max ? null : rows.getLast().cid());
+  }
+
+  /// Returns whether a CID is counted as unavailable, without reading the store.
+  ///
+  /// @throws ProblemException `health_not_ready`
+  public boolean isUnavailable(Cid cid) {
+    HealthTable.Row row = table().get(cid);
+    return row != null && row.health() == PinHealth.UNAVAILABLE;
+  }
+
+  /// Counts the pins that a peer holds and that have no other replica that counts. The result is a
+  /// lower bound if the peer has more than 100,000 pins and they are not cached.
+  public PinStore.Tally lastReplicas(String peer) {
+    Set<String> peers = counted.get();
+    long count = 0;
+    Cid after = null;
+    for (int i = 0; i < PEER_PAGES_MAX; i++) {
+      PinStore.PinPage page = store.placed(peer, PinDigests.allBuckets(), after, PAGE);
+      count +=
+          page.pins().stream()
+              .filter(pin -> Replicas.of(pin, List.of()).dependsOn(peer, peers))
+              .count();
+      if (page.next() == null) {
+        return new PinStore.Tally(count, true);
+      }
+      TableUpdater running = updater;
+      if (running != null && running.hasAllPins() && counts.current()) {
+        HealthTable table = running.table();
+        return new PinStore.Tally(
+            table.countMatches(replicas -> replicas.dependsOn(peer, peers)), true);
+      }
+      after = Cid.parse(page.next());
+    }
+    return new PinStore.Tally(count, false);
+  }
+
+  private HealthTable table() {
+    TableUpdater running = updater;
+    if (running == null || !running.isScanned()) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.UNAVAILABLE,
+              "health_not_ready",
+              "this server has not counted the pins by health yet; retry later, and do not allow a stale read"));
+    }
+    return running.table();
+  }
+
+  /// Discards the counts and deletes the temporary file. A later step starts a new scan.
+  @Override
+  public synchronized void close() {
+    TableUpdater running = updater;
+    updater = null;
+    versionBase = counts.availabilityVersion() + 1;
+    counts = new Counts(Map.of(), false, null, null, versionBase);
+    if (running != null) {
+      running.table().close();
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package dev.pinfold.pins.health;
+
+import dev.pinfold.model.Pin;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+
+/// The result of comparing a pin's replicas with its replication factors.
+public enum PinHealth {
+  /// The pin has at least its minimum number of replicas, and no surplus.
+  HEALTHY,
+  /// The pin has a replica, but fewer than its minimum.
+  UNDER_REPLICATED,
+  /// The pin has enough replicas, but more peers than its maximum store or fetch it.
+  MISPLACED,
+  /// The content was stored, and has no replica that counts.
+  UNAVAILABLE,
+  /// The content was never stored, or its first replicas are still being fetched.
+  PENDING,
+  /// The pin needs no replica, because it is released or is the root of sharded content.
+  EXEMPT;
+
+  /// Returns the name in the API and in metrics.
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// Judges a pin without its history. A pin without a pinned placement then counts as once stored
+  /// if it has a size. [HealthMonitor#of] also reads the history.
+  ///
+  /// @param counted selects the peers whose replicas count
+  public static PinHealth of(Pin pin, Predicate<String> counted) {
+    return Replicas.of(pin, List.of()).health(counted);
+  }
+}

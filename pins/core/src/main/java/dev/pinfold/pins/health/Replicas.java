@@ -1,0 +1,170 @@
+package dev.pinfold.pins.health;
+
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.PinImage;
+import dev.pinfold.pins.PinStore;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// The facts about a pin that determine its health, apart from the state of the peers.
+///
+/// @param min the number of required replicas; 0 if the pin needs none
+/// @param holders the peers with a pinned placement
+/// @param fetchers the other assigned peers that have attempts left
+record Replicas(Stage stage, int min, int max, List<String> holders, List<String> fetchers) {
+
+  /// The longest expected time between the creation of a request's id and its first assignment.
+  private static final long FIRST_ASSIGNMENT_MILLIS = 1_000;
+
+  /// The progress of a pin's first replication.
+  enum Stage {
+    NEVER_STORED,
+    /// Running fetches create first replicas. This is permanent for a pin on all peers, because
+    /// peers can join at any time.
+    SPREADING,
+    /// Running fetches are repairs or moves.
+    REPLICATED
+  }
+
+  /// The only rule that judges a pin's health.
+  ///
+  /// @param counted selects the peers whose replicas count
+  PinHealth health(Predicate<String> counted) {
+    if (min == 0) {
+      return PinHealth.EXEMPT;
+    }
+    int copies = count(holders, counted);
+    int expected = copies + count(fetchers, counted);
+    if (copies == 0) {
+      return stage == Stage.NEVER_STORED ? PinHealth.PENDING : PinHealth.UNAVAILABLE;
+    }
+    if (copies < min) {
+      return stage == Stage.SPREADING && expected >= min
+          ? PinHealth.PENDING
+          : PinHealth.UNDER_REPLICATED;
+    }
+    return expected > max ? PinHealth.MISPLACED : PinHealth.HEALTHY;
+  }
+
+  /// Returns whether a peer holds a needed replica, and no other replica counts.
+  boolean dependsOn(String peer, Set<String> counted) {
+    return holders.contains(peer)
+        && health(other -> !other.equals(peer) && counted.contains(other)) == PinHealth.UNAVAILABLE;
+  }
+
+  private static int count(List<String> peers, Predicate<String> counted) {
+    int count = 0;
+    for (String peer : peers) {
+      count += counted.test(peer) ? 1 : 0;
+    }
+    return count;
+  }
+
+  /// Summarizes a pin, and reads its history if it may have lost all replicas.
+  static Replicas read(Pin pin, PinStore store) {
+    return of(pin, needsHistory(pin) ? store.events(pin.cid(), PinImage.EVENTS_MAX) : List.of());
+  }
+
+  /// @param history the pin's events, newest first
+  static Replicas of(Pin pin, List<PinEvent> history) {
+    if (pin.isReleased() || pin.isSharded()) {
+      return new Replicas(Stage.NEVER_STORED, 0, 0, List.of(), List.of());
+    }
+    List<String> holders = new ArrayList<>();
+    List<String> fetchers = new ArrayList<>();
+    int assigned = 0;
+    for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
+      Placement placement = entry.getValue();
+      if (placement.status().intent() == PinIntent.HELD) {
+        assigned++;
+        if (placement.status() == PlacementStatus.PINNED) {
+          holders.add(entry.getKey());
+        } else if (placement.due() != null) {
+          fetchers.add(entry.getKey());
+        }
+      }
+    }
+    boolean everywhere = pin.replicationMin() < 0 || pin.replicationMax() < 0;
+    Stage stored =
+        everywhere || pin.status() != PinStatus.PINNED ? Stage.SPREADING : Stage.REPLICATED;
+    return new Replicas(
+        !holders.isEmpty() || wasStored(pin, history) ? stored : Stage.NEVER_STORED,
+        Math.max(1, everywhere ? assigned : pin.replicationMin()),
+        Math.max(1, everywhere ? assigned : pin.replicationMax()),
+        holders,
+        fetchers);
+  }
+
+  private static boolean needsHistory(Pin pin) {
+    Collection<Placement> placements = pin.placements().values();
+    if (pin.isReleased()
+        || pin.status() == PinStatus.PINNED
+        || placements.stream().anyMatch(each -> each.status() == PlacementStatus.PINNED)) {
+      return false;
+    }
+    boolean isNew =
+        pin.size() == 0
+            && pin.updated().toEpochMilli() < requestedAt(pin) + FIRST_ASSIGNMENT_MILLIS
+            && !placements.isEmpty()
+            && placements.stream().allMatch(each -> each.error().isEmpty());
+    return !isNew;
+  }
+
+  /// Returns the time of the oldest request. Under load, the times in ids run ahead of the clock.
+  private static long requestedAt(Pin pin) {
+    return pin.requests().stream()
+        .mapToLong(ref -> ref.id().millis())
+        .reduce(pin.created().toEpochMilli(), Math::min);
+  }
+
+  /// Returns whether a pin without a pinned placement has lost its replicas. The stored status does
+  /// not show this, but the size and the events do.
+  ///
+  /// Nothing is lost if an owner's command withdrew the last replica, by widening a direct pin or
+  /// by unpinning before the current request.
+  private static boolean wasStored(Pin pin, List<PinEvent> history) {
+    long requested = requestedAt(pin);
+    Set<Instant> commands =
+        history.stream()
+            .filter(event -> event.peer().isEmpty())
+            .map(PinEvent::at)
+            .collect(Collectors.toSet());
+    Set<String> holders = new HashSet<>();
+    boolean stored = pin.size() > 0;
+    for (PinEvent event : history.reversed()) {
+      // Events outlive their pin, so older ones may belong to an earlier pin of the CID.
+      boolean applies = pin.size() > 0 || event.at().toEpochMilli() >= requested;
+      switch (event.kind()) {
+        case PINNED -> {
+          holders.add(event.peer());
+          stored = applies;
+        }
+        case DRIFTED -> {
+          holders.remove(event.peer());
+          stored = applies;
+        }
+        case ASSIGNED, UNASSIGNED -> {
+          boolean wasLast = holders.remove(event.peer()) && holders.isEmpty();
+          // The event for a removed peer has details.
+          if (wasLast && event.details().isEmpty() && commands.contains(event.at())) {
+            stored = false;
+          }
+        }
+        default -> {}
+      }
+    }
+    return stored;
+  }
+}

@@ -1,0 +1,180 @@
+package dev.pinfold.pins.health;
+
+import dev.pinfold.base.MemoryPool;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
+import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.health.HealthTable.Row;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Fills a [HealthTable] with one scan, and updates it from the change feed and the state of the
+/// peers. This module's `DESIGN.md` explains why no change is missed.
+///
+/// One thread calls [#step]. A step that fails to read the store can be repeated.
+final class TableUpdater {
+
+  private static final int FEED_PAGE = 2_000;
+  private static final int PEER_PAGE = 1_000;
+  private static final int LEAVES_PER_STEP = 256;
+  private static final int SCAN_PAGE_MIN = 16;
+
+  /// One less than a page of the CQL store, which would otherwise fetch a second page.
+  private static final int SCAN_PAGE_MAX = 499;
+
+  private final PinStore store;
+  private final HealthTable table;
+  private final Clock clock;
+  private final long healthyMax;
+
+  /// The peers that ceased to count, each with the position in the listing of its pins.
+  private final TreeMap<String, Optional<Cid>> departed = new TreeMap<>();
+
+  private Set<String> counted = Set.of();
+  private long position;
+  private @Nullable Cid scannedTo;
+  private int scanPage = SCAN_PAGE_MIN;
+  private boolean needsPass;
+
+  /// The next leaf of the pass that judges all rows again, or -1 between passes.
+  private int nextLeaf = -1;
+
+  private volatile boolean scanned;
+  private volatile boolean keepsHealthy;
+
+  TableUpdater(PinStore store, HealthTable table, long healthyMax, Clock clock) {
+    this.store = store;
+    this.table = table;
+    this.healthyMax = healthyMax;
+    this.clock = clock;
+    this.position = store.lastChange();
+    this.keepsHealthy = store.pinCount() <= healthyMax;
+  }
+
+  HealthTable table() {
+    return table;
+  }
+
+  boolean isScanned() {
+    return scanned;
+  }
+
+  /// Returns whether the table has a row for every pin.
+  boolean hasAllPins() {
+    return scanned && keepsHealthy;
+  }
+
+  /// Does a limited amount of work, and returns whether more is waiting.
+  ///
+  /// @param peers the peers whose replicas count now
+  /// @throws dev.pinfold.base.ProblemException `changes_gone` if a new table is needed
+  boolean step(Set<String> peers) {
+    if (!peers.equals(counted)) {
+      if (!keepsHealthy) {
+        counted.forEach(peer -> departed.put(peer, Optional.empty()));
+        departed.keySet().removeAll(peers);
+      }
+      counted = peers;
+      needsPass = true;
+    }
+    judgeLeaves();
+    boolean behind = followFeed();
+    listDepartedPeer();
+    scan();
+    if (keepsHealthy && table.count(PinHealth.HEALTHY) > healthyMax) {
+      keepsHealthy = false;
+      needsPass = true;
+    }
+    return behind || !scanned || needsPass || nextLeaf >= 0 || !departed.isEmpty();
+  }
+
+  /// A pass ends before the next one starts, so a flapping peer cannot starve the last leaves.
+  private void judgeLeaves() {
+    if (nextLeaf < 0 && needsPass) {
+      needsPass = false;
+      nextLeaf = 0;
+    }
+    for (int i = 0; i < LEAVES_PER_STEP && nextLeaf >= 0; i++) {
+      table.updateLeaf(nextLeaf, row -> judge(row.cid(), row.replicas(), row));
+      nextLeaf = nextLeaf + 1 < table.leaves() ? nextLeaf + 1 : -1;
+    }
+  }
+
+  private boolean followFeed() {
+    PinStore.Feed feed = store.changes(position, FEED_PAGE);
+    PinBatches.forEach(
+        store,
+        feed.changes().stream().map(PinStore.PinChange::cid).distinct().toList(),
+        (cids, pins) -> {
+          for (int i = 0; i < cids.size(); i++) {
+            Pin pin = pins.get(i);
+            if (pin == null) {
+              table.update(cids.get(i), _ -> null);
+            } else {
+              put(pin);
+            }
+          }
+        });
+    // Commits without a pin also fill a page of the embedded store.
+    boolean full = feed.changes().size() >= FEED_PAGE || feed.last() - position == FEED_PAGE;
+    position = feed.last();
+    return full;
+  }
+
+  private void listDepartedPeer() {
+    Map.Entry<String, Optional<Cid>> peer = departed.firstEntry();
+    if (peer == null) {
+      return;
+    }
+    PinStore.PinPage page =
+        store.placed(
+            peer.getKey(), PinDigests.allBuckets(), peer.getValue().orElse(null), PEER_PAGE);
+    page.pins().forEach(this::put);
+    if (page.next() == null) {
+      departed.remove(peer.getKey());
+    } else {
+      departed.put(peer.getKey(), Optional.of(Cid.parse(page.next())));
+    }
+  }
+
+  private void scan() {
+    for (int read = 0; !scanned && read < FEED_PAGE; ) {
+      List<Pin> pins = store.page(scannedTo, scanPage);
+      int largest = 1;
+      for (Pin pin : pins) {
+        put(pin);
+        scannedTo = pin.cid();
+        largest = Math.max(largest, pin.heapBytes());
+      }
+      read += pins.size();
+      scanned = pins.size() < scanPage;
+      // The scan is in hash order, so one page predicts the size of the next.
+      scanPage = Math.clamp(MemoryPool.batchBytes() / largest, SCAN_PAGE_MIN, SCAN_PAGE_MAX);
+    }
+  }
+
+  private void put(Pin pin) {
+    Replicas replicas = Replicas.read(pin, store);
+    table.update(pin.cid(), before -> judge(pin.cid(), replicas, before));
+  }
+
+  private @Nullable Row judge(Cid cid, Replicas replicas, @Nullable Row before) {
+    PinHealth health = replicas.health(counted::contains);
+    // A row is needed if the return of a peer could change the health.
+    if (!keepsHealthy && health == PinHealth.HEALTHY && replicas.health(_ -> true) == health) {
+      return null;
+    }
+    return new Row(
+        cid,
+        replicas,
+        health,
+        before != null && before.health() == health ? before.since() : clock.millis());
+  }
+}
