@@ -29,7 +29,7 @@ public final class WebhookCommand {
 
   private static final String EVENTS =
       "The event types, separated by commas: pin.pinned, pin.failed, pin.expired, pin.removed,"
-          + " quota.exceeded";
+          + " pin.unavailable, pin.available, quota.exceeded";
 
   private WebhookCommand() {}
 

@@ -21,7 +21,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the [EventCollector] and one [Sender] per webhook. Without webhooks it only polls one
+/// Runs the [EventCollector], the [AvailabilityCollector] and one [Sender] per webhook. Without
+/// webhooks it only polls one
 /// registry record.
 public final class Dispatcher implements AutoCloseable {
 
@@ -34,6 +35,7 @@ public final class Dispatcher implements AutoCloseable {
   private static final Duration STALLED_AFTER = Duration.ofMinutes(1);
   private static final int DELETE_SEGMENTS = 16;
 
+  private final Services services;
   private final Sender.Shared shared;
   private final Subscriptions subscriptions;
   private final Supplier<MovablePinStore> stores;
@@ -54,6 +56,7 @@ public final class Dispatcher implements AutoCloseable {
   /// Null while this server does not dispatch.
   private @Nullable EventCollector collector;
 
+  private @Nullable AvailabilityCollector availability;
   private long signals;
   private long reloadAt;
   private long workedAt;
@@ -67,6 +70,7 @@ public final class Dispatcher implements AutoCloseable {
       Transport transport,
       DeliveryPolicy policy) {
     Registry registry = services.registry();
+    this.services = services;
     this.clock = services.clock();
     this.subscriptions = new Subscriptions(registry);
     this.shared =
@@ -121,6 +125,10 @@ public final class Dispatcher implements AutoCloseable {
       owned.values().forEach(this::startSenders);
     }
     boolean more = running.step();
+    if (availability == null) {
+      availability = new AvailabilityCollector(services, new Running());
+    }
+    more |= availability.step();
     deleteRemovedQueue();
     workedAt = clock.millis();
     status = summarize(null);
@@ -128,6 +136,7 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   private Duration failed(Exception e) {
+    availability = null;
     if (!task.isStopped()) {
       shared
           .seldom()
@@ -255,6 +264,7 @@ public final class Dispatcher implements AutoCloseable {
 
   private void stopDispatching() {
     collector = null;
+    availability = null;
     senders.values().forEach(Sender::cancel);
     senders.values().forEach(Sender::close);
     senders.clear();

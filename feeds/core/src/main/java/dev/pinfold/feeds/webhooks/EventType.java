@@ -9,13 +9,17 @@ public enum EventType {
   FAILED("pin.failed"),
   EXPIRED("pin.expired"),
   REMOVED("pin.removed"),
+  UNAVAILABLE("pin.unavailable"),
+  AVAILABLE("pin.available"),
   QUOTA_EXCEEDED("quota.exceeded"),
   TEST("webhook.test"),
   EVENTS_MISSED("webhook.events_missed");
 
   /// The names of the types that a webhook can subscribe to. It always receives the other types.
   public static final List<String> SELECTABLE =
-      Stream.of(PINNED, FAILED, EXPIRED, REMOVED, QUOTA_EXCEEDED).map(EventType::word).toList();
+      Stream.of(PINNED, FAILED, EXPIRED, REMOVED, UNAVAILABLE, AVAILABLE, QUOTA_EXCEEDED)
+          .map(EventType::word)
+          .toList();
 
   private final String word;
 
