@@ -1306,6 +1306,29 @@ paths:
                     $ref: "#/components/schemas/Epoch"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/peers/{peer}/last-replicas:
+    parameters:
+      - $ref: "#/components/parameters/peer"
+    get:
+      operationId: lastReplicas
+      tags: [peers]
+      summary: Count the pins whose last replica is on a peer
+      description: Counts the pins that the peer holds and that have no replica on another live peer.
+      responses:
+        "200":
+          description: The count.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [count, exact]
+                properties:
+                  count: {type: integer}
+                  exact:
+                    type: boolean
+                    description: False if the server did not examine all pins of the peer.
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/peers/{peer}/digests:
     parameters:
       - $ref: "#/components/parameters/peer"
@@ -1451,7 +1474,16 @@ paths:
           in: query
           description: Add `size_bytes` to each request whose size is known.
           schema: {type: boolean, default: false}
-        - $ref: "#/components/parameters/filterOwner"
+        - name: health
+          in: query
+          description: |-
+            List only the requests of pins with this health, grouped by CID instead of newest first. A page can be
+            short or empty without being the last. Not allowed with an owner's token.
+          schema: {enum: [healthy, under_replicated, misplaced, unavailable, pending]}
+        - name: owner
+          in: query
+          description: An owner's name, or `*` for all owners that the caller may access. Required unless `health` is given.
+          schema: {type: string}
         - $ref: "#/components/parameters/filterStatus"
         - $ref: "#/components/parameters/filterCid"
         - $ref: "#/components/parameters/filterName"
@@ -2810,6 +2842,18 @@ paths:
                   pinned_per_second: {type: number}
                   peers: {type: integer}
                   peers_alive: {type: integer}
+                  health:
+                    type: object
+                    description: The number of pins by health. The numbers are absent until the server has scanned the pins after its start.
+                    required: [current]
+                    properties:
+                      current: {type: boolean, description: False while changes of pins or peers are waiting to be counted.}
+                      healthy: {type: integer}
+                      under_replicated: {type: integer}
+                      misplaced: {type: integer}
+                      unavailable: {type: integer}
+                      pending: {type: integer}
+                      exempt: {type: integer}
         default:
           $ref: "#/components/responses/Problem"
   /v1/history:
@@ -4097,6 +4141,7 @@ components:
         size_bytes:
           $ref: "#/components/schemas/SizeBytes"
         mode: {enum: [recursive, direct]}
+        health: {enum: [healthy, under_replicated, misplaced, unavailable, pending, exempt]}
         released:
           type: boolean
           description: Whether all requests have been removed.
@@ -4218,7 +4263,7 @@ components:
     WebhookEvents:
       type: array
       minItems: 1
-      items: {enum: [pin.pinned, pin.failed, pin.expired, pin.removed, quota.exceeded]}
+      items: {enum: [pin.pinned, pin.failed, pin.expired, pin.removed, pin.unavailable, pin.available, quota.exceeded]}
     Webhook:
       type: object
       properties:

@@ -13,6 +13,7 @@ const PAGES = new Map(Object.entries({
   overview: { ofOwners: true },
   pins: { ofOwners: true },
   pin: { ofOwners: true, under: 'pins' },
+  health: { under: 'pins' },
   upload: { ofOwners: true },
   import: {},
   work: {},

@@ -67,6 +67,7 @@ public final class AdminApi {
               "DELETE /v1/publications/{name}", ADMINISTER, ONCE, NONE, a -> a.publications::remove)
           .add("GET /v1/peers", READ, RETRY, a -> a.peers::list)
           .add("GET /v1/peers/{peer}", READ, RETRY, a -> a.peers::get)
+          .add("GET /v1/peers/{peer}/last-replicas", READ, RETRY, a -> a.peers::lastReplicas)
           .add("PUT /v1/peers/{peer}", PEER_PIN, RETRY, kib(256), a -> a.agent::heartbeat)
           .add("DELETE /v1/peers/{peer}", ADMINISTER, ONCE, NONE, a -> a.peers::remove)
           .add("POST /v1/peers/{peer}/enrollment", JOIN, RETRY, kib(4), a -> a.tokens::enroll)
@@ -186,7 +187,8 @@ public final class AdminApi {
     this.tokens = new TokensResource(ownerList, clock, audit);
     this.publications =
         new PublicationsResource(new Publications(services.registry()), ownerList, audit);
-    this.peers = new PeersResource(services.peers(), services.sweeps(), store, audit);
+    this.peers =
+        new PeersResource(services.peers(), services.sweeps(), store, service.health(), audit);
     this.agent =
         new AgentResource(services.work(), services.collections(), services.peers(), store, clock);
     this.scrubs = new ScrubResource(services.peers());

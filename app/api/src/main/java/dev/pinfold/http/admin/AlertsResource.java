@@ -4,10 +4,14 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
+import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.move.MoveStatus;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Services;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -24,10 +28,14 @@ record AlertsResource(
   /// A peer is nearly full when less than 1/FULL of its space is free.
   private static final int FULL = 20;
 
+  /// Every move has a surplus replica for a while.
+  private static final Duration MISPLACED_GRACE = Duration.ofHours(1);
+
   void list(Exchange exchange) {
     Parameters.of(exchange);
     List<Alert> alerts = new ArrayList<>();
     readiness.get().forEach(reason -> alerts.add(new Alert("server", "not_ready", "", reason)));
+    ofHealth(alerts);
     alerts.addAll(ofParts.get());
     ofMove(alerts);
     ofPeers(alerts);
@@ -59,6 +67,32 @@ record AlertsResource(
         "size_disputed",
         peer,
         "its reported size is disputed for " + cids.getFirst() + more);
+  }
+
+  private void ofHealth(List<Alert> alerts) {
+    HealthMonitor.Counts counts = services.pins().health().counts();
+    List<PinHealth> watched =
+        new ArrayList<>(List.of(PinHealth.UNAVAILABLE, PinHealth.UNDER_REPLICATED));
+    Instant since = counts.misplacedSince();
+    if (since != null && !since.plus(MISPLACED_GRACE).isAfter(services.clock().instant())) {
+      watched.add(PinHealth.MISPLACED);
+    }
+    for (PinHealth health : watched) {
+      if (counts.of(health) > 0) {
+        String message =
+            "%s pins: %d; list them with \"pinfold pin ls --health %1$s\""
+                .formatted(health.word().replace('_', '-'), counts.of(health));
+        alerts.add(new Alert("health", "pins_" + health.word(), "", message));
+      }
+    }
+    if (counts.failure() != null) {
+      alerts.add(
+          new Alert(
+              "health",
+              "pin_health_unknown",
+              "",
+              "cannot count pins by health: " + counts.failure()));
+    }
   }
 
   private void ofMove(List<Alert> alerts) {

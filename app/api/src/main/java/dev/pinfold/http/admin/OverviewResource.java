@@ -3,6 +3,7 @@ package dev.pinfold.http.admin;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.PinStatus;
+import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.service.History;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Services;
@@ -19,6 +20,7 @@ record OverviewResource(Services services) {
     Map<PinStatus, Long> requests = services.search().totals();
     List<Peer> peers = services.peers().all();
     List<Peer> alive = peers.stream().filter(services.peers()::isAlive).toList();
+    HealthMonitor.Counts health = services.pins().health().counts();
     exchange.json(
         Json.document(
             json -> {
@@ -29,6 +31,9 @@ record OverviewResource(Services services) {
                 OwnersResource.counts(requests, json.name("requests"));
               }
               PinJson.counts(services.store().placementCounts(null), json);
+              json.beginObject("health").bool("current", health.current());
+              health.pins().forEach((kind, count) -> json.number(kind.word(), count));
+              json.endObject();
               json.name("pinned_per_second")
                   .fraction(services.history().pinnedPerSecond())
                   .number("peers", peers.size())

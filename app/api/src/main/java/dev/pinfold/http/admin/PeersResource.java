@@ -8,6 +8,7 @@ import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
@@ -23,12 +24,14 @@ final class PeersResource {
   private final Peers peers;
   private final Sweeps sweeps;
   private final PinStore store;
+  private final HealthMonitor health;
   private final Audit audit;
 
-  PeersResource(Peers peers, Sweeps sweeps, PinStore store, Audit audit) {
+  PeersResource(Peers peers, Sweeps sweeps, PinStore store, HealthMonitor health, Audit audit) {
     this.peers = peers;
     this.sweeps = sweeps;
     this.store = store;
+    this.health = health;
     this.audit = audit;
   }
 
@@ -78,13 +81,33 @@ final class PeersResource {
     exchange.json(Json.document(json -> print(peer, json)));
   }
 
+  /// Counts the pins that would have no replica without a peer.
+  void lastReplicas(Exchange exchange) {
+    Parameters.of(exchange);
+    String id = id(exchange);
+    if (peers.find(id) == null && !hasPlacements(id)) {
+      throw notFound(id);
+    }
+    PinStore.Tally tally = health.lastReplicas(id);
+    exchange.json(
+        Json.document(
+            json ->
+                json.beginObject()
+                    .number("count", tally.count())
+                    .bool("exact", tally.exact())
+                    .endObject()));
+  }
+
+  private boolean hasPlacements(String id) {
+    return store.placementCounts(id).values().stream().anyMatch(placements -> placements > 0);
+  }
+
   /// Removes a peer and reallocates its pins. This also works for a peer known only from its
   /// placements, as after an import or an interrupted removal.
   void remove(Exchange exchange) {
     Parameters.of(exchange);
     String id = id(exchange);
-    boolean isNamed =
-        store.placementCounts(id).values().stream().anyMatch(placements -> placements > 0);
+    boolean isNamed = hasPlacements(id);
     Peer removed = peers.remove(id);
     if (removed == null && !isNamed) {
       throw notFound(id);

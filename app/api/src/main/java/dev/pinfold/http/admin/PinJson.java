@@ -13,6 +13,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.PinService;
@@ -124,12 +125,13 @@ final class PinJson {
   }
 
   /// Writes a pin with its placements, and some of its requests.
-  void pin(Pin pin, Stream<PinRequest> requests, Scrubs scrubs, JsonWriter json) {
+  void pin(Pin pin, PinHealth health, Stream<PinRequest> requests, Scrubs scrubs, JsonWriter json) {
     Outages outages = service.outages();
     PinStatus status = outages.status(pin);
     json.beginObject()
         .text("cid", pin.cid().toString())
         .text("status", status.word())
+        .text("health", health.word())
         .number("version", pin.version())
         .text("created", Rfc3339.format(pin.created()))
         .text("updated", Rfc3339.format(pin.updated()))

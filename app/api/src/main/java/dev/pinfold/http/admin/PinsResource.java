@@ -15,6 +15,8 @@ import dev.pinfold.pins.PinStore.RequestPage;
 import dev.pinfold.pins.PinStore.Tally;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.RequestQuery;
+import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.PinRecovery;
 import dev.pinfold.pins.service.RequestSearch;
@@ -45,6 +47,7 @@ final class PinsResource {
   private final Owners owners;
   private final PinJson pins;
   private final Scrubs scrubs;
+  private final HealthMonitor health;
 
   PinsResource(Services services) {
     this.recovery = new PinRecovery(services.pins(), services.peers());
@@ -53,6 +56,7 @@ final class PinsResource {
     this.owners = services.owners();
     this.pins = new PinJson(services.pins(), owners);
     this.scrubs = services.peers().scrubs();
+    this.health = services.pins().health();
   }
 
   static Cid cid(Exchange exchange) {
@@ -67,11 +71,11 @@ final class PinsResource {
 
   void list(Exchange exchange) {
     Parameters parameters =
-        Parameters.of(exchange, RequestFilter.parameters("limit", "cursor", "errors", "sizes"));
-    RequestQuery query = RequestFilter.read(Scope.of(exchange, owners), parameters);
+        Parameters.of(
+            exchange, RequestFilter.parameters("limit", "cursor", "errors", "sizes", "health"));
     exchange.hold(PinStreams.HELD_BYTES);
     int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
-    RequestPage page = page(query, limit, parameters.text("cursor"));
+    RequestPage page = page(Scope.of(exchange, owners), parameters, limit);
     Map<Cid, PinDetails> details =
         PinDetails.read(
             store, page.requests(), parameters.flag("errors"), parameters.flag("sizes"));
@@ -83,7 +87,17 @@ final class PinsResource {
         });
   }
 
-  private RequestPage page(RequestQuery query, int limit, @Nullable String cursor) {
+  private RequestPage page(Scope scope, Parameters parameters, int limit) {
+    String cursor = parameters.text("cursor");
+    String word = parameters.text("health");
+    if (word != null) {
+      // The cursors and the cost of this list depend on the pins of all owners.
+      scope.requireOperator("the filter by health");
+      int owner = scope.number(Objects.requireNonNullElse(parameters.text("owner"), "*"));
+      return new HealthFilter(store, health)
+          .page(HealthFilter.parse(word), RequestFilter.read(owner, parameters), limit, cursor);
+    }
+    RequestQuery query = RequestFilter.read(scope, parameters);
     if (query.owner() != RequestSearch.EVERYBODY) {
       return store.requests(query, limit, cursor);
     }
@@ -148,14 +162,17 @@ final class PinsResource {
     Parameters.of(exchange);
     Cid cid = cid(exchange);
     exchange.mayBeKept(ReadCache.ofPin(cid));
-    answer(exchange, Scope.of(exchange, owners).view(cid, store.pin(cid)));
+    answer(exchange, cid, store.pin(cid));
   }
 
-  private void answer(Exchange exchange, Pin pin) {
+  private void answer(Exchange exchange, Cid cid, @Nullable Pin stored) {
+    Pin pin = Scope.of(exchange, owners).view(cid, stored);
+    PinHealth judged = health.of(Objects.requireNonNull(stored));
     exchange.json(
         json ->
             pins.pin(
                 pin,
+                judged,
                 // Read one by one while they are written.
                 pin.requests().stream()
                     .limit(REQUESTS_TOLD)
@@ -190,6 +207,6 @@ final class PinsResource {
       scope.view(cid, store.pin(cid));
     }
     Pin recovered = recovery.recover(cid, peer == null ? null : PeerIdRule.check("peer", peer));
-    answer(exchange, scope.view(cid, recovered));
+    answer(exchange, cid, recovered);
   }
 }

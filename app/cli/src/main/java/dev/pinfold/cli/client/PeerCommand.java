@@ -1,6 +1,8 @@
 package dev.pinfold.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.CommonOptions;
@@ -10,8 +12,10 @@ import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.cli.command.Watching;
+import java.io.Console;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -203,7 +207,13 @@ public final class PeerCommand {
       name = "rm",
       description =
           "Removes a peer. Its pins are reallocated as their replication factors require.",
-      footer = {"", "Example:", "  pinfold peer rm ams1"})
+      footer = {
+        "",
+        "Example:",
+        "  pinfold peer rm ams1",
+        "Reports the number of pins whose last replica is on the peer. If there are any, it asks"
+            + " for confirmation on a terminal."
+      })
   static final class Rm implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin ServerOptions server = new ServerOptions();
@@ -211,14 +221,58 @@ public final class PeerCommand {
     @Parameters(paramLabel = "PEER", description = PEER)
     String peer = "";
 
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    boolean yes;
+
     @Override
     public Integer call() {
       ApiClient admin = server.admin();
       PeerNames peers = PeerNames.of(admin);
       String id = peers.id(peer);
-      admin.ask("DELETE", "/v1/peers/" + ApiClient.segment(id), null);
+      String path = "/v1/peers/" + ApiClient.segment(id);
+      if (!reportLastReplicas(admin, path) && !yes && !confirm(peers.shown(id))) {
+        common.output().note("the peer was not removed");
+        return ExitCode.INTERRUPTED.number();
+      }
+      admin.ask("DELETE", path, null);
       common.output().note("removed peer " + peers.shown(id));
       return ExitCode.DONE.number();
+    }
+
+    /// Returns whether the peer is known to have no last replica.
+    private boolean reportLastReplicas(ApiClient admin, String path) {
+      JsonNode found;
+      try {
+        found = Objects.requireNonNull(admin.ask("GET", path + "/last-replicas", null));
+      } catch (ProblemException e) {
+        if (e.problem().kind() == Problem.Kind.CANCELLED) {
+          throw e;
+        }
+        // Older servers lack the route, and the removal must work without it.
+        common.output().note("cannot count the peer's last replicas: " + e.problem().message());
+        return false;
+      }
+      long count = found.path("count").asLong();
+      boolean exact = found.path("exact").asBoolean();
+      common
+          .output()
+          .note(
+              "the peer holds the last replica of "
+                  + (exact ? "" : "at least ")
+                  + count
+                  + (count == 1 ? " pin" : " pins"));
+      return exact && count == 0;
+    }
+
+    /// Asks on a terminal, and returns true without one.
+    private boolean confirm(String name) {
+      Console console = System.console();
+      if (console == null || !console.isTerminal()) {
+        return true;
+      }
+      common.output().flush();
+      String answer = console.readLine("Content may be lost. Remove peer %s? [y/N] ", name);
+      return answer != null && answer.strip().matches("(?i)y|yes");
     }
   }
 }

@@ -5,7 +5,7 @@ import { number, size, t, word } from '../core/text.js'
 import { card, heading, next, ownerLink, peerLink, peerStatus, pinLink, quiet, reason, room, stored } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { plot } from '../parts/plot.js'
-import { alertList, FAILING, failures, requestBadge, retryButton, retryingOf, statusTiles, tile, WAITING, workTable } from '../parts/summaries.js'
+import { alertList, FAILING, failures, HEALTHS, requestBadge, retryButton, retryingOf, statusTiles, tile, WAITING, workTable } from '../parts/summaries.js'
 import { actions, table } from '../parts/table.js'
 
 const all = (page, values) => html`<a href=${link(page, values)}>${t('show.all')}</a>`
@@ -35,6 +35,10 @@ const storage = () => card(t('storage.used'), html`
     ${live(`owners?counts=true&limit=${OWNERS_READ}`, largestOwners, { seconds: 10 })}
   </div>`, html`<a href=${link('usage')}>${t('usage.monthly')}</a>`)
 
+const healthCard = health => card(t('health'), 'healthy' in health
+  ? html`<div class="tiles">${HEALTHS.map(one => tile(word('status', one), health[one], link('health', { health: one }), one))}</div>`
+  : '', health.current ? '' : quiet(t('health.counting')))
+
 const counts = ([whole, retrying]) => html`
   <div class="tiles">
     ${whole.requests ? statusTiles(whole.requests, retrying) : [
@@ -43,7 +47,8 @@ const counts = ([whole, retrying]) => html`
       tile(t('copies.failed'), failures(whole.placements), link('work', { status: FAILING }), 'failed')
     ]}
     ${tile(t('peers.alive'), whole.peers_alive, link('peers'), '', ` / ${number(whole.peers)}`)}
-  </div>`
+  </div>
+  ${whole.health && healthCard(whole.health)}`
 
 function plots ({ at_ms: times, pins, waiting, failed, pinned }, span) {
   const options = { clock: span === 'day' ? { weekday: 'short', hour: 'numeric' } : { timeStyle: 'short' } }

@@ -9,7 +9,13 @@ import { live } from '../parts/live.js'
 import { failures } from '../parts/summaries.js'
 import { figures } from './peers.js'
 
-const remove = id => dialog(t('peer.remove'), html`<p>${t('peer.warning')}</p>`, {
+const lastReplicas = ({ count, exact }) => exact && !count
+  ? quiet(t('peer.last.none'))
+  : html`<p class="notice">${exact ? t('peer.last', { count }) : t('peer.last.partial', { count })}</p>`
+
+const remove = id => dialog(t('peer.remove'), html`
+  ${live(path`peers/${id}/last-replicas`, lastReplicas, { seconds: 30 })}
+  <p>${t('peer.warning')}</p>`, {
   label: t('action.remove'),
   kind: 'danger',
   async act () {

@@ -55,6 +55,7 @@ function view (pin) {
     <section class="card">
       ${facts([
         [t('status'), badge(pin.released ? 'unpinning' : status)],
+        [t('health'), pin.health !== 'exempt' && badge(pin.health)],
         [t('size'), pin.size_bytes > 0 && size(pin.size_bytes)],
         [t('mode'), !pin.released && word('mode', pin.mode)],
         [t('updated'), ago(pin.updated)]

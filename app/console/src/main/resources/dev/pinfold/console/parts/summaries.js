@@ -8,6 +8,7 @@ import { badge, button, peerLink, pinLink, quiet, reason, say, text } from './bi
 import { actions, table } from './table.js'
 
 export const STATUSES = ['pinned', 'pinning', 'queued', 'retrying', 'failed']
+export const HEALTHS = ['healthy', 'under_replicated', 'misplaced', 'unavailable']
 export const FAILING = 'pin_error,unpin_error'
 export const WAITING = 'pin_queued,pinning'
 
@@ -56,6 +57,8 @@ export const workTable = (pins, empty) => table(pins, [
 ], empty)
 
 function alertItem ({ source, name, subject, message }) {
+  const health = HEALTHS.find(one => name === `pins_${one}`)
+  if (health) return html`<li><a href=${link('health', { health })}>${t('health')}</a>: ${word('alert', name)}</li>`
   const ofPeers = source === 'peers'
   return html`<li>
     ${ofPeers && subject ? peerLink(subject) : html`<a href=${link(['peers', 'webhooks', 'denylist'].includes(source) ? source : 'system')}>${component(source)}</a>`}:
