@@ -126,6 +126,7 @@ final class AgentVerificationTest extends AgentFixture {
     List<String> lost = believed(local(2));
     server.check(Map.of(held, true, lost.get(0), true), false);
     Await.until("the checked pin is back", () -> pins().contains(lost.get(0)));
+    Await.until("both results are reported", () -> server.drifts().size() >= 2);
     assertEquals(
         Set.of(new Drift(held, true), new Drift(lost.get(0), false)), Set.copyOf(server.drifts()));
 

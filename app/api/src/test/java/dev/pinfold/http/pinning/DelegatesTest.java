@@ -72,7 +72,8 @@ final class DelegatesTest {
   void onlyPeersThatAreToHoldThePinAreTold() {
     try (TestPinning pinning = new TestPinning(directory, List.of())) {
       for (int i = 1; i <= 3; i++) {
-        pinning.live("agent-" + i, ID, List.of("/ip4/192.0.2." + i + "/tcp/4001"));
+        String daemon = i == 2 ? ID : ID.substring(0, ID.length() - 1) + i;
+        pinning.live("agent-" + i, daemon, List.of("/ip4/192.0.2." + i + "/tcp/4001"));
       }
       Cid cid = TestPinning.cid("on one peer");
       PinSpec one =

@@ -12,6 +12,7 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
@@ -26,11 +27,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reallocates pins when the set of peers changes. A sweep for a peer that is lost, removed, back
@@ -319,7 +322,7 @@ public final class Sweeps {
         id.startsWith(MERGED) ? peers.all().stream().map(Peer::id).toList() : List.of(about);
     List<Submission> changes = new ArrayList<>();
     for (Pin pin : page.pins()) {
-      if (reason == Reason.SHORT && hasRegainedSource(pin, about)) {
+      if (reason == Reason.SHORT && hasRegainedSource(pin)) {
         changes.add(Submission.of(new Command.Recover(pin.cid(), null)));
       }
       if (concerns(reason, about, joined, pin)) {
@@ -353,13 +356,24 @@ public final class Sweeps {
     return new PinStore.PinPage(pins, more ? pins.getLast().cid().toString() : null);
   }
 
-  /// Returns whether a returned peer has content that other peers have failed to fetch.
-  private static boolean hasRegainedSource(Pin pin, String peer) {
-    Placement source = pin.placements().get(peer);
-    return source != null
-        && source.status() == PlacementStatus.PINNED
+  /// Returns whether a fetch of a pin failed before any of its live holders had returned.
+  private boolean hasRegainedSource(Pin pin) {
+    Confirmations confirmations = peers.confirmations();
+    Optional<Instant> available =
+        pin.placements().entrySet().stream()
+            .filter(
+                entry ->
+                    entry.getValue().status() == PlacementStatus.PINNED
+                        && confirmations.isLive(entry.getKey()))
+            .flatMap(entry -> Stream.ofNullable(peers.find(entry.getKey())))
+            .map(holder -> peers.host(holder).since())
+            .min(Instant::compareTo);
+    return available.isPresent()
         && pin.placements().values().stream()
-            .anyMatch(other -> other.status() == PlacementStatus.FAILED);
+            .anyMatch(
+                other ->
+                    other.status() == PlacementStatus.FAILED
+                        && other.observed().isBefore(available.get()));
   }
 
   private static boolean lacks(String peer, Pin pin) {

@@ -139,6 +139,18 @@ class SweepsTest {
   }
 
   @Test
+  void advance_lostPeers_readsOnlyTheirPins() {
+    want(0, PINS, some(1, 1));
+    stage.alive("c", "d");
+    want(PINS, PINS + 10, some(2, 2).toBuilder().userAllocations(List.of("c", "d")).build());
+    stage.sweep();
+    stage.elapse(Duration.ofMinutes(6), "a", "b");
+    stage.sweeps.findLost();
+    assertEquals(2, pages().size(), "one page per lost peer");
+    assertEquals(PINS + 20, placements("a") + placements("b"));
+  }
+
+  @Test
   void aSweepIsNotThrottledAfterTheClockWasSetBack() {
     want(0, PINS, some(1, 1));
     stage.sweeps.clockSetBack(stage.clock.instant().plusSeconds(60));

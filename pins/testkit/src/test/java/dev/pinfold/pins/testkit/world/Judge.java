@@ -72,7 +72,9 @@ final class Judge {
               PinIntent has = placement.status().intent();
               if (before != null && had == PinIntent.HELD && has == PinIntent.RELEASED) {
                 unassigned(before, after, peer, cause);
-              } else if (had == PinIntent.RELEASED && has == PinIntent.HELD) {
+              } else if (old == null && has == PinIntent.HELD) {
+                // A cancelled unpin is not a choice: even a full peer keeps a copy that is needed.
+
                 assigned(after, peer, cause);
               }
             });
@@ -102,8 +104,13 @@ final class Judge {
         !hasIt || holders(pin) >= pin.replicationMax(),
         () -> peer + " is to unpin a copy that is needed: " + world.describe(pin));
     check(
-        Rule.RETURNERS_KEEP,
+        Rule.FIRST_CHOICES_KEEP,
         !hasIt
+            || !world
+                .server()
+                .peers()
+                .confirmations()
+                .isConfirmed(peer, before.placements().get(peer))
             || cause == Cause.WISH
             || !pin.spec().userAllocations().isEmpty()
             || isLast(before, pin, peer),

@@ -4,8 +4,8 @@ package dev.pinfold.pins.testkit.world;
 enum Rule {
   /// No copy is unpinned that is wanted where it is, or without which there are too few.
   COPIES_STAY,
-  /// A peer that returns keeps its copy, and the one that took over unpins.
-  RETURNERS_KEEP,
+  /// Among confirmed replicas, the last allocations unpin. A lost peer moves behind its substitute.
+  FIRST_CHOICES_KEEP,
   /// As many copies as wanted and possible, once trouble has ended, and no more.
   MAXIMUM_AGAIN,
   /// A peer that has a pin is not told to pin it.

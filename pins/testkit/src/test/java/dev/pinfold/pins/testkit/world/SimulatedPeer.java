@@ -7,6 +7,7 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.service.HostReport;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.PeerWork;
 import java.time.Instant;
@@ -56,6 +57,7 @@ final class SimulatedPeer {
 
   private int starts;
   private boolean toVerify;
+  private long confirmed;
 
   SimulatedPeer(String id, World world) {
     this.id = id;
@@ -89,14 +91,17 @@ final class SimulatedPeer {
     PeerWork work = world.server().work();
     Instant now = world.clock.instant();
     Peer told = new Peer(id, id, id, List.of(), "", free, 0, Map.of(), "1", now, now);
-    work.heartbeat(told, "start " + starts);
+    work.heartbeat(told, report(now));
     world.judge.observe(Cause.PEERS);
-    if (toVerify) {
+    if (toVerify || confirmed != work.confirmationId(id)) {
       toVerify = false;
+      confirmed = work.confirmationId(id);
       verify(work);
+      work.heartbeat(told, report(now));
     }
     try {
       List<Pin> items = work.work(id, slow ? 1 : WORK_MAX, java.time.Duration.ZERO);
+      world.judge.observe(Cause.PEERS);
       for (Pin pin : items) {
         Placement placement = Objects.requireNonNull(pin.placements().get(id));
         boolean wanted = placement.status().intent() == PinIntent.HELD;
@@ -106,6 +111,11 @@ final class SimulatedPeer {
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
+  }
+
+  private HostReport report(Instant now) {
+    return new HostReport(
+        "start " + starts, "", new HostReport.Progress(0, confirmed, now.toEpochMilli()));
   }
 
   private Observation pin(Cid cid) {

@@ -327,8 +327,11 @@ final class World {
       }
     }
     Owner owner = owners.getFirst();
+    // A CID whose unpin is still queued would return to its former peer.
     List<Wish> crowd =
-        IntStream.range(100, 112)
+        IntStream.iterate(100, n -> n + 1)
+            .filter(n -> store.pin(Samples.v1(n)) == null)
+            .limit(12)
             .mapToObj(n -> Wish.of(Samples.v1(n), Samples.some(1, 1), true))
             .toList();
     story(() -> "a crowd of " + crowd.size() + " pins on 1..1, for " + like);
