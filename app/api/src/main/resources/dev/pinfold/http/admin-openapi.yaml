@@ -1099,7 +1099,13 @@ paths:
                     description: The ID of a garbage collection that the daemon must run.
                   protocol:
                     type: integer
-                    description: The agent protocol version, 2. Sent only if the heartbeat has `swarm`.
+                    description: The agent protocol version, 2 or 3. Sent only if the heartbeat has `swarm`.
+                  confirmation:
+                    type: object
+                    description: The confirmation to complete. Sent only if the heartbeat has `confirmation`.
+                    properties:
+                      id: {type: integer, description: Changes after each outage. It is 0 while the peer is down.}
+                      time: {type: integer, description: The server's time in milliseconds.}
                   swarm:
                     type: object
                     description: The daemons to connect to. Omitted if the agent has this version of the list.
@@ -1411,6 +1417,9 @@ paths:
                       measure:
                         type: integer
                         description: Present if a pinned placement has no size. The epoch with which to report it.
+                      check:
+                        type: boolean
+                        description: Whether to hash all blocks before the replica is confirmed or reported as held.
                   - type: object
                     required: [next]
                     properties:
@@ -3884,6 +3893,11 @@ components:
         alive:
           type: boolean
           description: Whether the peer's agent has sent a recent heartbeat.
+        confirmed:
+          type: boolean
+          description: |-
+            Whether the peer has checked all of its replicas since its last outage or restart. Always false for an agent
+            that is older than protocol version 3.
         seen: {type: string, format: date-time}
         joined: {type: string, format: date-time}
         agent_version: {type: string}
@@ -3949,6 +3963,13 @@ components:
         in_flight:
           type: object
           description: The work that the agent is processing. The server does not store it.
+        confirmation:
+          type: object
+          description: The agent's progress in confirming its replicas, in protocol version 3.
+          properties:
+            generation: {type: integer, minimum: 0, description: Increases when the agent suspects a loss.}
+            id: {type: integer, minimum: 0, description: "The completed confirmation, or 0."}
+            synced: {type: integer, minimum: 0, description: "The server's time before the last sync of the disk, or 0."}
         swarm:
           type: object
           required: [connected]
@@ -3987,6 +4008,9 @@ components:
         bytes_max:
           type: integer
           description: The size above which the fetch must stop. Omitted if no byte quota applies.
+        check:
+          type: boolean
+          description: Whether to hash all blocks before the pin is acknowledged.
     Epoch:
       type: integer
       description: The number of the assignment. A higher epoch supersedes a lower one. 0 means no assignment.

@@ -55,6 +55,12 @@ public final class Confirmations {
     return host != null && host.legacySince() != null;
   }
 
+  /// Returns whether a live peer has confirmed all of its replicas since its last outage.
+  public boolean hasConfirmedAll(String peer) {
+    Host host = hosts.get(peer);
+    return host != null && host.confirmed() && host.legacySince() == null;
+  }
+
   /// Returns whether a placement is a replica that was confirmed after its host's last outage.
   public boolean isConfirmed(String peer, @Nullable Placement placement) {
     Host host = hosts.get(peer);

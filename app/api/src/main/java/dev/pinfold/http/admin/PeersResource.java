@@ -128,6 +128,7 @@ final class PeersResource {
         .text("id", peer.id())
         .text("name", peer.name())
         .bool("alive", peers.isAlive(peer))
+        .bool("confirmed", peers.confirmations().hasConfirmedAll(peer.id()))
         .text("seen", Rfc3339.format(peer.seen()))
         .text("joined", Rfc3339.format(peer.joined()))
         .text("agent_version", peer.version())

@@ -13,6 +13,7 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.rules.OverQuota;
+import dev.pinfold.pins.rules.SurplusRule;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
@@ -321,6 +322,7 @@ public final class Uploads implements AutoCloseable {
                 release(root);
               } else if (pin != null && !pin.isReleased() && record != null) {
                 keepAvailable(pin, record);
+                service.requestSyncs(pin);
               }
             });
       }
@@ -341,9 +343,12 @@ public final class Uploads implements AutoCloseable {
       if (pin == null || pin.isReleased() || OverQuota.hasFailed(pin)) {
         return decided.contains(root) || !isRecent(record);
       }
-      // Peers that are down or have failed can fetch the content from the others later.
+      // Beyond the minimum, peers that are down or have failed can fetch from the others later.
       return !livePeers(pin, PlacementStatus.PINNED).isEmpty()
-          && livePeers(pin, PlacementStatus.QUEUED, PlacementStatus.PINNING).isEmpty();
+          && livePeers(pin, PlacementStatus.QUEUED, PlacementStatus.PINNING).isEmpty()
+          && (isAllocatedHere(pin)
+              || SurplusRule.safeCopies(pin, peers.confirmations(), clock.instant())
+                  >= Math.max(1, pin.replicationMin()));
     }
 
     private List<Peer> livePeers(Pin pin, PlacementStatus... statuses) {

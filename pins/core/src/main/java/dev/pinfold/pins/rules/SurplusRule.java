@@ -59,6 +59,24 @@ public final class SurplusRule {
     return durable >= needed(pin) && confirmations.isLive(peer) ? Verdict.PROCEED : Verdict.WAIT;
   }
 
+  /// Returns the number of replicas that can justify the release of a source that is not one of the
+  /// pin's placements: a replaced root, or the temporary pin of an upload.
+  public static long safeCopies(Pin pin, Confirmations confirmations, Instant now) {
+    return pin.placements().entrySet().stream()
+        .filter(entry -> isSafe(entry.getKey(), entry.getValue(), confirmations, now))
+        .count();
+  }
+
+  /// Returns whether a replica is confirmed and on disk. An agent older than protocol version 3
+  /// reports neither, so its acknowledgement has to suffice.
+  public static boolean isSafe(
+      String peer, Placement placement, Confirmations confirmations, Instant now) {
+    return placement.status() == PlacementStatus.PINNED
+        && (confirmations.isLegacy(peer)
+            || (confirmations.isConfirmed(peer, placement)
+                && confirmations.isDurable(peer, placement, Instant.EPOCH, now)));
+  }
+
   /// Returns the live peers whose scheduled unpins have lost their justification.
   static List<String> reclaimed(Pin pin, Confirmations confirmations) {
     List<String> leaving =

@@ -19,6 +19,7 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.rules.SurplusRule;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -132,6 +133,20 @@ public final class PinService {
       quotaEvents.report(owner, "pins", quotas.used(owner), owner.quota().pinsMax());
       throw new ProblemException(quotas.exceeded(owner));
     }
+  }
+
+  /// Asks the holders of a pin whose replicas are not known to be on disk for an early heartbeat.
+  public void requestSyncs(Pin pin) {
+    Confirmations confirmations = peers.confirmations();
+    Instant now = clock.instant();
+    pin.placements()
+        .forEach(
+            (peer, placement) -> {
+              if (confirmations.isConfirmed(peer, placement)
+                  && !SurplusRule.isSafe(peer, placement, confirmations, now)) {
+                arrivals.requestSync(peer, now);
+              }
+            });
   }
 
   Arrivals arrivals() {

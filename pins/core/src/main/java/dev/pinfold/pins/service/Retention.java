@@ -12,6 +12,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Confirmations;
+import dev.pinfold.pins.rules.SurplusRule;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -77,24 +78,8 @@ record Retention(Cid successorCid, RequestId successor) {
       return false;
     }
     return next.status() != PinStatus.PINNED
-        || safeCopies(next, confirmations, now) < Math.max(1, request.replicationMin())
+        || SurplusRule.safeCopies(next, confirmations, now) < Math.max(1, request.replicationMin())
         || (request.replicationMin() < 0 && isAnyHolderFetching(root, next, confirmations, now));
-  }
-
-  /// Returns the number of replicas of a version that can justify the release of an older one.
-  static long safeCopies(Pin pin, Confirmations confirmations, Instant now) {
-    return pin.placements().entrySet().stream()
-        .filter(entry -> isSafe(entry.getKey(), entry.getValue(), confirmations, now))
-        .count();
-  }
-
-  /// A legacy agent never confirms an existing replica unasked, so its report has to suffice.
-  private static boolean isSafe(
-      String peer, Placement placement, Confirmations confirmations, Instant now) {
-    return placement.status() == PlacementStatus.PINNED
-        && (confirmations.isLegacy(peer)
-            || (confirmations.isConfirmed(peer, placement)
-                && confirmations.isDurable(peer, placement, Instant.EPOCH, now)));
   }
 
   private @Nullable RequestRef find(Pin next) {
@@ -115,7 +100,7 @@ record Retention(Cid successorCid, RequestId successor) {
           && fetching != null
           && (fetching.due() != null
               || (fetching.status() == PlacementStatus.PINNED
-                  && !isSafe(held.getKey(), fetching, confirmations, now)))) {
+                  && !SurplusRule.isSafe(held.getKey(), fetching, confirmations, now)))) {
         return true;
       }
     }

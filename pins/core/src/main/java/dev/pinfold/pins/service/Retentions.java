@@ -15,6 +15,7 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.rules.SurplusRule;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -116,7 +117,7 @@ final class Retentions {
     if (newest == null) {
       return List.of();
     }
-    long safeCopies = Retention.safeCopies(newest.pin(), confirmations, now);
+    long safeCopies = SurplusRule.safeCopies(newest.pin(), confirmations, now);
     List<Root> roots = new ArrayList<>();
     for (PinRequest retention : older) {
       Root root = root(retention);
@@ -235,15 +236,7 @@ final class Retentions {
             Submission.of(
                 new Command.Release(root.cid(), id.owner(), id, service.allocator(), null, null)));
       } else if (next.get(i) instanceof Pin successor && successor.status() == PinStatus.PINNED) {
-        successor
-            .placements()
-            .forEach(
-                (peer, placement) -> {
-                  if (confirmations.isConfirmed(peer, placement)
-                      && !confirmations.isDurable(peer, placement, Instant.EPOCH, now)) {
-                    service.arrivals().requestSync(peer, now);
-                  }
-                });
+        service.requestSyncs(successor);
       }
     }
     if (!releases.isEmpty()) {
