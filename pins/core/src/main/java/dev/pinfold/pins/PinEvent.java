@@ -10,6 +10,10 @@ import java.time.Instant;
 ///     request; may be empty
 public record PinEvent(Instant at, Kind kind, int owner, String peer, String details) {
 
+  /// The details of an `UNASSIGNED` event for a removed peer that held the content. For a
+  /// bulk-loaded pin, this stored string can be the only evidence of a lost replica.
+  public static final String HOLDER_REMOVED = "the peer was removed with its replica";
+
   /// An event that an owner caused.
   public static PinEvent by(int owner, Kind kind, Instant at) {
     return new PinEvent(at, kind, owner, "", "");

@@ -157,8 +157,9 @@ record Replicas(Stage stage, int min, int max, List<String> holders, List<String
         }
         case ASSIGNED, UNASSIGNED -> {
           boolean wasLast = holders.remove(event.peer()) && holders.isEmpty();
-          // The event for a removed peer has details.
-          if (wasLast && event.details().isEmpty() && commands.contains(event.at())) {
+          if (event.details().equals(PinEvent.HOLDER_REMOVED)) {
+            stored = applies;
+          } else if (wasLast && event.details().isEmpty() && commands.contains(event.at())) {
             stored = false;
           }
         }

@@ -84,8 +84,13 @@ public final class PinRules {
     String removed = assign.without();
     if (removed != null) {
       allocations.remove(removed);
-      if (placements.remove(removed) != null) {
-        events.add(PinEvent.on(removed, PinEvent.Kind.UNASSIGNED, "the peer was removed", now));
+      Placement dropped = placements.remove(removed);
+      if (dropped != null) {
+        String details =
+            dropped.status() == PlacementStatus.PINNED
+                ? PinEvent.HOLDER_REMOVED
+                : "the peer was removed";
+        events.add(PinEvent.on(removed, PinEvent.Kind.UNASSIGNED, details, now));
       }
     }
     Pin after =

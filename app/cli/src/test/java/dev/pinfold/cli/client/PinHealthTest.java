@@ -1,0 +1,136 @@
+package dev.pinfold.cli.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.pinfold.cli.CommandRun;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Follows the health of bulk-loaded pins through the admin API, the metrics and the commands.
+@Timeout(120)
+class PinHealthTest {
+
+  private static final String SINGLE = "QmYwAPJzv5CZsnA625s3Xf2nemtYgPpHdWEz79ojWnPbdG";
+  private static final String DOUBLE =
+      "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy";
+
+  @TempDir Path directory;
+
+  private final HttpClient http = HttpClient.newHttpClient();
+  private RunningServer server;
+
+  @BeforeEach
+  void start() throws Exception {
+    String lines =
+        """
+        {"cid":"%s","replication_factor_min":1,"replication_factor_max":1,"allocations":["a"]}
+        {"cid":"%s","replication_factor_min":2,"replication_factor_max":2,"allocations":["a","b"]}
+        """
+            .formatted(SINGLE, DOUBLE);
+    Path file = Files.writeString(directory.resolve("pins.ndjson"), lines);
+    Path data = directory.resolve("data");
+    CommandRun load = CommandRun.of("load", file.toString(), "--pinned", "--data", data.toString());
+    assertEquals(0, load.code(), load.err());
+    server = RunningServer.start(data, Map.of("heartbeat", "1m"), 0);
+  }
+
+  @AfterEach
+  void stop() {
+    http.close();
+    server.close();
+  }
+
+  private String call(String method, String path, String body, int status) throws Exception {
+    HttpResponse<String> response =
+        http.send(
+            HttpRequest.newBuilder(server.server().adminUri().resolve(path))
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .build(),
+            HttpResponse.BodyHandlers.ofString());
+    assertEquals(status, response.statusCode(), response.body());
+    return response.body();
+  }
+
+  private JsonNode get(String path) throws Exception {
+    return new JsonMapper().readTree(call("GET", path, "", 200));
+  }
+
+  private void heartbeat(String peer, boolean up) throws Exception {
+    String body =
+        "{'session':'s','ipfs':{'up':%s,'error':'%s','peer_id':'%s'}}"
+            .formatted(up, up ? "" : "refused", peer);
+    call("PUT", "/v1/peers/" + peer, body.replace('\'', '"'), 200);
+  }
+
+  private void await(String health, int count) throws Exception {
+    while (get("/v1/overview").path("health").path(health).asInt(-1) != count) {
+      Thread.sleep(20);
+    }
+  }
+
+  @Test
+  void outageOfAHolderIsCountedListedAndAlerted() throws Exception {
+    heartbeat("a", true);
+    heartbeat("b", true);
+    for (String owner : List.of("alice", "bob")) {
+      server.run("owner", "create", owner);
+      call(
+          "POST",
+          "/v1/owners/" + owner + "/bulk/pin",
+          "{\"cid\":\"" + SINGLE + "\",\"replication_min\":1,\"replication_max\":1}\n",
+          200);
+    }
+    await("healthy", 2);
+    assertEquals(List.of(), get("/v1/alerts").findValuesAsText("name"));
+
+    heartbeat("a", false);
+    await("unavailable", 1);
+    assertEquals(
+        List.of("pins_unavailable", "pins_under_replicated", "daemon_down"),
+        get("/v1/alerts").findValuesAsText("name"));
+    assertTrue(
+        call("GET", "/metrics", "", 200).contains("pinfold_pin_health{health=\"unavailable\"} 1"));
+    assertEquals("under_replicated", get("/v1/pins/" + DOUBLE).path("health").asText());
+    Map.of("unavailable", SINGLE, "under-replicated", DOUBLE, "healthy", "")
+        .forEach(
+            (health, cid) ->
+                assertEquals(
+                    cid, server.run("pin", "ls", "--health", health, "-o", "name").out().strip()));
+
+    List<String> owners = new ArrayList<>();
+    for (String cursor = ""; cursor != null; ) {
+      JsonNode page = get("/v1/pins?health=unavailable&limit=1" + cursor);
+      owners.addAll(page.findValuesAsText("owner"));
+      cursor = page.path("next").isNull() ? null : "&cursor=" + page.path("next").asText();
+    }
+    assertEquals(List.of("alice", "bob", "cluster"), owners.stream().sorted().toList());
+    assertEquals(
+        List.of("bob"), get("/v1/pins?health=unavailable&owner=bob").findValuesAsText("owner"));
+    call("GET", "/v1/pins?health=sick", "", 400);
+    call("GET", "/v1/pins?health=unavailable&cursor=x", "", 400);
+    call("GET", "/v1/peers/unknown/last-replicas", "", 404);
+
+    CommandRun removal = server.run("peer", "rm", "a");
+    assertEquals(0, removal.code());
+    assertTrue(removal.err().contains("the last replica of 1 pin"), removal.err());
+    while (get("/v1/pins/" + SINGLE).path("placements").has("a")) {
+      Thread.sleep(20);
+    }
+    assertEquals("unavailable", get("/v1/pins/" + SINGLE).path("health").asText());
+  }
+}
