@@ -105,7 +105,7 @@ final class ExportPart {
             HeapWatch.mebibytes(peak)));
   }
 
-  private long lines(int port, String path) throws IOException {
+  static long lines(int port, String path) throws IOException {
     long[] lines = {0};
     try (RawHttp http = new RawHttp(port)) {
       http.out().write(RawHttp.request("GET", path, "", ""));

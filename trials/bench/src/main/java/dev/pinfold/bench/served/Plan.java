@@ -48,7 +48,7 @@ public record Plan(
       Usage: ./dev bench-pins [OPTIONS] [PART...]
 
       Parts: import load cql-load cql-sstables
-             post post-loaded waking verification followers
+             post post-loaded waking verification followers health
              growth lists export start disk memory backup cluster (needs etcd)
       shards console (needs chromedriver) search feeds sinks caches drivers queries pinning (the last five need micromamba)
       ipfs-cluster ipfs-cluster-writes ipfs-cluster-large (need IPFS Cluster and a network namespace).
@@ -93,6 +93,7 @@ public record Plan(
     WAKING,
     VERIFICATION,
     FOLLOWERS,
+    HEALTH,
     GROWTH,
     PINNING,
     IPFS_CLUSTER,

@@ -90,6 +90,7 @@ public final class ServedBenchmark {
       case GROWTH -> GrowthPart.run(plan, sets.empty("growth"), report);
       case VERIFICATION -> new VerificationPart(plan, sets, report).run();
       case FOLLOWERS -> new FollowersPart(plan, sets, report).run();
+      case HEALTH -> new HealthPart(plan, sets, report).run();
       case WAKING -> {
         for (int peers : List.of(20, 200)) {
           new WakingPart(plan, report).run(sets.empty("waking"), peers);

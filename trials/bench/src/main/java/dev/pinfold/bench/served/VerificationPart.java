@@ -85,7 +85,8 @@ final class VerificationPart {
     return data;
   }
 
-  private static byte[] line(long number, List<String> ids) {
+  /// Returns the import line of a pin on two of the given peers.
+  static byte[] line(long number, List<String> ids) {
     String line = new String(new PinLines(false).line(number), US_ASCII);
     long next = number;
     for (int peer : PinLines.peers(number)) {
