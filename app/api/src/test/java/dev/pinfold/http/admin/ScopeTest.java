@@ -82,6 +82,7 @@ class ScopeTest {
         List.of(
             "/v1/pins?owner=bob",
             "/v1/search?owner=bob",
+            "/v1/pins?health=healthy",
             "/v1/pins/count?owner=bob",
             "/v1/owners/bob",
             "/v1/owners/nobody")) {

@@ -415,7 +415,7 @@ export default {
   'volumes.replica': 'Реплика',
 
   // Values and error codes returned by the API
-  'health': 'Состояние пинов',
+  'health': 'Сохранность данных',
   'health.counting': 'Идёт подсчёт…',
   'health.healthy': 'У этих пинов не меньше реплик, чем требуется.',
   'health.under_replicated': 'У этих пинов меньше доступных реплик, чем требуется.',

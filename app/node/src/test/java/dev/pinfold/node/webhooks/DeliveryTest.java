@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.capacity.Demand;
@@ -38,6 +39,7 @@ import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Wish;
@@ -65,6 +67,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -563,5 +566,114 @@ class DeliveryTest {
         () ->
             Stream.of("webhooks", "webhook-queues", "webhook-messages")
                 .allMatch(kind -> services.registry().list(kind, "", 1).isEmpty()));
+  }
+
+  private void heartbeat(String id) {
+    Instant now = clock.instant();
+    services
+        .peers()
+        .heartbeat(new Peer(id, id, id, List.of(), "", 100, 0, Map.of(), "1", now, now), "session");
+  }
+
+  /// Advances the clock, with heartbeats of the `live` peers, until the log has `count` events of a
+  /// type.
+  private void advanceUntil(String type, int count, String... live) throws InterruptedException {
+    await(
+        () -> {
+          clock.shift = clock.shift.plusMillis(200);
+          List.of(live).forEach(this::heartbeat);
+          services.pins().health().step();
+          return cidsOf(type).size() >= count;
+        });
+  }
+
+  private List<Integer> cidsOf(String type) {
+    return log().stream()
+        .filter(message -> message.type().equals(type))
+        .flatMap(
+            message ->
+                IntStream.range(0, 10)
+                    .filter(n -> message.body().contains(cid(n).toString()))
+                    .boxed())
+        .sorted()
+        .toList();
+  }
+
+  private void restartServer() {
+    stop();
+    services =
+        Services.over(
+            store,
+            services.registry(),
+            ReadCache.NONE,
+            services.settings(),
+            Duration.ofDays(1),
+            clock,
+            new SecureRandom());
+    services.pins().health().step();
+    start(SOON);
+  }
+
+  @Test
+  void outageIsReportedOnceAcrossRestartsAndEndsOnlyWithAHeartbeat() throws Exception {
+    heartbeat("a");
+    pin(alice, 1);
+    pin(alice, 2);
+    pin(services.owners().ensure("bob"), 3);
+    want(alice, 4, 1, "a");
+    start(SOON);
+    advanceUntil("pin.unavailable", 2);
+
+    // The restarted server presumes for three heartbeats that the peer is live.
+    restartServer();
+    pin(alice, 5);
+    advanceUntil("pin.unavailable", 3);
+    assertEquals(List.of(), cidsOf("pin.available"));
+
+    release(alice, 2, false);
+    restartServer();
+    advanceUntil("pin.available", 2, "a");
+    await(() -> services.registry().list("webhook-losses", "", 1).isEmpty());
+    assertEquals(List.of(1, 2, 5), cidsOf("pin.unavailable"));
+    assertEquals(List.of(1, 5), cidsOf("pin.available"));
+  }
+
+  @Test
+  void lastReplicaThatIsMissingOrRemovedIsReportedUntilItIsPinnedAgain() throws Exception {
+    pin(alice, 1);
+    pin(alice, 2);
+    pin(alice, 3);
+    clock.shift = Duration.ofSeconds(5);
+    store.apply(new Command.Verify(cid(1), "a", false)).orThrow();
+    store.apply(new Command.Assign(cid(2), on("b"), "a", null)).orThrow();
+    start(SOON);
+    advanceUntil("pin.unavailable", 2, "a", "b");
+    report(1, "a", Observation.PINNED);
+    report(2, "b", Observation.PINNED);
+    advanceUntil("pin.available", 2, "a", "b");
+    assertEquals(List.of(1, 2), cidsOf("pin.unavailable"));
+    assertEquals(List.of(1, 2), cidsOf("pin.available"));
+  }
+
+  @Test
+  void lossesBeyondTheLimitOfAnOwnerAreReportedAsMissed() throws Exception {
+    IntStream.range(0, 10_300).forEach(n -> pin(alice, n));
+    while (services.pins().health().step()) {
+      // Each step reads one page.
+    }
+    clock.shift = Duration.ofMinutes(1);
+    dispatcher =
+        new Dispatcher(
+            services, () -> active, () -> false, transport, new DeliveryPolicy(LATE, 100_000));
+    dispatcher.start();
+    await(
+        () ->
+            webhooks.queue(hook).page(_ -> true, Long.MAX_VALUE, 1).messages().stream()
+                .anyMatch(message -> message.body().contains("too many pins")));
+    int stored = 0;
+    for (byte[] json : services.registry().list("webhook-losses", "", 1_000).values()) {
+      stored += new JsonMapper().readTree(json).path("cids").size();
+    }
+    assertEquals(10_000, stored);
   }
 }

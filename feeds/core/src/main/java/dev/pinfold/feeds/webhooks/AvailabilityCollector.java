@@ -77,7 +77,7 @@ final class AvailabilityCollector {
   boolean step() {
     HealthMonitor.Counts counts = health.counts();
     Instant now = services.clock().instant();
-    if (counts.pins().isEmpty()) {
+    if (counts.pins().isEmpty() || counts.failure() != null) {
       return false;
     }
     if (!passing) {
