@@ -87,9 +87,9 @@ final class ItemStream implements ItemSink {
   /// The sender loop. It leaves the last buffered items to [#end], which sends them with the
   /// trailer.
   private void send() {
-    byte[] sending = new byte[4 * 1024];
     long sentNanos = System.nanoTime() - PACE_NANOS;
     try {
+      byte[] sending = new byte[4 * 1024];
       while (true) {
         int count;
         lock.lockInterruptibly();
@@ -121,8 +121,8 @@ final class ItemStream implements ItemSink {
       breakWith(gone(e));
     } catch (RuntimeException e) {
       breakWith(e);
-    } catch (OutOfMemoryError e) {
-      breakWith(new IllegalStateException("Out of memory while sending a response", e));
+    } catch (Error e) {
+      breakWith(new IllegalStateException("Fatal error while sending a response", e));
     }
   }
 

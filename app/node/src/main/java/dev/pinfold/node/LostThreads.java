@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 /// Detects background threads that died of an [Error], such as running out of memory, because their
 /// work has then stopped. Request threads catch their errors and never get here. Other
 /// exceptions are only logged, because background loops restart after them.
-final class LostThreads implements Thread.UncaughtExceptionHandler, AutoCloseable {
+public final class LostThreads implements Thread.UncaughtExceptionHandler, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(LostThreads.class);
 
@@ -20,7 +20,7 @@ final class LostThreads implements Thread.UncaughtExceptionHandler, AutoCloseabl
   private LostThreads() {}
 
   /// Installs a new instance as the default uncaught exception handler.
-  static LostThreads watch() {
+  public static LostThreads watch() {
     LostThreads watching = new LostThreads();
     Thread.setDefaultUncaughtExceptionHandler(watching);
     return watching;
@@ -42,7 +42,7 @@ final class LostThreads implements Thread.UncaughtExceptionHandler, AutoCloseabl
   }
 
   /// Returns the recorded failure, or null.
-  @Nullable Problem failure() {
+  public @Nullable Problem failure() {
     return failure;
   }
 

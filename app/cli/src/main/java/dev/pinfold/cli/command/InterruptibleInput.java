@@ -50,8 +50,8 @@ final class InterruptibleInput extends InputStream {
 
   /// Reads to the end.
   private Chunk lastOf(Source source) throws InterruptedException {
-    byte[] buffer = new byte[CHUNK_BYTES];
     try (InputStream in = source.open()) {
+      byte[] buffer = new byte[CHUNK_BYTES];
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         if (read > 0) {
           chunks.put(new Chunk(Arrays.copyOf(buffer, read), null));
@@ -60,6 +60,8 @@ final class InterruptibleInput extends InputStream {
       return new Chunk(new byte[0], null);
     } catch (IOException e) {
       return new Chunk(new byte[0], e);
+    } catch (RuntimeException | Error e) {
+      return new Chunk(new byte[0], new IOException(e));
     }
   }
 

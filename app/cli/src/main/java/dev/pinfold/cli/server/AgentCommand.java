@@ -7,6 +7,7 @@ import dev.pinfold.agent.DaemonProblem;
 import dev.pinfold.agent.HttpCoordinator;
 import dev.pinfold.agent.KuboClient;
 import dev.pinfold.agent.KuboTimeouts;
+import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.PemContext;
 import dev.pinfold.cli.command.Address;
@@ -16,6 +17,7 @@ import dev.pinfold.cli.command.HostName;
 import dev.pinfold.cli.command.TokenFile;
 import dev.pinfold.cli.servicejson.AgentSettings;
 import dev.pinfold.cli.servicejson.Omission;
+import dev.pinfold.node.LostThreads;
 import dev.pinfold.node.config.LogConfig;
 import dev.pinfold.node.config.SizeText;
 import dev.pinfold.node.log.Logs;
@@ -56,7 +58,7 @@ public final class AgentCommand implements Callable<Integer> {
 
   private static final int DAEMON_PORT = 5001;
   private static final int SERVER_PORT = 9096;
-  private static final Duration LOOK = Duration.ofHours(1);
+  private static final Duration LOOK = Duration.ofSeconds(1);
   private static final Duration CALL = Duration.ofSeconds(30);
   private static final Duration RETRY = Duration.ofSeconds(2);
 
@@ -272,7 +274,8 @@ public final class AgentCommand implements Callable<Integer> {
                   times.pauseMax()),
               !noUnpin,
               new AgentOptions.Scrub(Duration.ofSeconds(scrubSeconds), SizeText.parse(scrubRate)));
-      try (HttpCoordinator coordinator = servers.apply(token);
+      try (LostThreads threads = LostThreads.watch();
+          HttpCoordinator coordinator = servers.apply(token);
           Agent agent =
               new Agent(options, kubo, coordinator, Clock.systemUTC(), new SecureRandom())) {
         agent.start();
@@ -288,7 +291,11 @@ public final class AgentCommand implements Callable<Integer> {
                         .map(Address::toString)
                         .collect(Collectors.joining(",")));
         while (!common.interruption().await(LOOK)) {
-          // Runs until the process is asked to stop.
+          // An agent without one of its threads would send heartbeats but do no work.
+          Problem failure = threads.failure();
+          if (failure != null) {
+            throw new ProblemException(failure);
+          }
         }
       }
     }

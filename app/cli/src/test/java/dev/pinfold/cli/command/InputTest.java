@@ -106,4 +106,16 @@ class InputTest {
       }
     }
   }
+
+  @Test
+  @Timeout(60)
+  void errorInTheReaderThreadFailsTheRead() {
+    InterruptibleInput.Source source =
+        () -> {
+          throw new OutOfMemoryError("injected");
+        };
+    try (InterruptibleInput input = new InterruptibleInput(source, interruption)) {
+      assertThrows(IOException.class, input::read);
+    }
+  }
 }

@@ -193,6 +193,9 @@ final class Forwarder {
     } catch (ProblemException _) {
       // The client disconnected or the link broke. Closing the link notifies the request thread.
       link.close();
+    } catch (RuntimeException | Error e) {
+      link.close();
+      throw e;
     }
   }
 

@@ -132,7 +132,10 @@ final class HttpTransport implements Transport, AutoCloseable {
                   var _ = answer.abort(new IOException("the response is too long"));
                 }
               })
-          .send(result -> response.complete(response(result)));
+          .send(
+              result -> {
+                var _ = response.completeAsync(() -> response(result), Runnable::run);
+              });
     } catch (IllegalArgumentException _) {
       response.complete(new Response(0, "the URL is invalid", Duration.ZERO));
     }

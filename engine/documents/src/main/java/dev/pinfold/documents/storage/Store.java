@@ -84,6 +84,7 @@ public final class Store implements Tables, AutoCloseable {
 
   private final AtomicReference<@Nullable ProblemException> firstFailure = new AtomicReference<>();
   private volatile @Nullable ProblemException readFailure;
+  private volatile @Nullable Error abortedBy;
   private volatile long lastCommit;
   private volatile long backgroundErrors;
   private volatile boolean closed;
@@ -310,10 +311,28 @@ public final class Store implements Tables, AutoCloseable {
   ///
   /// @throws ProblemException `engine_failed`
   public void verifyWritable() {
-    ProblemException earlier = firstFailure.get();
+    ProblemException earlier = recordedFailure();
     if (earlier != null) {
       throw refused(earlier);
     }
+  }
+
+  /// Rejects all further writes because an error has interrupted a commit. Allocates no memory.
+  public void abort(Error cause) {
+    if (abortedBy == null) {
+      abortedBy = cause;
+    }
+  }
+
+  private @Nullable ProblemException recordedFailure() {
+    Error cause = abortedBy;
+    if (cause != null && firstFailure.get() == null) {
+      Problem problem =
+          Problem.of(Problem.Kind.INTERNAL, "commit_aborted", "a fatal error interrupted a commit")
+              .with("error", cause.toString());
+      firstFailure.compareAndSet(null, new ProblemException(problem, cause));
+    }
+    return firstFailure.get();
   }
 
   private static ProblemException refused(ProblemException first) {
@@ -333,7 +352,7 @@ public final class Store implements Tables, AutoCloseable {
   /// @deprecated Use [#failure()], which also detects failures of background threads.
   @Deprecated
   public @Nullable ProblemException firstFailure() {
-    return firstFailure.get();
+    return recordedFailure();
   }
 
   /// Reads every block of every table file and verifies its checksum.
@@ -353,7 +372,7 @@ public final class Store implements Tables, AutoCloseable {
   /// RocksDB's threads fail where nobody waits for them. It counts that, and refuses writes if it
   /// cannot go on, which a write of nothing shows.
   public @Nullable ProblemException failure() {
-    if (firstFailure.get() == null && !closed) {
+    if (recordedFailure() == null && !closed) {
       try (WriteBatch nothing = new WriteBatch()) {
         long errors = db.getLongProperty("rocksdb.background-errors");
         if (errors > backgroundErrors) {

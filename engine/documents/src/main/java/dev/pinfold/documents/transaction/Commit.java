@@ -55,7 +55,7 @@ final class Commit {
   private final Thread thread = Thread.currentThread();
   volatile int state = WAITING;
   private long sequence;
-  private @Nullable RuntimeException failure;
+  private @Nullable Throwable failure;
 
   Commit(Durability durability) {
     this(durability == Durability.SYNCED, false);
@@ -147,7 +147,7 @@ final class Commit {
     sequence = number;
   }
 
-  void failed(RuntimeException cause) {
+  void failed(Throwable cause) {
     failure = cause;
   }
 
@@ -155,8 +155,11 @@ final class Commit {
   ///
   /// @throws RuntimeException if the group could not be written
   long outcome() {
+    if (failure instanceof Error error) {
+      throw error;
+    }
     if (failure != null) {
-      throw failure;
+      throw (RuntimeException) failure;
     }
     return sequence;
   }

@@ -45,6 +45,9 @@ import org.jspecify.annotations.Nullable;
 /// 9. On a replica, leadership passes on as soon as a batch is proposed, so several groups are in
 ///    flight. Each is acknowledged when it is applied. A leader that must read their writes waits
 ///    for them.
+/// 10. An [Error] fails the group and the database, because the state in memory may be half
+/// updated.
+///     Leadership still passes on, and that path allocates no memory.
 ///
 /// Safe for use by many threads.
 final class Committer {
@@ -95,6 +98,7 @@ final class Committer {
 
   private final AtomicLong lastSequence;
   private volatile @Nullable Thread pausing;
+  private volatile boolean aborted;
   private final LongAdder syncs = new LongAdder();
 
   Committer(
@@ -151,7 +155,7 @@ final class Committer {
     verifyNotPausing();
     awaitTurn(commit);
     if (commit.state != Commit.DONE) {
-      lead();
+      lead(commit);
     }
     return commit.outcome();
   }
@@ -226,39 +230,47 @@ final class Committer {
     List<Commit> group = new ArrayList<>();
     synchronized (monitor) {
       int bytes = 0;
-      for (Commit next = queue.peek();
-          next != null && !next.isPause() && group.size() < GROUP_MAX && bytes < GROUP_BYTES_MAX;
-          next = queue.peek()) {
-        queue.remove();
+      for (Commit next : queue) {
+        if (next.isPause() || group.size() >= GROUP_MAX || bytes >= GROUP_BYTES_MAX) {
+          break;
+        }
         bytes += next.size();
         group.add(next);
+      }
+      // Commits leave the queue only after the last allocation has succeeded.
+      for (int i = 0; i < group.size(); i++) {
+        queue.remove();
       }
     }
     return group;
   }
 
-  private void lead() {
-    if (journal.awaitRoom()) {
-      delay.await();
-    }
-    List<Commit> group = takeGroup();
-    delay.started(group.size());
-    CompletableFuture<?> written;
+  private void lead(Commit own) {
+    List<Commit> group;
     try {
-      written = write(group);
-    } catch (RuntimeException e) {
-      written = CompletableFuture.failedFuture(e);
+      if (journal.awaitRoom()) {
+        delay.await();
+      }
+      group = takeGroup();
+    } catch (RuntimeException | Error e) {
+      // Nothing has changed yet, so only the leader's commit fails.
+      synchronized (monitor) {
+        queue.remove(own);
+      }
+      handOn();
+      throw e;
     }
-    long last = lastNumbered;
-    handOn();
-    RuntimeException failure = null;
+    Throwable failure = null;
     try {
-      Journal.await(written);
-      reached(last);
+      writeAndHandOn(group);
     } catch (RuntimeException e) {
       failure = e;
+    } catch (Error e) {
+      abort(e);
+      failure = e;
     }
-    for (Commit commit : group) {
+    for (int i = 0; i < group.size(); i++) {
+      Commit commit = group.get(i);
       if (failure != null) {
         commit.failed(failure);
       }
@@ -268,6 +280,34 @@ final class Committer {
         LockSupport.unpark(commit.thread());
       }
     }
+  }
+
+  /// Writes a group, passes the lead on, and waits until the database has the group.
+  private void writeAndHandOn(List<Commit> group) {
+    CompletableFuture<?> written;
+    long last;
+    try {
+      if (aborted) {
+        // A replica would propose the batch before its store rejects it.
+        store.verifyWritable();
+      }
+      delay.started(group.size());
+      written = write(group);
+      last = lastNumbered;
+    } catch (Error e) {
+      // The next leader must see the failure.
+      abort(e);
+      throw e;
+    } finally {
+      handOn();
+    }
+    Journal.await(written);
+    reached(last);
+  }
+
+  private void abort(Error cause) {
+    store.abort(cause);
+    aborted = true;
   }
 
   /// Passes the lead to the first in the queue.

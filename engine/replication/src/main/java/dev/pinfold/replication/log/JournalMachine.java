@@ -148,7 +148,7 @@ public final class JournalMachine extends BaseStateMachine {
         apply(logged);
         reached(logged.getTerm(), logged.getIndex());
         return DONE;
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         failure.compareAndSet(null, e);
       }
     }

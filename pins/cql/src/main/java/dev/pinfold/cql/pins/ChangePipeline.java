@@ -10,6 +10,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The write path, which applies commands in these stages:
 ///
@@ -36,6 +37,7 @@ final class ChangePipeline {
   private final ChangeDecider deciding;
   private final Completion completion;
   private final SlotLocks locks = new SlotLocks();
+  private volatile @Nullable Error abortedBy;
 
   ChangePipeline(
       Clock clock,
@@ -62,6 +64,10 @@ final class ChangePipeline {
         locks.lock(attempts.stream().map(attempt -> slots.of(attempt.cid)).toList())) {
       Instant now = Instant.ofEpochMilli(clock.millis());
       try {
+        Problem failure = failure();
+        if (failure != null) {
+          throw new ProblemException(failure);
+        }
         writers.awaitLease();
         unfinished.checkRoom();
         claims.claim(attempts, now);
@@ -80,10 +86,30 @@ final class ChangePipeline {
       } catch (ProblemException e) {
         // Thrown while no decision of an unanswered attempt is in flight.
         refuse(left(attempts), e.problem());
+      } catch (RuntimeException | Error e) {
+        for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+          if (cause instanceof Error error) {
+            abortedBy = error;
+          }
+        }
+        throw e;
       }
       claims.settle(attempts);
     }
     return attempts.stream().map(attempt -> Objects.requireNonNull(attempt.outcome)).toList();
+  }
+
+  /// Returns a problem once an [Error] has interrupted a change, or else null. The change's number
+  /// stays open and blocks the change feed, until the store is closed and its writer is recovered.
+  @Nullable Problem failure() {
+    Error cause = abortedBy;
+    return cause == null
+        ? null
+        : Problem.of(
+                Problem.Kind.UNAVAILABLE,
+                "change_aborted",
+                "a fatal error interrupted a change; restart the server")
+            .with("error", cause.toString());
   }
 
   private static List<Attempt> left(List<Attempt> attempts) {

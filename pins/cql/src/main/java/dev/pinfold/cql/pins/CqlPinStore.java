@@ -546,7 +546,8 @@ public final class CqlPinStore implements MovablePinStore {
   /// Returns the problem that permanently stopped this store's writes, or null. Reopening the store
   /// clears it, unless its kind is [Problem.Kind#CORRUPT].
   public @Nullable Problem failure() {
-    return writers.loss();
+    Problem loss = writers.loss();
+    return loss == null ? writing.failure() : loss;
   }
 
   /// Returns this server's partition statistics.

@@ -91,6 +91,15 @@ final class Call<T> {
     }
   }
 
+  /// The timer would discard a failure, and the caller would wait forever.
+  private void retry() {
+    try {
+      queue();
+    } catch (RuntimeException | Error e) {
+      end.completeExceptionally(e);
+    }
+  }
+
   private void go(boolean entered) {
     if (!entered) {
       fail(
@@ -110,7 +119,7 @@ final class Call<T> {
     CompletionStage<T> sent;
     try {
       sent = send.apply(allowed);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       // The driver refuses some statements at once.
       sent = CompletableFuture.failedStage(e);
     }
@@ -145,7 +154,7 @@ final class Call<T> {
       return;
     }
     try {
-      Future<?> _ = ground.timer().schedule(this::queue, wait, TimeUnit.NANOSECONDS);
+      Future<?> _ = ground.timer().schedule(this::retry, wait, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException _) {
       // The session is closing.
       end.complete(new End<>(null, failure, attempts - 1));

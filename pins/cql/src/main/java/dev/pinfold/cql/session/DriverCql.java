@@ -79,7 +79,9 @@ public final class DriverCql implements Cql {
     }
     long start = System.nanoTime();
     CompletableFuture<?> _ =
-        Call.start(ground, true, _ -> session.prepareAsync(cql))
+        // Started inside the chain, so that any failure also reaches the other waiters.
+        CompletableFuture.completedFuture(cql)
+            .thenCompose(text -> Call.start(ground, true, _ -> session.prepareAsync(text)))
             .thenApply(end -> prepared(end, System.nanoTime() - start))
             .whenComplete(
                 (answer, error) -> {

@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cql.GuardedCql;
 import dev.pinfold.cql.pins.Severed.Answers;
 import dev.pinfold.cql.pins.writers.LeaseTimes;
 import dev.pinfold.cql.pins.writers.Writers;
@@ -37,11 +40,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// A node that is killed between any two statements leaves nothing that another one cannot finish;
 /// and what became of a change is found out when its answer was lost.
@@ -265,6 +272,61 @@ class KilledTest {
       assertInstanceOf(Decision.Refused.class, late);
       assertEquals(pin, store.pin(Samples.v1(1)));
       Invariants.check(store);
+    }
+  }
+
+  @Test
+  @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void errorInAnyThreadOfAChangeEndsTheCallAndTheNextStoreRecoversIt() {
+    List<String> threads = List.of("intents", "counts", Thread.currentThread().getName());
+    for (int n = 0; n < threads.size(); n++) {
+      Cid cid = Samples.v1(n);
+      Set<String> armed = ConcurrentHashMap.newKeySet();
+      Cql faulty =
+          new GuardedCql(cql) {
+            @Override
+            protected void pass() {}
+
+            @Override
+            public void write(List<? extends Statement<?>> statements) {
+              if (armed.remove(Thread.currentThread().getName())) {
+                throw new OutOfMemoryError("injected");
+              }
+              cql.write(statements);
+            }
+
+            @Override
+            public Decision decide(Statement<?> statement) {
+              return cql.decide(statement);
+            }
+
+            @Override
+            public CompletionStage<Decision> decideAsync(Statement<?> statement) {
+              return cql.decideAsync(statement);
+            }
+
+            @Override
+            public void close() {}
+          };
+      try (CqlPinStore store = open(faulty, writers(faulty, "failing"))) {
+        Submission want = life(cid, n).getFirst().ask().apply(store);
+        armed.add(threads.get(n));
+        if (threads.get(n).equals("counts")) {
+          store.apply(want).orThrow();
+        } else {
+          assertThrows(Throwable.class, () -> store.apply(want));
+          assertEquals("change_aborted", Objects.requireNonNull(store.failure()).code());
+          assertInstanceOf(Outcome.Refused.class, store.apply(want(cid, 2, 99)));
+        }
+        assertEquals(Set.of(), armed);
+      }
+      Writers survivor = writers(cql, "survivor");
+      try (CqlPinStore store = open(new Severed(cql), survivor)) {
+        bury(survivor);
+        store.recover();
+        check(store, cid, n, 0);
+        leave(store, cid);
+      }
     }
   }
 }

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -209,5 +210,25 @@ class CallTest {
     timer.shutdownNow();
     Call.End<String> end = Call.<String>start(ground, true, _ -> unavailable()).join();
     assertEquals("store_unavailable", failure(end).problem().code());
+  }
+
+  @Test
+  void errorInARetryEndsTheCallAndFreesItsPlace() throws Exception {
+    InFlight inFlight = new InFlight(1, 0);
+    Breaker breaker = new Breaker(Breaking.DEFAULT, System::nanoTime);
+    List<Duration> sent = new ArrayList<>();
+    CompletableFuture<Call.End<String>> end =
+        Call.start(
+            ground(patience(Duration.ofMinutes(1), 1), inFlight, breaker),
+            true,
+            allowed -> {
+              sent.add(allowed);
+              if (sent.size() > 1) {
+                throw new OutOfMemoryError("injected");
+              }
+              return unavailable();
+            });
+    assertNotNull(end.get(1, TimeUnit.MINUTES).failure());
+    assertTrue(inFlight.enter().had().join());
   }
 }

@@ -142,6 +142,8 @@ public final class Tool {
                 all.complete(read(in, max));
               } catch (IOException e) {
                 all.completeExceptionally(new UncheckedIOException(e));
+              } catch (RuntimeException | Error e) {
+                all.completeExceptionally(e);
               }
             });
     return all;

@@ -73,7 +73,7 @@ public final class Transfer {
       }
     } catch (IOException e) {
       refused = e;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       end();
       throw e;
     } finally {

@@ -83,7 +83,7 @@ public final class IntentGroups {
       bySegment.forEach((segment, intents) -> batches.addAll(log.writes(segment, intents)));
       cql.write(batches);
       group.forEach(each -> each.done().complete(null));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       // Every caller is notified, whatever the failure.
       group.forEach(each -> each.done().completeExceptionally(e));
     }

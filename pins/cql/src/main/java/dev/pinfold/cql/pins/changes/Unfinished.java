@@ -74,7 +74,7 @@ public final class Unfinished implements AutoCloseable {
       return;
     } catch (ProblemException e) {
       LOG.log(Logger.Level.DEBUG, "could not complete a change; retrying", e);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       LOG.log(Logger.Level.WARNING, "could not complete a change; retrying", e);
     }
     plan(task);

@@ -360,7 +360,10 @@ public final class Counts implements AutoCloseable {
         if (writers.isLost() || !pause(backoff.next().toMillis())) {
           return e;
         }
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
+        // The thread stays to fail the waiters. Its handler stops a server after an error.
+        Thread thread = Thread.currentThread();
+        thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
         return new ProblemException(
             Problem.of(Kind.INTERNAL, "counts_not_written", "Counts could not be written."), e);
       }
