@@ -427,6 +427,11 @@ public final class KuboClient implements AutoCloseable {
     return Math.max(1, duration.toSeconds()) + "s";
   }
 
+  /// Returns a reader of the daemon's configuration.
+  public KuboSettings settings() {
+    return new KuboSettings(rpc, timeouts.quick());
+  }
+
   @Override
   public void close() {
     rpc.close();

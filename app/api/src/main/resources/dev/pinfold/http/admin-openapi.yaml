@@ -3916,6 +3916,9 @@ components:
               format: date-time
               description: When the daemon's outage began. Null while the daemon is up.
             peer_id: {type: string}
+            version:
+              type: string
+              description: The daemon's version, such as `kubo/0.40.1/`. Empty if unknown.
             addresses:
               type: array
               items: {type: string}

@@ -7,6 +7,7 @@ import dev.pinfold.cli.command.ArgumentOrder;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.server.AgentCommand;
+import dev.pinfold.cli.server.DaemonDoctorCommand;
 import dev.pinfold.cli.server.FollowCommand;
 import java.util.List;
 import picocli.CommandLine;
@@ -30,6 +31,7 @@ public final class AgentPackage {
     CommandLine commandLine =
         new Subcommands()
             .with("agent", AgentCommand::new)
+            .with("doctor", DaemonDoctorCommand::new)
             .with("follow", FollowCommand::new)
             .with("version", VersionCommand::new)
             .of(pinfold, arguments);
@@ -40,7 +42,7 @@ public final class AgentPackage {
           Problem.of(
                   Problem.Kind.INVALID,
                   "not_in_agent_package",
-                  "the package pinfold-agent has only the commands agent, follow and version")
+                  "the package pinfold-agent has only the commands agent, doctor, follow and version")
               .with(NextStep.DETAIL, "install the package pinfold for the other commands"));
     }
     commandLine

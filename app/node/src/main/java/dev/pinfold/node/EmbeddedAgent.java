@@ -14,6 +14,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -106,7 +107,9 @@ final class EmbeddedAgent implements AutoCloseable {
     return new AgentOptions(
         peer,
         name,
-        AgentTokenCheck.EMBEDDED,
+        AgentTokenCheck.EMBEDDED
+            + "/"
+            + Objects.requireNonNullElse(ServerInfoPart.version(), "unknown"),
         Map.of(),
         AgentOptions.Limits.DEFAULT,
         new AgentOptions.Times(

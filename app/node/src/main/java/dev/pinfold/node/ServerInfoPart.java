@@ -57,7 +57,7 @@ final class ServerInfoPart implements Part {
         : null;
   }
 
-  private static @Nullable String version() {
+  static @Nullable String version() {
     try (InputStream file = ServerInfoPart.class.getResourceAsStream(BUILD)) {
       if (file == null) {
         return null;

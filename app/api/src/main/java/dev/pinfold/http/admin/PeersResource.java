@@ -138,6 +138,7 @@ final class PeersResource {
         .text("error", peer.error())
         .text("down_since", down == null ? null : Rfc3339.format(down))
         .text("peer_id", peer.ipfsId())
+        .text("version", peers.daemonVersion(peer.id()))
         .texts("addresses", peer.ipfsAddresses())
         .number("free_bytes", peer.freeBytes())
         .number("repo_bytes", peer.repoBytes())

@@ -95,6 +95,7 @@ public final class PeerCommand {
               Column.number("FREE"),
               Column.whole("SEEN").wide(),
               Column.whole("VERSION").wide(),
+              Column.whole("IPFS").wide(),
               Column.whole("TAGS").wide())) {
         peers.forEach(peer -> print(peer, table, output));
       }
@@ -121,6 +122,7 @@ public final class PeerCommand {
           free < 0 ? "?" : SizeText.of(free),
           output.time(peer.path("seen").asText()),
           peer.path("agent_version").asText(),
+          ipfs.path("version").asText(),
           String.join(",", tags));
       if (!alive) {
         table.remark("last heartbeat: " + output.time(peer.path("seen").asText()));

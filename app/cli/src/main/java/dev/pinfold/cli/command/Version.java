@@ -94,4 +94,9 @@ public record Version(String version, String commit, String java) {
         + java
         + ")";
   }
+
+  /// Returns the version that an agent reports, in the form that Kubo uses for its own.
+  public String agentVersion() {
+    return "pinfold/" + version + (commit.isEmpty() ? "" : "/" + commit);
+  }
 }

@@ -15,6 +15,7 @@ import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.HostName;
 import dev.pinfold.cli.command.TokenFile;
+import dev.pinfold.cli.command.Version;
 import dev.pinfold.cli.servicejson.AgentSettings;
 import dev.pinfold.cli.servicejson.Omission;
 import dev.pinfold.node.LostThreads;
@@ -252,7 +253,7 @@ public final class AgentCommand implements Callable<Integer> {
           new AgentOptions(
               id,
               name == null ? HostName.shortName(id) : name,
-              "pinfold",
+              Version.ofThisProgram().agentVersion(),
               tags,
               new AgentOptions.Limits(
                   pins,

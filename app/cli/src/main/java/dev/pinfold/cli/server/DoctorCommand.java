@@ -1,17 +1,13 @@
 package dev.pinfold.cli.server;
 
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.node.Parts;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.doctor.Doctor;
-import dev.pinfold.node.doctor.Finding;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.Locale;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,12 +24,12 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  pinfold doctor",
       "  pinfold doctor --config /etc/pinfold.yaml",
+      "  pinfold doctor --ipfs 127.0.0.1:5001",
       "  pinfold doctor --print-config > pinfold.yaml",
       "  pinfold doctor --print-config --effective"
     })
-public final class DoctorCommand implements Callable<Integer> {
+public final class DoctorCommand extends DaemonDoctorCommand {
 
-  @Mixin CommonOptions common = new CommonOptions();
   @Mixin NodeOptions node = new NodeOptions();
 
   @Option(
@@ -72,24 +68,12 @@ public final class DoctorCommand implements Callable<Integer> {
       text.lines().forEach(output::line);
       return ExitCode.DONE.number();
     }
-    boolean failed = false;
-    for (Finding finding :
-        new Doctor(Clock.systemUTC(), Parts.ALL).examine(file(), node.overrides())) {
-      failed |= finding.status() == Finding.Status.FAILED;
-      if (output.isJson()) {
-        output.json(finding);
-      } else {
-        output.line(
-            String.format(
-                "%-8s %-16s %s",
-                finding.status().name().toLowerCase(Locale.ROOT),
-                finding.subject(),
-                finding.found()));
-        if (!finding.advice().isEmpty()) {
-          output.line(" ".repeat(26) + finding.advice());
-        }
-      }
+    if (ipfs != null) {
+      return super.call();
     }
-    return (failed ? ExitCode.FAILED : ExitCode.DONE).number();
+    if (ipfsAuthorizationFile != null) {
+      throw common.usage("--ipfs-authorization-file requires --ipfs");
+    }
+    return print(new Doctor(Clock.systemUTC(), Parts.ALL).examine(file(), node.overrides()));
   }
 }

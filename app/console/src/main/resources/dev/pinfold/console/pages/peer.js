@@ -29,6 +29,7 @@ const view = peer => card(text(peerName(peer.id, peer.name)), facts([
   [t('used'), size(peer.ipfs.repo_bytes)],
   [t('tags'), pairs(peer.tags)],
   [t('addresses'), chips(peer.ipfs.addresses)],
+  [t('peer.daemon'), text(peer.ipfs.version)],
   [t('peer.agent'), text(peer.agent_version)],
   [t('peer.joined'), time(peer.joined)]
 ]), failures(peer.placements) ? button(t('retry.all'), () => propose({ action: 'retry', failing: true, peer: peer.id }), { right: 'pin' }) : '')

@@ -303,6 +303,7 @@ export default {
   // Peers, owners, tokens
   'peer.add': 'Add a peer',
   'peer.how': 'Start an agent next to the IPFS daemon. The peer registers automatically.',
+  'peer.daemon': 'IPFS daemon',
   'peer.agent': 'Agent',
   'peer.joined': 'Joined',
   'peer.remove': 'Remove peer',

@@ -303,6 +303,7 @@ export default {
   // Peers, owners, tokens
   'peer.add': 'Добавить узел',
   'peer.how': 'Запустите агент рядом с демоном IPFS. Узел зарегистрируется автоматически.',
+  'peer.daemon': 'Демон IPFS',
   'peer.agent': 'Агент',
   'peer.joined': 'Подключён',
   'peer.remove': 'Удалить узел',

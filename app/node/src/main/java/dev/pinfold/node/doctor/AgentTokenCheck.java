@@ -11,7 +11,7 @@ import java.util.Set;
 
 /// Finds agents whose token allows more than their own peer's work.
 public final class AgentTokenCheck {
-  /// The `agent_version` of an agent inside the server's process, which needs no token of its own.
+  /// The prefix of the `agent_version` of an agent inside the server, which needs no token.
   public static final String EMBEDDED = "pinfold-embedded";
 
   private static final String SUBJECT = "agent tokens";
@@ -50,7 +50,7 @@ public final class AgentTokenCheck {
         peers.asObject().required("peers").asElements().stream()
             .map(JsonValue::asObject)
             .filter(peer -> peer.required("alive").asBool())
-            .filter(peer -> !peer.required("agent_version").asText().equals(EMBEDDED))
+            .filter(peer -> !peer.required("agent_version").asText().startsWith(EMBEDDED))
             .map(peer -> peer.required("id").asText())
             .filter(id -> !enrolled.contains(id))
             .toList();

@@ -5,6 +5,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.node.config.ConfigMistake;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.PrivateFiles;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -118,8 +119,22 @@ public final class Doctor {
     ClockCheck.OtherClock daemon =
         new ClockCheck.OtherClock("the IPFS daemon", ipfs.date(), clock.instant());
     findings.add(ipfs.finding());
+    URI api = config.ipfs().addApi();
+    if (api != null && ipfs.finding().status() == Finding.Status.OK) {
+      findings.addAll(
+          KuboCheck.examine(api, config.ipfs().authorizationHeader()).stream()
+              .map(Doctor::atMostWarning)
+              .toList());
+    }
     findings.addAll(
         new ClockCheck(clock, System::nanoTime, Thread::sleep).examine(List.of(server, daemon)));
     return List.copyOf(findings);
+  }
+
+  /// A server runs without its IPFS daemon.
+  private static Finding atMostWarning(Finding finding) {
+    return finding.status() == Finding.Status.FAILED
+        ? Finding.warning(finding.subject(), finding.found(), finding.advice())
+        : finding;
   }
 }

@@ -4,6 +4,7 @@ import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Checks the peer status of a running server.
 final class PeerCheck {
@@ -67,11 +68,18 @@ final class PeerCheck {
             failed + " pins failed",
             "run `pinfold pin status CID` for the cause, and `pinfold pin recover --all` to"
                 + " retry all failed pins")
-        : Finding.ok(subject, "healthy");
+        : version(subject, ipfs.optional("version"));
+  }
+
+  private static Finding version(String subject, @Nullable JsonValue version) {
+    // Simulated peers report "instant", and have no daemon.
+    return version == null || List.of("", "instant").contains(version.asText())
+        ? Finding.ok(subject, "healthy")
+        : KuboVersion.judge(subject, version.asText());
   }
 
   /// Removes control characters, because peers supply their own names and error texts.
-  private static String visible(String text) {
+  static String visible(String text) {
     return text.replaceAll("\\p{Cntrl}+", " ");
   }
 }

@@ -63,6 +63,7 @@ class AgentPackageTest {
 
                   server/bin/pinfold pin add --host $cluster %3$s
                   server/bin/pinfold publish add all --all --admin $admin
+                  pinfold doctor --ipfs %1$s >/dev/null
                   pinfold follow $pinning/pinsets/all --ipfs %1$s --once
                   """
                       .formatted(daemon.api(), cid, mirrored));
