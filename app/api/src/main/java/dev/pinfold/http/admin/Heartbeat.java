@@ -129,6 +129,8 @@ record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, @Nullabl
     }
     return addresses.asTexts().stream()
         .filter(address -> address.length() <= ADDRESS_CHARS_MAX)
+        // Other agents receive these addresses, and JSON escapes would exceed their line limit.
+        .filter(address -> address.chars().allMatch(c -> c >= ' ' && c <= '~'))
         .limit(ADDRESSES_MAX)
         .toList();
   }

@@ -391,4 +391,37 @@ class AgentProtocolTest {
     assertEquals("peer_not_found", server.get("/v1/peers/p1/work").code());
     assertEquals(200, server.beat("p1", "s2").status());
   }
+
+  @Test
+  void malformedAddressesOfAHolderDoNotOverflowAnotherPeersWorkItem() {
+    String cid = "QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn";
+    StringBuilder addresses = new StringBuilder("\"/ip4/127.0.0.1/tcp/4001\"");
+    for (int i = 0; i < 15; i++) {
+      addresses.append(",\"/").append(i).append("\\u0001".repeat(1_000)).append('"');
+    }
+    String heartbeat =
+        "{\"session\":\"s\",\"ipfs\":{\"up\":true,\"addresses\":[" + addresses + "]}}";
+    assertEquals(200, server.put("/v1/peers/p1", heartbeat).status());
+    server.beat("p2", "s");
+    pin(cid, "{}");
+    acknowledge(cid, work().getFirst().path("epoch").asLong(), "pinned", "");
+    Answer item = server.get("/v1/peers/p2/work?max=1&wait_ms=0");
+    assertTrue(item.body().length() < 1 << 16, "agents reject longer lines");
+    assertEquals(1, item.lines().getFirst().path("origins").size());
+  }
+
+  @Test
+  void contradictingSizeRaisesAnAlertUntilThePeerMeasuresAgain() {
+    String cid = "QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn";
+    server.beat("p1", "s");
+    pin(cid, "{}");
+    long epoch = work().getFirst().path("epoch").asLong();
+    acknowledge(cid, epoch, "pinned", ",\"size_bytes\":4");
+    acknowledge(cid, epoch, "pinned", ",\"size_bytes\":" + Long.MAX_VALUE);
+    String alerts = server.get("/v1/alerts").body();
+    assertTrue(alerts.contains("\"name\":\"size_disputed\",\"subject\":\"p1\""), alerts);
+    JsonNode placement = server.get("/v1/peers/p1/placements").lines().getFirst();
+    acknowledge(cid, placement.path("measure").asLong(), "pinned", ",\"size_bytes\":4");
+    assertFalse(server.get("/v1/alerts").body().contains("size_disputed"));
+  }
 }
