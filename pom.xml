@@ -102,6 +102,7 @@
     <jazzer.version>0.30.0</jazzer.version>
     <!-- The version that MongoDB collates with. Later ones have other rules for some characters and locales. -->
     <icu4j.version>57.1</icu4j.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <commons-codec.version>1.21.0</commons-codec.version>
     <standardwebhooks.version>1.3.0</standardwebhooks.version>
     <re2j.version>1.8</re2j.version>

@@ -68,6 +68,7 @@ public final class Agent implements AutoCloseable {
   private final SwarmConnector swarm;
   private final Verifier verifier;
   private final VerifiedBuckets verified = new VerifiedBuckets();
+  private final DamageLedger damage = new DamageLedger();
   private final Scrubber scrubber;
   private final ConfirmationState confirmation = new ConfirmationState();
   private final Confirmer confirmer;
@@ -105,9 +106,10 @@ public final class Agent implements AutoCloseable {
     AgentOptions.Times times = options.times();
     ServerOutageLog server = new ServerOutageLog(counters);
     OriginDialer dialer = new OriginDialer(daemon, options.limits().origins());
-    this.table = new WorkTable(options.limits(), this::execute);
+    this.table =
+        new WorkTable(options.limits(), daemon.timeouts().quick().multipliedBy(2), this::execute);
     this.outbox = new Outbox(options.limits().acknowledgements());
-    this.canaries = new Canaries(daemon);
+    this.canaries = new Canaries(daemon, damage);
     this.collector = new GarbageCollector(daemon, this::daemonChanged);
     this.heartbeats =
         new Heartbeats(
@@ -136,7 +138,8 @@ public final class Agent implements AutoCloseable {
             server,
             counters);
     this.sizes = new SizeMeter(options, daemon, coordinator, table, outbox, watch, verified);
-    this.scrubber = new Scrubber(options, daemon, coordinator, watch, clock);
+    this.scrubber =
+        new Scrubber(options, daemon, coordinator, watch, damage, this::suspectLoss, clock);
     this.worker =
         new Worker(
             options.mayUnpin(),
@@ -147,7 +150,7 @@ public final class Agent implements AutoCloseable {
             watch,
             sizes,
             canaries,
-            scrubber,
+            damage,
             counters);
     this.supervisor = new Supervisor(times, daemon, table, outbox, dialer);
     this.swarm =
@@ -204,7 +207,9 @@ public final class Agent implements AutoCloseable {
     producers.add(thread("confirmer", confirmer::confirmRepeatedly));
     producers.add(thread("disk-sync", confirmer::syncRepeatedly));
     producers.add(thread("fetcher", this::takeWork));
-    producers.add(thread("scrubber", this::scrub));
+    producers.add(thread("scrub-state", this::scrub));
+    producers.add(thread("scrubber", scrubber::runPasses));
+    producers.add(thread("shared-damage", scrubber::runSearches));
     producers.add(thread("pin-sizes", sizes::run));
   }
 
@@ -259,7 +264,8 @@ public final class Agent implements AutoCloseable {
   private boolean isAdoptable(Placement placement) {
     confirmation.markDirty();
     try {
-      return !placement.check() || scrubber.inspect(placement.cid(), placement.recursive());
+      return !(placement.check() || damage.suspectsAnyBlock())
+          || scrubber.inspect(placement.cid(), placement.recursive());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -316,7 +322,7 @@ public final class Agent implements AutoCloseable {
       confirmation.withdraw();
     }
     synchronized (gate) {
-      table.open(watch.state().up() && !collector.running());
+      table.daemonChanged(watch.state().up(), collector.running());
     }
     heartbeats.hurry();
   }
@@ -401,7 +407,7 @@ public final class Agent implements AutoCloseable {
 
   private void scrub() throws InterruptedException {
     heartbeats.awaitKnown();
-    scrubber.run();
+    scrubber.runSync();
   }
 
   private Thread thread(String name, Loop loop) {

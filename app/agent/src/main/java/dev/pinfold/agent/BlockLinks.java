@@ -1,20 +1,22 @@
 package dev.pinfold.agent;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// Extracts the links of a block. Kubo's `refs` cannot be used for that, because it fails as a
 /// whole if a linked block is missing.
 final class BlockLinks {
 
-  private static final JsonFactory JSON = new JsonFactory();
+  /// The major types of CBOR that matter here.
+  private static final int BYTES = 2;
+
+  private static final int TEXT = 3;
+  private static final int TAG = 6;
 
   /// The protobuf tags of `PBNode.Links` and `PBLink.Hash`.
   private static final int LINK = 2 << 3 | 2;
@@ -24,14 +26,14 @@ final class BlockLinks {
   private BlockLinks() {}
 
   /// Returns the links of a DAG-PB block.
-  static List<String> ofDagPb(byte[] block) throws IOException {
-    List<String> links = new ArrayList<>();
+  static List<Cid> ofDagPb(byte[] block) throws IOException {
+    List<Cid> links = new ArrayList<>();
     for (ByteBuffer link : fields(ByteBuffer.wrap(block), LINK)) {
       for (ByteBuffer hash : fields(link, HASH)) {
         byte[] cid = new byte[hash.remaining()];
         hash.get(cid);
         try {
-          links.add(Cid.of(cid).toString());
+          links.add(Cid.of(cid));
         } catch (ProblemException e) {
           throw new IOException("a link is not a CID", e);
         }
@@ -70,30 +72,41 @@ final class BlockLinks {
     throw new IOException("the block is not valid DAG-PB");
   }
 
-  /// Returns the links of a DAG-JSON document, which are objects of the form `{"/":"CID"}`.
-  static List<String> ofDagJson(byte[] document) throws IOException {
-    List<String> links = new ArrayList<>();
-    try (JsonParser parser = JSON.createParser(document)) {
-      for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-        if (token == JsonToken.VALUE_STRING
-            && "/".equals(parser.currentName())
-            && parser.getParsingContext().getEntryCount() == 1) {
-          String text = parser.getText();
-          if (parser.nextToken() == JsonToken.END_OBJECT && isCid(text)) {
-            links.add(text);
-          }
+  /// Returns the links of a DAG-CBOR document that the daemon has encoded. A link is the only
+  /// tagged
+  /// value: a byte string of a zero and the CID.
+  static List<Cid> ofDagCbor(byte[] document) {
+    List<Cid> links = new ArrayList<>();
+    ByteBuffer items = ByteBuffer.wrap(document);
+    boolean tagged = false;
+    while (items.hasRemaining()) {
+      int head = Byte.toUnsignedInt(items.get());
+      int type = head >> 5;
+      long argument =
+          switch (head & 31) {
+            case 24 -> Byte.toUnsignedLong(items.get());
+            case 25 -> Short.toUnsignedLong(items.getShort());
+            case 26 -> Integer.toUnsignedLong(items.getInt());
+            case 27 -> items.getLong();
+            default -> head & 31;
+          };
+      if (type == BYTES || type == TEXT) {
+        int start = items.position();
+        items.position(Math.toIntExact(start + argument));
+        if (tagged) {
+          addLink(links, Arrays.copyOfRange(document, start + 1, items.position()));
         }
       }
+      tagged = type == TAG;
     }
     return links;
   }
 
-  private static boolean isCid(String text) {
+  private static void addLink(List<Cid> links, byte[] cid) {
     try {
-      Cid _ = Cid.parse(text);
-      return true;
+      links.add(Cid.of(cid));
     } catch (ProblemException _) {
-      return false;
+      // The digest is longer than a hash: the link has inline data or names no possible block.
     }
   }
 }

@@ -1,10 +1,11 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.model.Cid;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// A small sample of pins that the daemon must have. Checking one of them detects a repository that
-/// was wiped or replaced, even if the daemon kept its peer id and restarted unnoticed.
+/// was wiped or replaced, or that lost only its blocks, even if the daemon restarted unnoticed.
 ///
 /// Thread-safe.
 final class Canaries {
@@ -12,11 +13,13 @@ final class Canaries {
   private static final int SAMPLE_MAX = 64;
 
   private final KuboClient daemon;
+  private final DamageLedger damage;
 
   /// Whether each CID is pinned recursively, the least recently checked first.
   private final LinkedHashMap<String, Boolean> sample = new LinkedHashMap<>();
 
-  Canaries(KuboClient daemon) {
+  Canaries(KuboClient daemon, DamageLedger damage) {
+    this.damage = damage;
     this.daemon = daemon;
   }
 
@@ -31,7 +34,8 @@ final class Canaries {
     sample.remove(cid);
   }
 
-  /// Checks the next pin. If the daemon has lost it, empties the sample and returns true.
+  /// Checks the next pin. If the daemon has lost the pin or its root block, empties the sample and
+  /// returns true.
   boolean isOneLost() {
     Map.Entry<String, Boolean> next;
     synchronized (this) {
@@ -41,7 +45,10 @@ final class Canaries {
       }
       sample.putLast(next.getKey(), next.getValue());
     }
-    if (daemon.holds(next.getKey(), next.getValue())) {
+    // Known damage needs no further verification.
+    if (daemon.holds(next.getKey(), next.getValue())
+        && (damage.has(next.getKey())
+            || BlockChecker.check(daemon.blocks(), Cid.parse(next.getKey())) == null)) {
       return false;
     }
     synchronized (this) {

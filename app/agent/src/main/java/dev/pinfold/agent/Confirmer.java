@@ -121,6 +121,9 @@ final class Confirmer {
       if (sync.dirty()) {
         disk.await();
       }
+      while (scrubber.isSearching()) {
+        Thread.sleep(options.times().probe());
+      }
       try {
         // The reported time also states that the daemon was still up.
         KuboClient.Id _ = daemon.id();

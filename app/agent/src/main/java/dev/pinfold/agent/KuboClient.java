@@ -6,10 +6,8 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
-import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,9 +29,6 @@ public final class KuboClient implements AutoCloseable {
   private static final BigInteger LONG_MAX = BigInteger.valueOf(Long.MAX_VALUE);
   private static final Duration LOCAL_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration LOCAL_TIMEOUT_PER_CID = Duration.ofMillis(30);
-  /// Daemons exchange blocks of up to 2 MiB, but can be forced to store larger ones.
-  private static final int BLOCK_BYTES_MAX = 32 << 20;
-
   private static final int SWARM_BYTES_MAX = 16 << 20;
 
   /// The daemon's identity.
@@ -59,6 +54,7 @@ public final class KuboClient implements AutoCloseable {
 
   private final KuboRpc rpc;
   private final KuboTimeouts timeouts;
+  private final KuboBlocks blocks;
 
   /// @param api for example `http://127.0.0.1:5001`, or `/unix/run/ipfs.sock` for a Unix socket
   public KuboClient(URI api, KuboTimeouts timeouts) {
@@ -69,6 +65,7 @@ public final class KuboClient implements AutoCloseable {
   public KuboClient(URI api, @Nullable String authorization, KuboTimeouts timeouts) {
     this.rpc = new KuboRpc(api, authorization, timeouts);
     this.timeouts = timeouts;
+    this.blocks = new KuboBlocks(rpc, timeouts);
   }
 
   /// Returns whether the daemon runs on this host, as far as its address shows.
@@ -104,17 +101,20 @@ public final class KuboClient implements AutoCloseable {
 
   /// @param command `pin/add` with any further options
   void pinAdd(RpcCall command, String cid, boolean recursive, Consumer<Long> progress) {
-    pinAdd(command, cid, recursive, progress, _ -> {});
+    pinAdd(command, cid, recursive, progress, _ -> {}, () -> {});
   }
 
   /// @param fetched receives the bytes fetched so far, if the daemon reports them; it may throw to
   ///     cancel the pin
+  /// @param blocked runs repeatedly while the pin waits for a garbage collection, which is not a
+  /// stall
   void pinAdd(
       RpcCall command,
       String cid,
       boolean recursive,
       Consumer<Long> progress,
-      LongConsumer fetched) {
+      LongConsumer fetched,
+      Runnable blocked) {
     RpcCall call =
         command
             .arg(cid)
@@ -138,6 +138,10 @@ public final class KuboClient implements AutoCloseable {
             nodes[0] = now;
             deadline.extend();
             progress.accept(now);
+          } else if (nodes[0] == 0 && !pinned[0] && blocks().has(cid)) {
+            // A local root is counted as soon as the call has the daemon's pin lock.
+            deadline.extend();
+            blocked.run();
           }
         });
     if (!pinned[0]) {
@@ -315,26 +319,9 @@ public final class KuboClient implements AutoCloseable {
         : number(call(RpcCall.of("block/stat").with("offline", "true").arg(cid)).path("Size"));
   }
 
-  /// Returns the stored bytes of a block, which the daemon does not check against the CID.
-  byte[] localBlock(String cid) {
-    RpcCall call = RpcCall.of("block/get").with("offline", "true").arg(cid);
-    byte[] data = rpc.bytes(call, Deadline.in(timeouts.call()), BLOCK_BYTES_MAX + 1);
-    if (data.length > BLOCK_BYTES_MAX) {
-      throw failure(call, "The block is too large to check.", "it is larger than 32 MiB");
-    }
-    return data;
-  }
-
-  /// Returns a local block converted to DAG-JSON.
-  byte[] localBlockAsJson(String cid) {
-    RpcCall call = RpcCall.of("dag/get").with("offline", "true").arg(cid);
-    return rpc.bytes(call, Deadline.in(timeouts.call()), 2 * BLOCK_BYTES_MAX);
-  }
-
-  /// Reads the whole repository, and removes the blocks that do not match their hashes.
-  void dropCorruptBlocks() {
-    Deadline deadline = Deadline.in(timeouts.collect());
-    rpc.lines(RpcCall.once("repo/verify").with("drop", "true"), deadline, _ -> deadline.extend());
+  /// Returns the commands for single blocks. They share this client's connections.
+  KuboBlocks blocks() {
+    return blocks;
   }
 
   /// Fetches one block. Fails with `daemon_timeout` after [KuboTimeouts#pinStall()].
@@ -342,21 +329,7 @@ public final class KuboClient implements AutoCloseable {
     rpc.object(RpcCall.of("block/stat").arg(cid), Deadline.in(timeouts.pinStall()));
   }
 
-  /// Stores the block of zero bytes, without a pin.
-  ///
-  /// @param hash the name of a multihash function
-  void putEmptyBlock(String hash) {
-    String body = "--b\r\nContent-Disposition: form-data; name=\"data\"\r\n\r\n\r\n--b--\r\n";
-    rpc.lines(
-        RpcCall.once("block/put").with("mhtype", hash),
-        new KuboRpc.Upload(
-            "multipart/form-data; boundary=b",
-            new ByteArrayInputStream(body.getBytes(StandardCharsets.UTF_8))),
-        Deadline.in(timeouts.quick()),
-        _ -> {});
-  }
-
-  /// Pins CIDs in order without fetching anything, and stops at the first missing block. Fails with
+  /// Pins CIDs in order without fetching anything, and fails if a block is missing. Fails with
   /// `daemon_timeout` after little more than a second. Like [#pinAdd], it replaces existing pins.
   void pinLocal(List<String> cids, boolean recursive) {
     RpcCall call =
@@ -365,9 +338,37 @@ public final class KuboClient implements AutoCloseable {
             .with("recursive", String.valueOf(recursive))
             .args(cids);
     Duration timeout = LOCAL_TIMEOUT.plus(LOCAL_TIMEOUT_PER_CID.multipliedBy(cids.size()));
+    if (recursive) {
+      requireDescendants(cids, Deadline.in(timeout));
+    }
     if (rpc.object(call, Deadline.in(timeout)).path("Pins").size() != cids.size()) {
       throw failure(call, "The IPFS daemon did not confirm the pin.", "pins are missing");
     }
+  }
+
+  /// Fails unless all linked blocks are local, because `pin/add` applies `offline` only to the
+  /// root.
+  /// Unlike `dag/stat`, `refs` streams its output, and so ends when the call is cancelled.
+  private void requireDescendants(List<String> cids, Deadline deadline) {
+    List<String> parents = cids.stream().filter(cid -> Cid.parse(cid).codec() != Cid.RAW).toList();
+    if (parents.isEmpty()) {
+      return;
+    }
+    RpcCall call =
+        RpcCall.of("refs")
+            .with("offline", "true")
+            .with("recursive", "true")
+            .with("unique", "true")
+            .args(parents);
+    rpc.lines(
+        call,
+        deadline,
+        line -> {
+          String error = line.path("Err").asText();
+          if (!error.isEmpty()) {
+            throw failure(call, "The IPFS daemon cannot read all blocks.", error);
+          }
+        });
   }
 
   /// Returns the ids of the IPFS peers that the daemon is connected to.
@@ -385,7 +386,7 @@ public final class KuboClient implements AutoCloseable {
     return timeouts;
   }
 
-  private static ProblemException failure(RpcCall call, String message, String said) {
+  static ProblemException failure(RpcCall call, String message, String said) {
     return new ProblemException(
         Problem.of(Kind.UNAVAILABLE, DaemonProblem.FAILED, message)
             .with("command", call.command())

@@ -1,6 +1,7 @@
 package dev.pinfold.agent;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Cid;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,12 +69,21 @@ final class LocalPins {
       batching = true;
       return Result.PINNED;
     } catch (ProblemException e) {
-      if (!DaemonProblem.lacksBlock(e) && !DaemonProblem.is(e, DaemonProblem.TIMEOUT)) {
+      if (!DaemonProblem.is(e, DaemonProblem.FAILED)
+          && !DaemonProblem.is(e, DaemonProblem.TIMEOUT)) {
         throw e;
       }
       batching = false;
-      return resultOf(e, cid);
+      // Older daemons do not name the missing block. Other errors occur again in the transfer.
+      return resultOf(e, cid) == Result.ROOT_MISSING || isMissing(cid)
+          ? Result.ROOT_MISSING
+          : Result.INCOMPLETE;
     }
+  }
+
+  private boolean isMissing(String cid) {
+    BlockChecker.Damage damage = BlockChecker.check(daemon.blocks(), Cid.parse(cid));
+    return damage != null && damage.kind() == BlockChecker.Damage.Kind.MISSING;
   }
 
   private static Result resultOf(ProblemException failure, String cid) {
@@ -112,7 +122,7 @@ final class LocalPins {
         // Any other error occurs again, and is reported, when its CID is pinned alone.
         batching = false;
         batch.forEach(member -> member.result().complete(resultOf(e, member.cid())));
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         batch.forEach(member -> member.result().completeExceptionally(e));
       }
     }

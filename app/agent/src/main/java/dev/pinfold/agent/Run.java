@@ -25,6 +25,7 @@ final class Run {
   private final long startedNanos = System.nanoTime();
   private volatile long progressNanos = startedNanos;
   private volatile long blocks;
+  private volatile boolean blocked;
   private volatile @Nullable Stop stop;
   private volatile @Nullable Thread thread;
 
@@ -56,6 +57,18 @@ final class Run {
   /// Records that the daemon now has this number of blocks.
   void progress(long total) {
     blocks = total;
+    blocked = false;
+    touch();
+  }
+
+  /// Records that the run is waiting for the daemon's garbage collection.
+  void blocked() {
+    blocked = true;
+    touch();
+  }
+
+  /// Records that the run has not stalled.
+  void touch() {
     progressNanos = System.nanoTime();
   }
 
@@ -72,6 +85,9 @@ final class Run {
   String describe() {
     long seconds = idle().toSeconds();
     String idle = seconds < 120 ? seconds + " s" : seconds / 60 + " min";
+    if (blocked && seconds < 2) {
+      return "waiting for the daemon's garbage collection";
+    }
     String fetched = blocks + (blocks == 1 ? " block" : " blocks") + " fetched so far";
     return switch (stage) {
       case LOCAL -> "checking the daemon's local blocks";

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param bytes the bytes read in all passes
 /// @param repaired the replicas repaired so far
 /// @param damaged the CIDs of replicas that are damaged now
+/// @param corrupt the blocks that the daemon has and cannot return intact
+/// @param wanted the corrupt blocks of other peers; ignored in a report
 public record ScrubState(
     boolean requested,
     @Nullable Instant verified,
@@ -22,4 +24,6 @@ public record ScrubState(
     long pins,
     long bytes,
     long repaired,
-    List<String> damaged) {}
+    List<String> damaged,
+    List<String> corrupt,
+    List<String> wanted) {}

@@ -1,9 +1,10 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.agent.BlockChecker.Damage;
 import dev.pinfold.agent.http.Deadline;
-import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
+import dev.pinfold.model.Cid;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
@@ -11,11 +12,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the blocks of all pinned replicas at a limited rate.
@@ -25,12 +25,15 @@ import org.jspecify.annotations.Nullable;
 /// intact blocks from garbage collection. The agent therefore remembers the damaged CIDs, also
 /// across restarts, and does not take their pins as proof of content.
 ///
+/// Three threads run [#runSync], [#runPasses] and [#runSearches], because one large pin can occupy
+/// either of the last two for hours.
+///
 /// Thread-safe.
 final class Scrubber {
 
   private static final Logger LOG = System.getLogger(Scrubber.class.getName());
 
-  /// The interval between checkpoints, and between checks for an operator's request.
+  /// The interval between checkpoints.
   private static final Duration SYNC = Duration.ofSeconds(30);
 
   /// The first pass waits for this long, because a new peer is busy fetching.
@@ -39,38 +42,54 @@ final class Scrubber {
   /// A smaller block counts as this size toward the rate, because it costs a disk seek too.
   private static final int BLOCK_BYTES_MIN = 64 << 10;
 
-  /// The limits of the protocol on the list of damaged CIDs.
-  private static final int STORED_MAX = 1_000;
+  /// The stored state is read, and damaged blocks are read again, every 30 seconds by default.
+  private static final int PROBES_PER_POLL = 15;
 
-  private static final int STORED_CHARS_MAX = 200;
+  private interface Step {
+    void run() throws InterruptedException;
+  }
 
   private final AgentOptions options;
+  private final KuboClient daemon;
   private final Coordinator coordinator;
   private final DaemonMonitor watch;
-  private final BlockChecker blocks;
+  private final KuboBlocks blocks;
+  private final DamageLedger ledger;
+  private final Runnable onMissingRoot;
   private final Clock clock;
   private final Instant started;
-  private final Set<String> damaged = ConcurrentHashMap.newKeySet();
-  private final AtomicLong repaired = new AtomicLong();
+  private final Duration poll;
+  private final AtomicLong pins = new AtomicLong();
+  private final AtomicLong bytes = new AtomicLong();
   private final CountDownLatch loaded = new CountDownLatch(1);
   private final Seldom throttle = new Seldom();
 
-  // Only the scrubbing thread uses these.
-  private boolean resumed;
-  private long pins;
-  private long bytes;
+  /// The server's last response. Written under the lock, which orders the reports.
+  private volatile @Nullable ScrubState stored;
+
+  /// The corrupt blocks of the last report. Older servers do not return them.
+  private volatile List<String> reportedBlocks = List.of();
+
+  /// Used only by passes.
   private long nextReadNanos = System.nanoTime();
 
+  /// @param onMissingRoot runs for the first replica of a pass that has lost its root block
   Scrubber(
       AgentOptions options,
       KuboClient daemon,
       Coordinator coordinator,
       DaemonMonitor watch,
+      DamageLedger ledger,
+      Runnable onMissingRoot,
       Clock clock) {
     this.options = options;
+    this.daemon = daemon;
     this.coordinator = coordinator;
     this.watch = watch;
-    this.blocks = new BlockChecker(daemon);
+    this.blocks = daemon.blocks();
+    this.ledger = ledger;
+    this.poll = options.times().probe().multipliedBy(PROBES_PER_POLL);
+    this.onMissingRoot = onMissingRoot;
     this.clock = clock;
     this.started = clock.instant();
   }
@@ -84,7 +103,17 @@ final class Scrubber {
   }
 
   boolean isDamaged(String cid) {
-    return damaged.contains(cid);
+    return ledger.has(cid);
+  }
+
+  /// Returns whether replicas that count as intact may contain a block that is known to be damaged.
+  boolean isSearching() {
+    return ledger.needsSearch();
+  }
+
+  /// Forgets the damage of a replica that is no longer wanted.
+  void forget(String cid) {
+    ledger.forget(cid);
   }
 
   /// Hashes the local blocks of a replica, without a rate limit. Damage is remembered, and the
@@ -93,79 +122,127 @@ final class Scrubber {
   /// @param recursive whether to read all blocks, or only the root
   /// @return whether the blocks that were read are intact
   boolean inspect(String cid, boolean recursive) throws InterruptedException {
-    if (blocks.check(cid, recursive, _ -> {}) != null) {
-      damaged.add(cid);
-      return false;
+    List<Damage> found = new BlockChecker(blocks, cid, recursive, _ -> true, _ -> {}).next();
+    ledger.add(cid, found);
+    if (found.isEmpty() && recursive) {
+      ledger.markIntact(cid);
     }
-    if (recursive) {
-      damaged.remove(cid);
-    }
-    return true;
+    return found.isEmpty();
   }
 
-  /// Forgets the damage of a replica that is no longer wanted.
-  void forget(String cid) {
-    damaged.remove(cid);
+  /// Exchanges the known damage with the server, and offers the blocks that other peers need.
+  void runSync() throws InterruptedException {
+    Deadline due = Deadline.in(poll);
+    repeat(
+        () -> {
+          ScrubState last = stored;
+          boolean polling = due.passed() || loaded.getCount() > 0;
+          if (polling || (last != null && isOutdated(last))) {
+            List<String> wanted = sync();
+            if (polling) {
+              due.extend();
+              wanted.stream().map(Cid::parse).forEach(new BlockReplacer(blocks)::offer);
+            }
+          }
+        });
   }
 
-  /// Repairs the replica of a run if it is damaged, without a rate limit.
-  ///
-  /// @throws ProblemException `replica_damaged`
-  void repairIfDamaged(Run run) {
-    if (!isDamaged(run.item.cid())) {
-      return;
-    }
-    AtomicLong count = new AtomicLong();
-    try {
-      blocks.repair(
-          run.item.cid(), run.item.recursive(), _ -> run.progress(count.incrementAndGet()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.CANCELLED, "daemon_call_cancelled", "The IPFS call was cancelled."),
-          e);
-    }
-    if (damaged.remove(run.item.cid())) {
-      repaired.incrementAndGet();
-      LOG.log(Level.INFO, "repaired a damaged replica: cid=" + run.item.cid());
-    }
+  /// Runs a pass whenever one is due or requested.
+  void runPasses() throws InterruptedException {
+    repeat(
+        () -> {
+          ScrubState last = stored;
+          if (last != null && (last.running() || last.requested() || isDue(last.verified()))) {
+            pass(last.running() ? last.cursor() : null);
+          }
+        });
   }
 
-  /// Runs passes until the thread is interrupted.
-  void run() throws InterruptedException {
-    Duration interval = options.scrub().interval();
-    Duration idle = interval.isZero() ? SYNC : Collections.min(List.of(interval, SYNC));
+  /// Finds the other replicas that contain a damaged block, and forgets blocks that have recovered.
+  void runSearches() throws InterruptedException {
+    Deadline due = Deadline.in(poll);
+    repeat(
+        () -> {
+          watch.awaitUp();
+          if (due.passed() || ledger.needsSearch()) {
+            due.extend();
+            ledger.blocks().forEach(this::recheck);
+          }
+          long findings = ledger.findings();
+          if (ledger.needsSearch()) {
+            search();
+          }
+          ledger.searched(findings);
+        });
+  }
+
+  /// Runs a step at every probe interval until the thread is interrupted.
+  private void repeat(Step step) throws InterruptedException {
     while (true) {
+      Duration pause = options.times().probe();
       try {
-        step();
+        step.run();
       } catch (ProblemException e) {
         // The heartbeats and the daemon's monitor log outages.
         LOG.log(Level.DEBUG, "the scrub was interrupted and will resume", e);
+        pause = loaded.getCount() > 0 ? pause : poll;
       }
-      Thread.sleep(loaded.getCount() > 0 ? options.times().probe() : idle);
+      Thread.sleep(pause);
     }
   }
 
-  private void step() throws InterruptedException {
-    ScrubState stored = coordinator.scrub(options.peer(), null);
-    if (stored != null && !resumed) {
-      resumed = true;
-      damaged.addAll(stored.damaged());
-      repaired.set(stored.repaired());
-      pins = stored.pins();
-      bytes = stored.bytes();
+  /// Returns the blocks that other peers need.
+  private synchronized List<String> sync() {
+    ScrubState now = coordinator.scrub(options.peer(), null);
+    if (now == null) {
+      loaded.countDown();
+      return List.of();
     }
-    loaded.countDown();
     if (stored == null) {
-      return;
+      ledger.load(now);
+      pins.set(now.pins());
+      bytes.set(now.bytes());
     }
-    if (stored.running() || stored.requested() || isDue(stored.verified())) {
-      pass(stored.running() ? stored.cursor() : null);
-    } else if (stored.repaired() != repaired.get()
-        || !Set.copyOf(stored.damaged()).equals(Set.copyOf(storedDamage()))) {
-      save(false, null);
+    stored = now;
+    reportedBlocks = now.corrupt();
+    loaded.countDown();
+    if (isOutdated(now)) {
+      save(now.running(), now.cursor());
     }
+    return now.wanted();
+  }
+
+  private boolean isOutdated(ScrubState state) {
+    return state.repaired() != ledger.repaired()
+        || !state.damaged().equals(ledger.storedReplicas())
+        || !reportedBlocks.equals(ledger.storedBlocks());
+  }
+
+  private void recheck(Cid block) {
+    Damage damage = BlockChecker.check(blocks, block);
+    if (damage == null) {
+      ledger.forgetBlock(block);
+    } else if (damage.kind() == Damage.Kind.MISSING) {
+      ledger.markMissing(block);
+    }
+  }
+
+  /// Has no rate limit, because the affected replicas count as intact until they are found. It ends
+  /// as soon as the blocks are repaired.
+  private void search() throws InterruptedException {
+    String after = null;
+    do {
+      Placement.Page page = coordinator.placements(options.peer(), after, options.limits().page());
+      for (Placement placement : page.placements()) {
+        if (!ledger.suspectsAnyBlock()) {
+          return;
+        }
+        if (placement.status() == Placement.Status.PINNED) {
+          check(placement, ledger::suspects, _ -> {});
+        }
+      }
+      after = page.next();
+    } while (after != null);
   }
 
   private boolean isDue(@Nullable Instant verified) {
@@ -182,16 +259,23 @@ final class Scrubber {
     save(true, from);
     Deadline checkpoint = Deadline.in(SYNC);
     String after = from;
-    String checked = from;
+    boolean rootLost = false;
     do {
       Placement.Page page = coordinator.placements(options.peer(), after, options.limits().page());
       for (Placement placement : page.placements()) {
         if (placement.status() == Placement.Status.PINNED) {
-          check(placement, checked);
+          boolean known = ledger.has(placement.cid());
+          Damage damage = check(placement, _ -> true, this::pace);
+          if (damage == null) {
+            ledger.markIntact(placement.cid());
+          } else if (!rootLost && !known && isLostRoot(placement, damage)) {
+            rootLost = true;
+            onMissingRoot.run();
+          }
+          pins.incrementAndGet();
         }
-        checked = placement.cid();
         if (checkpoint.passed()) {
-          save(true, checked);
+          save(true, placement.cid());
           checkpoint.extend();
         }
       }
@@ -200,47 +284,63 @@ final class Scrubber {
     save(false, null);
   }
 
-  /// @param previous the cursor at which a restarted pass finds this placement again
-  private void check(Placement placement, @Nullable String previous) throws InterruptedException {
+  private boolean isLostRoot(Placement placement, Damage damage) {
+    return damage.kind() == Damage.Kind.MISSING
+        && damage.block().toString().equals(placement.cid())
+        && daemon.holds(placement.cid(), placement.recursive());
+  }
+
+  /// Reports a damaged replica and returns its first damage. Returns null if there is none.
+  private @Nullable Damage check(
+      Placement placement, Predicate<Cid> leaves, BlockChecker.Progress progress)
+      throws InterruptedException {
     String cid = placement.cid();
-    BlockChecker.Damage damage = blocks.check(cid, placement.recursive(), this::pace);
-    pins++;
-    if (damage == null) {
-      damaged.remove(cid);
-      return;
+    List<Damage> found =
+        new BlockChecker(blocks, cid, placement.recursive(), leaves, progress).next();
+    if (found.isEmpty()) {
+      return null;
     }
     // The damage must be stored before the server hands the pin out again.
-    damaged.add(cid);
-    save(true, previous);
+    ledger.add(cid, found);
+    sync();
     Drift.Answer answer =
         coordinator.drift(options.peer(), List.of(new Drift(cid, false))).getFirst();
-    if (answer.action() == Drift.Action.IGNORED) {
+    if (answer.action() == Drift.Action.IGNORED && !daemon.holds(cid, placement.recursive())) {
       // The pin was removed, and perhaps collected, since the page was read.
-      damaged.remove(cid);
+      ledger.forget(cid);
+      found.stream()
+          .filter(damage -> damage.kind() == Damage.Kind.MISSING)
+          .forEach(damage -> ledger.forgetBlock(damage.block()));
     } else {
-      String line = "found a damaged replica: cid=" + cid + ": " + LogText.line(damage.toString());
+      String line =
+          "found a damaged replica: cid=" + cid + ": " + LogText.line(found.getFirst().toString());
       throttle.say("damage", more -> LOG.log(Level.WARNING, line + more));
     }
+    return found.getFirst();
   }
 
   private void pace(long read) throws InterruptedException {
-    bytes += read;
+    bytes.addAndGet(read);
     long now = System.nanoTime();
     long cost = Math.max(read, BLOCK_BYTES_MIN) * 1_000_000_000L / options.scrub().bytesPerSecond();
     nextReadNanos = Math.max(nextReadNanos + cost - now, 0) + now;
     TimeUnit.NANOSECONDS.sleep(nextReadNanos - now);
   }
 
-  private List<String> storedDamage() {
-    return damaged.stream()
-        .filter(cid -> cid.length() <= STORED_CHARS_MAX)
-        .limit(STORED_MAX)
-        .toList();
-  }
-
-  private void save(boolean running, @Nullable String cursor) {
-    coordinator.scrub(
-        options.peer(),
-        new ScrubState(false, null, running, cursor, pins, bytes, repaired.get(), storedDamage()));
+  private synchronized void save(boolean running, @Nullable String cursor) {
+    ScrubState report =
+        new ScrubState(
+            false,
+            null,
+            running,
+            cursor,
+            pins.get(),
+            bytes.get(),
+            ledger.repaired(),
+            ledger.storedReplicas(),
+            ledger.storedBlocks(),
+            List.of());
+    stored = coordinator.scrub(options.peer(), report);
+    reportedBlocks = report.corrupt();
   }
 }

@@ -67,6 +67,7 @@ final class Supervisor {
   void run() throws InterruptedException {
     while (true) {
       Thread.sleep(tick);
+      table.dropExpiredUnpins();
       table.rebalance(daemon.timeouts().pinStall().dividedBy(SLICES_PER_STALL));
       List<Run> slow =
           table.running().stream().filter(run -> run.age().compareTo(tick) >= 0).toList();
@@ -120,7 +121,7 @@ final class Supervisor {
     try {
       stalledCids.forEach(cid -> hashes.add(Cid.parse(cid).multihash().name()));
       hashes.remove("identity");
-      hashes.forEach(daemon::putEmptyBlock);
+      hashes.forEach(daemon.blocks()::putEmpty);
     } catch (ProblemException e) {
       LOG.log(Level.DEBUG, "cannot store the empty block: hashes=" + hashes, e);
     }

@@ -22,9 +22,19 @@ final class Task {
   /// How often the daemon went down while the item was running.
   int outages;
 
+  /// When the latest item arrived.
+  long offeredNanos;
+
+  /// Whether to hash all blocks before a pin is acknowledged. It is read without the lock.
+  volatile boolean check;
+
   Task(WorkItem item, long sequence) {
     this.item = item;
     this.stage = Stage.first(item);
     this.sequence = sequence;
+  }
+
+  WorkItem latest() {
+    return next == null ? item : next;
   }
 }

@@ -198,6 +198,7 @@ final class Wire {
             .put("bytes", scrub.bytes())
             .put("repaired", scrub.repaired());
     scrub.damaged().forEach(node.putArray("damaged_cids")::add);
+    scrub.corrupt().forEach(node.putArray("corrupt_blocks")::add);
     return node;
   }
 
@@ -222,7 +223,9 @@ final class Wire {
           number(node, "pins"),
           number(node, "bytes"),
           number(node, "repaired"),
-          texts(node.path("damaged_cids")));
+          texts(node.path("damaged_cids")),
+          texts(node.path("corrupt_blocks")),
+          texts(node.path("wanted_blocks")));
     } catch (DateTimeParseException _) {
       throw unknown("verified", String.valueOf(verified));
     }

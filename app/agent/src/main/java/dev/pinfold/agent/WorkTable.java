@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The agent's scheduler: queues work items in the [Lane] of their [Stage], and starts a [Run]
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// 1. A CID has at most one task, so no two operations on one CID overlap.
 /// 2. A task is either queued in exactly one lane or has a run.
 /// 3. Of two items for a CID, the one with the later epoch wins.
+/// 4. An unpin neither outlives [#unpinLifetime] nor waits across an outage of the daemon. The
+///    server allowed it because of other replicas, and checks those again when it repeats the item.
 final class WorkTable {
 
   /// Enough for [LocalPins] to fill further batches while others are in flight.
@@ -31,7 +34,12 @@ final class WorkTable {
   private static final int DOUBLINGS_MAX = 10;
   private static final Duration LULL_POLL = Duration.ofMillis(5);
 
+  /// An unpin of this age is waiting for the daemon's pin lock, where cancelling it is reliable. A
+  /// younger one could still take effect after the next item has started.
+  private static final Duration UNPIN_BLOCKED_AFTER = Duration.ofSeconds(5);
+
   private final int capacity;
+  private final Duration unpinLifetime;
   private final Consumer<Run> worker;
   private final Lane local = new Lane(LOCAL_SLOTS);
   private final Lane searches;
@@ -44,11 +52,13 @@ final class WorkTable {
   private final Set<Run> runs = new LinkedHashSet<>();
 
   private long sequence;
+  private boolean daemonUp;
   private boolean open;
   private boolean closed;
 
   /// @param worker executes a run, and must finish it with [#end] or [#requeue]
-  WorkTable(AgentOptions.Limits limits, Consumer<Run> worker) {
+  WorkTable(AgentOptions.Limits limits, Duration unpinLifetime, Consumer<Run> worker) {
+    this.unpinLifetime = unpinLifetime;
     this.capacity = limits.queuedItems();
     this.worker = worker;
     this.searches = new Lane(SEARCHES_PER_TRANSFER * limits.pins());
@@ -66,10 +76,53 @@ final class WorkTable {
     };
   }
 
-  /// Allows or suspends the start of runs.
-  synchronized void open(boolean now) {
-    open = now;
+  /// Allows the start of runs while the daemon is up and is not collecting garbage.
+  synchronized void daemonChanged(boolean up, boolean collecting) {
+    if (!up || !daemonUp) {
+      dropUnpins(_ -> true);
+      // A crash can leave empty or partial files of the blocks that were just fetched.
+      for (Task task : tasks.values()) {
+        if (task.run != null || task.stage != Stage.LOCAL) {
+          task.check = true;
+        }
+      }
+    }
+    daemonUp = up;
+    open = up && !collecting;
     dispatch();
+  }
+
+  synchronized void dropExpiredUnpins() {
+    dropUnpins(this::isExpired);
+    // These have a later item waiting, and would remove the pin that it may want.
+    for (Run run : unpins.running()) {
+      if (run.task.next != null && run.age().compareTo(UNPIN_BLOCKED_AFTER) >= 0) {
+        stop(run, Run.Stop.CANCELLED);
+      }
+    }
+    dispatch();
+  }
+
+  private boolean isExpired(Task task) {
+    return System.nanoTime() - task.offeredNanos >= unpinLifetime.toNanos();
+  }
+
+  private void dropUnpins(Predicate<Task> selected) {
+    List<Task> dropped =
+        tasks.values().stream()
+            .filter(task -> task.latest().action() == Action.UNPIN && selected.test(task))
+            .toList();
+    dropped.forEach(this::drop);
+  }
+
+  private void drop(Task task) {
+    task.next = null;
+    if (task.run == null) {
+      lane(task.stage).dequeue(task);
+      tasks.remove(task.item.cid());
+    } else {
+      stop(task.run, Run.Stop.CANCELLED);
+    }
   }
 
   /// Permanently stops starting runs. Those in progress continue.
@@ -108,13 +161,17 @@ final class WorkTable {
     } else if (!update(task, item)) {
       return false;
     }
+    task.offeredNanos = System.nanoTime();
+    if (item.check()) {
+      task.check = true;
+    }
     dispatch();
     return true;
   }
 
   /// An item of the same epoch may bring new origins or a higher priority.
   private boolean update(Task task, WorkItem item) {
-    WorkItem latest = task.next == null ? task.item : task.next;
+    WorkItem latest = task.latest();
     if (item.epoch() < latest.epoch() || item.equals(latest)) {
       return false;
     }
@@ -138,6 +195,10 @@ final class WorkTable {
   private void dispatch() {
     for (Lane lane : lanes) {
       for (Task task; lane.hasFreeSlot() && (task = next(lane)) != null; ) {
+        if (task.stage == Stage.UNPIN && isExpired(task)) {
+          drop(task);
+          continue;
+        }
         Run run = lane.occupy(task);
         task.run = run;
         runs.add(run);
@@ -176,7 +237,7 @@ final class WorkTable {
       task.next = null;
       task.stage = Stage.first(task.item);
       lane(task.stage).enqueue(task);
-    } else if (stage != null) {
+    } else if (stage != null && run.stopped() != Run.Stop.CANCELLED) {
       task.stage = stage;
       lane(stage).enqueue(task);
     } else {
@@ -232,7 +293,7 @@ final class WorkTable {
   /// Returns whether the table has an item for the CID at this epoch or a later one.
   synchronized boolean has(String cid, long epoch) {
     Task task = tasks.get(cid);
-    return task != null && (task.next == null ? task.item : task.next).epoch() >= epoch;
+    return task != null && task.latest().epoch() >= epoch;
   }
 
   /// Returns the latest version of a run's item, which may have more origins than at its start.

@@ -19,6 +19,9 @@ final class Worker {
   /// The error with which the protocol reports a fetch that stopped at its limit.
   private static final String OVER_QUOTA = "byte quota exceeded";
 
+  /// The start of the errors after which the server allocates a substitute.
+  private static final String DAMAGED = "the replica is damaged: ";
+
   /// Cancels a fetch that has exceeded the limit of its item.
   private static final class TooLargeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -39,7 +42,8 @@ final class Worker {
   private final DaemonMonitor watch;
   private final SizeMeter sizes;
   private final Canaries canaries;
-  private final Scrubber scrubber;
+  private final DamageLedger damage;
+  private final ReplicaRepairer repairer;
   private final Counter.Board counters;
   private final Seldom throttle = new Seldom();
 
@@ -52,7 +56,7 @@ final class Worker {
       DaemonMonitor watch,
       SizeMeter sizes,
       Canaries canaries,
-      Scrubber scrubber,
+      DamageLedger damage,
       Counter.Board counters) {
     this.mayUnpin = mayUnpin;
     this.daemon = daemon;
@@ -63,7 +67,8 @@ final class Worker {
     this.watch = watch;
     this.sizes = sizes;
     this.canaries = canaries;
-    this.scrubber = scrubber;
+    this.damage = damage;
+    this.repairer = new ReplicaRepairer(daemon.blocks(), damage);
     this.counters = counters;
   }
 
@@ -80,7 +85,7 @@ final class Worker {
       counters.count(Counter.FAILED);
     } catch (ProblemException e) {
       next = recover(run, e);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       LOG.log(Level.ERROR, "internal error in a work item: cid=" + run.item.cid(), e);
       failed(run, e.toString());
     } finally {
@@ -97,13 +102,10 @@ final class Worker {
   /// Returns the next stage, or null if the item is done.
   private @Nullable Stage step(Run run) {
     WorkItem item = run.item;
-    if ((run.stage == Stage.LOCAL || run.stage == Stage.SEARCH) && scrubber.isDamaged(item.cid())) {
-      return Stage.TRANSFER;
-    }
     return switch (run.stage) {
       case LOCAL ->
           switch (localPins.pin(item.cid(), item.recursive())) {
-            case PINNED -> null;
+            case PINNED -> repairer.isNeeded(run) ? Stage.TRANSFER : null;
             case ROOT_MISSING -> Stage.SEARCH;
             case INCOMPLETE -> Stage.TRANSFER;
           };
@@ -112,25 +114,17 @@ final class Worker {
         daemon.fetchBlock(item.cid());
         // Content of a single block is complete now, and needs no transfer slot.
         yield localPins.pin(item.cid(), item.recursive()) == LocalPins.Result.PINNED
+                && !repairer.isNeeded(run)
             ? null
             : Stage.TRANSFER;
       }
       case TRANSFER -> {
         dialer.begin(run);
-        scrubber.repairIfDamaged(run);
-        if (!daemon.holds(item.cid(), item.recursive()) && !updated(item)) {
-          daemon.pinAdd(
-              RpcCall.once("pin/add"),
-              item.cid(),
-              item.recursive(),
-              run::progress,
-              bytes -> {
-                // The limit rises if an owner with more quota requests the CID meanwhile.
-                if (bytes > item.bytesMax() && bytes > table.current(run).bytesMax()) {
-                  throw new TooLargeException(bytes);
-                }
-              });
+        if (!daemon.holds(item.cid(), item.recursive())) {
+          repairer.beforePin(run);
+          fetch(run);
         }
+        repairer.afterPin(run);
         yield null;
       }
       case UNPIN -> {
@@ -143,10 +137,28 @@ final class Worker {
         }
         canaries.remove(item.cid());
         daemon.pinRm(item.cid());
-        scrubber.forget(item.cid());
+        damage.forget(item.cid());
         yield null;
       }
     };
+  }
+
+  private void fetch(Run run) {
+    WorkItem item = run.item;
+    if (!updated(item)) {
+      daemon.pinAdd(
+          RpcCall.once("pin/add"),
+          item.cid(),
+          item.recursive(),
+          run::progress,
+          bytes -> {
+            // The limit rises if an owner with more quota requests the CID meanwhile.
+            if (bytes > item.bytesMax() && bytes > table.current(run).bytesMax()) {
+              throw new TooLargeException(bytes);
+            }
+          },
+          run::blocked);
+    }
   }
 
   /// Tries `pin update`, which skips the blocks shared with an existing pin. It reports no progress
@@ -182,16 +194,24 @@ final class Worker {
     if (stop == Run.Stop.PREEMPTED) {
       return run.stage;
     }
-    if (DaemonProblem.is(failure, DaemonProblem.UNREACHABLE)) {
+    boolean unreachable = DaemonProblem.is(failure, DaemonProblem.UNREACHABLE);
+    if (unreachable) {
       watch.lost(failure);
     }
-    if (!watch.state().up() && table.countOutage(run) <= OUTAGES_MAX) {
-      return Stage.first(run.item);
+    // The monitor may already have reached the daemon again.
+    if (unreachable || !watch.state().up()) {
+      if (run.stage == Stage.UNPIN) {
+        return null;
+      }
+      if (table.countOutage(run) <= OUTAGES_MAX) {
+        return Stage.LOCAL;
+      }
     }
     boolean fetching = run.stage == Stage.SEARCH || run.stage == Stage.TRANSFER;
     boolean stalled =
         stop == Run.Stop.STALLED || (fetching && DaemonProblem.is(failure, DaemonProblem.TIMEOUT));
-    failed(run, stalled ? run.describe() : DaemonProblem.text(failure));
+    String reason = stalled ? run.describe() : DaemonProblem.text(failure);
+    failed(run, fetching && damage.has(run.item.cid()) ? DAMAGED + reason : reason);
     return null;
   }
 

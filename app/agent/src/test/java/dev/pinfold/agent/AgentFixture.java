@@ -107,7 +107,11 @@ abstract class AgentFixture {
   }
 
   Agent agent(Limits limits, AgentOptions.Times times, Duration stall) {
-    KuboClient client = new KuboClient(proxy.api(), KuboTimeouts.DEFAULT.withPinStall(stall));
+    return agent(limits, times, KuboTimeouts.DEFAULT.withPinStall(stall));
+  }
+
+  Agent agent(Limits limits, AgentOptions.Times times, KuboTimeouts timeouts) {
+    KuboClient client = new KuboClient(proxy.api(), timeouts);
     Agent agent =
         new Agent(
             AgentOptions.of("peer-1").with(limits).with(times),

@@ -4211,6 +4211,16 @@ components:
         bytes: {type: integer, description: The bytes read in all passes.}
         repaired: {type: integer, description: The replicas repaired so far.}
         damaged: {type: integer, readOnly: true}
+        corrupt_blocks:
+          type: array
+          description: The blocks that the daemon has and cannot return intact.
+          maxItems: 100
+          items: {type: string}
+        wanted_blocks:
+          type: array
+          description: The corrupt blocks of other peers, or a sample of 200.
+          readOnly: true
+          items: {type: string}
         damaged_cids:
           type: array
           maxItems: 1000

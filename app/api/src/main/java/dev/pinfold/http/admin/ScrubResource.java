@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class ScrubResource {
 
   private static final int DAMAGED_MAX = 1_000;
+  private static final int CORRUPT_MAX = 100;
   private static final int CID_CHARS_MAX = 2_048;
 
   private final Peers peers;
@@ -24,12 +25,14 @@ final class ScrubResource {
 
   void get(Exchange exchange) {
     Parameters.of(exchange);
-    print(exchange, peers.scrubs().of(PeersResource.known(exchange, peers)));
+    String peer = PeersResource.known(exchange, peers);
+    print(exchange, peer, peers.scrubs().of(peer));
   }
 
   void request(Exchange exchange) {
     Parameters.of(exchange);
-    print(exchange, peers.scrubs().request(PeersResource.known(exchange, peers)));
+    String peer = PeersResource.known(exchange, peers);
+    print(exchange, peer, peers.scrubs().request(peer));
   }
 
   void report(Exchange exchange) {
@@ -37,13 +40,9 @@ final class ScrubResource {
     String peer = PeersResource.known(exchange, peers);
     Members body = Members.body(exchange);
     String cursor = body.text("cursor", "", CID_CHARS_MAX);
-    List<String> damaged =
-        body.object().required("damaged_cids").asElements().stream()
-            .map(cid -> Cid.parse(Members.bounded(cid, CID_CHARS_MAX)).toString())
-            .toList();
-    if (damaged.size() > DAMAGED_MAX) {
-      throw Members.invalid("$.damaged_cids", damaged.size(), "at most " + DAMAGED_MAX + " CIDs");
-    }
+    List<String> damaged = cids(body, "damaged_cids", DAMAGED_MAX);
+    List<String> corrupt =
+        body.has("corrupt_blocks") ? cids(body, "corrupt_blocks", CORRUPT_MAX) : List.of();
     Scrubs.Report report =
         new Scrubs.Report(
             body.bool("running", false),
@@ -52,11 +51,25 @@ final class ScrubResource {
             body.number("bytes", 0, 0, Long.MAX_VALUE),
             body.number("repaired", 0, 0, Long.MAX_VALUE),
             damaged);
-    print(exchange, peers.scrubs().report(peer, report));
+    peers.scrubs().reportCorruptBlocks(peer, corrupt);
+    print(exchange, peer, peers.scrubs().report(peer, report));
   }
 
-  private static void print(Exchange exchange, Scrubs.State state) {
+  private static List<String> cids(Members body, String field, int max) {
+    List<String> cids =
+        body.object().required(field).asElements().stream()
+            .map(cid -> Cid.parse(Members.bounded(cid, CID_CHARS_MAX)).toString())
+            .toList();
+    if (cids.size() > max) {
+      throw Members.invalid("$." + field, cids.size(), "at most " + max + " CIDs");
+    }
+    return cids;
+  }
+
+  private void print(Exchange exchange, String peer, Scrubs.State state) {
     Scrubs.Report report = state.report();
+    List<String> corrupt = peers.scrubs().corruptBlocks(peer);
+    List<String> wanted = peers.scrubs().wantedBlocks(peer);
     exchange.json(
         Json.document(
             json ->
@@ -72,6 +85,8 @@ final class ScrubResource {
                     .number("repaired", report.repaired())
                     .number("damaged", report.damaged().size())
                     .texts("damaged_cids", report.damaged())
+                    .texts("corrupt_blocks", corrupt)
+                    .texts("wanted_blocks", wanted)
                     .endObject()));
   }
 

@@ -359,6 +359,7 @@ public final class Peers {
       registry.put(REMOVED, id, json.toString().getBytes(StandardCharsets.UTF_8));
       registry.remove(PEERS, id);
       registry.remove(Scrubs.KIND, id);
+      registry.remove(Scrubs.CORRUPT_BLOCKS, id);
       forget(id);
       changes++;
     }

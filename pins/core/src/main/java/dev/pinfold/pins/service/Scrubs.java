@@ -8,8 +8,11 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Registry;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,12 @@ import org.jspecify.annotations.Nullable;
 public final class Scrubs {
 
   static final String KIND = "peer-scrubs";
+
+  /// Only peers with corrupt blocks have this record, so listing all of them is cheap.
+  static final String CORRUPT_BLOCKS = "peer-corrupt-blocks";
+
+  private static final int WANTING_PEERS_MAX = 1_000;
+  private static final int WANTED_MAX = 200;
 
   /// What an agent reports. The counts are totals over all passes.
   ///
@@ -102,6 +111,45 @@ public final class Scrubs {
               .put("repaired", report.repaired());
           report.damaged().forEach(json.putArray("damaged")::add);
         });
+  }
+
+  /// Returns the blocks that a peer's daemon has and cannot return intact.
+  public List<String> corruptBlocks(String peer) {
+    return blocks(registry.get(CORRUPT_BLOCKS, peer));
+  }
+
+  /// Replaces the list of a peer's corrupt blocks.
+  public void reportCorruptBlocks(String peer, List<String> blocks) {
+    if (blocks.equals(corruptBlocks(peer))) {
+      return;
+    }
+    if (blocks.isEmpty()) {
+      registry.remove(CORRUPT_BLOCKS, peer);
+    } else {
+      ObjectNode json = JsonNodeFactory.instance.objectNode();
+      blocks.forEach(json.putArray("blocks")::add);
+      registry.put(CORRUPT_BLOCKS, peer, Owners.write(json));
+    }
+  }
+
+  /// Returns the corrupt blocks of the other peers, for which this peer may have replacements. If
+  /// there are many, the result is a sample that changes over time.
+  public List<String> wantedBlocks(String peer) {
+    List<String> wanted = new ArrayList<>();
+    registry
+        .list(CORRUPT_BLOCKS, "", WANTING_PEERS_MAX)
+        .forEach(
+            (other, json) -> {
+              if (!other.equals(peer)) {
+                wanted.addAll(blocks(json));
+              }
+            });
+    Collections.shuffle(wanted, new SplittableRandom(clock.millis()));
+    return wanted.stream().distinct().limit(WANTED_MAX).toList();
+  }
+
+  private static List<String> blocks(byte @Nullable [] stored) {
+    return read(stored).path("blocks").valueStream().map(JsonNode::asText).toList();
   }
 
   private State change(String peer, Consumer<ObjectNode> edit) {

@@ -1,0 +1,92 @@
+package dev.pinfold.agent;
+
+import dev.pinfold.agent.BlockChecker.Damage;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Multihash;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Overwrites damaged blocks with verified bytes from other daemons. It removes no block and no
+/// pin,
+/// so a crash at any point leaves the replica no worse than before.
+///
+/// Kubo does not fetch a block for which it can read any bytes, even wrong ones. The replacement
+/// for
+/// a corrupt block therefore travels under an *alias*: the block's hash without its last byte. The
+/// agents of the other peers store that alias on request; see [#offer].
+///
+/// Thread-safe.
+final class BlockReplacer {
+
+  /// Kubo rejects shorter digests.
+  private static final int DIGEST_BYTES_MIN = 20;
+
+  private final KuboBlocks blocks;
+
+  BlockReplacer(KuboBlocks blocks) {
+    this.blocks = blocks;
+  }
+
+  /// Stores an unpinned alias of a block that another peer needs, if the block is intact here.
+  void offer(Cid block) {
+    Cid alias = alias(block);
+    if (alias != null && blocks.has(block.toString()) && !blocks.has(alias.toString())) {
+      byte[] data = blocks.read(block);
+      if (BlockHashes.matches(block.multihash(), data)) {
+        blocks.put(alias.multihash(), data);
+      }
+    }
+  }
+
+  /// Replaces a block. Returns null if that succeeds, and otherwise the reason.
+  @Nullable String replace(Damage damage, Runnable progress) throws InterruptedException {
+    Cid block = damage.block();
+    try {
+      byte[] data = fetch(damage);
+      if (data == null || BlockHashes.differs(block.multihash(), data)) {
+        return "no intact copy can be fetched";
+      }
+      // The daemon stores a missing block when it fetches it.
+      if (damage.kind() == Damage.Kind.MISSING && data.length > 0) {
+        return null;
+      }
+      return blocks.overwrite(
+              block.multihash(), data, () -> BlockChecker.check(blocks, block) == null, progress)
+          ? null
+          : "the daemon did not overwrite it; see docs/operations/scrub.md";
+    } catch (ProblemException e) {
+      if (DaemonProblem.is(e, DaemonProblem.TIMEOUT)) {
+        return "no other peer provides it";
+      }
+      if (DaemonProblem.is(e, DaemonProblem.FAILED)) {
+        return DaemonProblem.text(e);
+      }
+      throw e;
+    }
+  }
+
+  private byte @Nullable [] fetch(Damage damage) {
+    Cid block = damage.block();
+    // Daemons do not exchange the empty block.
+    if (BlockHashes.matches(block.multihash(), new byte[0])) {
+      return new byte[0];
+    }
+    return switch (damage.kind()) {
+      case MISSING -> blocks.fetch(block);
+      case UNREADABLE -> blocks.fetchUnreadable(block);
+      case CORRUPT -> {
+        Cid alias = alias(block);
+        yield alias == null ? null : blocks.fetch(alias);
+      }
+    };
+  }
+
+  private static @Nullable Cid alias(Cid block) {
+    Multihash hash = block.multihash();
+    int length = hash.digestLength() - 1;
+    return length < DIGEST_BYTES_MIN
+        ? null
+        : Cid.v1(Cid.RAW, Multihash.of(hash.code(), Arrays.copyOf(hash.digest(), length)));
+  }
+}

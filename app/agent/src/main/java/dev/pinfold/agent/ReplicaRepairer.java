@@ -1,0 +1,98 @@
+package dev.pinfold.agent;
+
+import dev.pinfold.agent.BlockChecker.Damage;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// Hashes the blocks of a work item's replica and replaces the damaged ones, without a rate limit.
+/// Kubo itself pins whatever bytes it finds on its disk. Thread-safe.
+final class ReplicaRepairer {
+
+  private static final Logger LOG = System.getLogger(ReplicaRepairer.class.getName());
+
+  private final KuboBlocks blocks;
+  private final BlockReplacer replacer;
+  private final DamageLedger ledger;
+
+  ReplicaRepairer(KuboBlocks blocks, DamageLedger ledger) {
+    this.blocks = blocks;
+    this.replacer = new BlockReplacer(blocks);
+    this.ledger = ledger;
+  }
+
+  /// Returns whether the daemon's pin is insufficient proof of the run's content.
+  boolean isNeeded(Run run) {
+    return hashesAll(run) || ledger.suspectsAnyBlock();
+  }
+
+  private boolean hashesAll(Run run) {
+    return run.task.check || ledger.has(run.item.cid());
+  }
+
+  /// Replaces the corrupt blocks that would make `pin/add` fail or follow a wrong link.
+  ///
+  /// @throws ProblemException `replica_damaged`
+  void beforePin(Run run) {
+    if (isNeeded(run)) {
+      repair(run, damage -> damage.kind() != Damage.Kind.MISSING);
+    }
+  }
+
+  /// Ensures that a pinned replica is intact.
+  ///
+  /// @throws ProblemException `replica_damaged`
+  void afterPin(Run run) {
+    if (isNeeded(run)) {
+      repair(run, _ -> true);
+      if (ledger.markIntact(run.item.cid())) {
+        LOG.log(Level.INFO, "repaired a damaged replica: cid=" + run.item.cid());
+      }
+    }
+  }
+
+  private void repair(Run run, Predicate<Damage> selected) {
+    String cid = run.item.cid();
+    boolean all = hashesAll(run);
+    long[] read = {0};
+    BlockChecker checker =
+        new BlockChecker(
+            blocks,
+            cid,
+            run.item.recursive(),
+            leaf -> all || ledger.suspects(leaf),
+            _ -> run.progress(++read[0]));
+    try {
+      for (List<Damage> found = checker.next(); !found.isEmpty(); found = checker.next()) {
+        run.touch();
+        List<Damage> batch = found.stream().filter(selected).toList();
+        // The other peers are asked for the whole batch at once.
+        ledger.add(cid, batch);
+        for (Damage damage : batch) {
+          replace(run, checker, damage);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CANCELLED, "daemon_call_cancelled", "The IPFS call was cancelled."),
+          e);
+    }
+  }
+
+  private void replace(Run run, BlockChecker checker, Damage damage) throws InterruptedException {
+    String failure = replacer.replace(damage, run::touch);
+    // Even after a failure, another run may have replaced the block.
+    Damage left = checker.visit(damage.block());
+    if (left != null) {
+      throw new ProblemException(
+          Problem.of(Problem.Kind.UNAVAILABLE, "replica_damaged", "The replica is damaged.")
+              .with("said", left + (failure == null ? "" : "; " + failure)));
+    }
+    ledger.forgetBlock(damage.block());
+  }
+}

@@ -1,0 +1,163 @@
+package dev.pinfold.agent;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.agent.Placement.Status;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Priority;
+import dev.pinfold.systems.Kubo;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The agent with damaged block files.
+@Tag("daemons")
+final class AgentRepairTest extends AgentFixture {
+
+  private static final Duration STALL = Duration.ofSeconds(2);
+  private static final byte[] WRONG = {1, 2, 3};
+
+  private byte[] read(String cid) {
+    return daemon.blocks().read(Cid.parse(cid));
+  }
+
+  private Path file(String cid) throws IOException {
+    byte[] block = read(cid);
+    try (Stream<Path> files = Files.walk(kubo.repository().resolve("blocks"))) {
+      for (Path file : files.filter(path -> path.toString().endsWith(".data")).toList()) {
+        if (Arrays.equals(block, Files.readAllBytes(file))) {
+          return file;
+        }
+      }
+    }
+    throw new AssertionError("no file for " + cid);
+  }
+
+  private String wantChecked(String cid) {
+    server.want(
+        new WorkItem(
+            cid,
+            WorkItem.Action.PIN,
+            true,
+            1,
+            0,
+            List.of(),
+            null,
+            0,
+            Priority.NORMAL,
+            WorkItem.UNLIMITED,
+            true));
+    return cid;
+  }
+
+  private void awaitDamaged(String cid) {
+    await(cid, Status.FAILED);
+    String error = server.last(cid).error();
+    assertTrue(error.startsWith("the replica is damaged"), error);
+  }
+
+  @Test
+  void corruptBlockWithoutReplacementIsKeptAndFailsEveryPinThatSharesIt() throws IOException {
+    String leaf = local();
+    String existing = want(parentOf(leaf));
+    String unrelated = want(parentOf(local()));
+    agent(LIMITS, STALL);
+    awaitAllPinned();
+    Path file = Files.write(file(leaf), WRONG);
+
+    awaitDamaged(wantChecked(parentOf(leaf, local())));
+    awaitDamaged(existing);
+    awaitDamaged(want(parentOf(leaf, local())));
+    await(want(parentOf(local())), Status.PINNED);
+    assertEquals(Status.PINNED, server.status(unrelated));
+    assertArrayEquals(WRONG, Files.readAllBytes(file));
+    assertTrue(pins().contains(existing));
+  }
+
+  @Test
+  void corruptNodeAndEmptiedLeafAreOverwrittenFromAliases() throws IOException {
+    String leaf = local();
+    String node = parentOf(leaf);
+    byte[] leafBytes = read(leaf);
+    byte[] nodeBytes = read(node);
+    try (Kubo source = Kubo.start();
+        KuboClient client = new KuboClient(source.api(), KuboTimeouts.DEFAULT)) {
+      for (String cid : List.of(leaf, node)) {
+        source.pipe(read(cid), "block", "put");
+        new BlockReplacer(client.blocks()).offer(Cid.parse(cid));
+      }
+      source.connect(kubo);
+      Path leafFile = Files.write(file(leaf), new byte[0]);
+      Path nodeFile = Files.write(file(node), WRONG);
+      String first = wantChecked(parentOf(node));
+      String second = wantChecked(parentOf(node, local()));
+      agent();
+      awaitAllPinned();
+      assertArrayEquals(leafBytes, Files.readAllBytes(leafFile));
+      assertArrayEquals(nodeBytes, Files.readAllBytes(nodeFile));
+      assertEquals(Set.of(first, second), pins());
+    }
+  }
+
+  @Test
+  void corruptBlockUnderHashOnReadIsOverwrittenFromADaemonWithoutAnAgent() throws IOException {
+    hashOnRead(true);
+    try (Kubo source = Kubo.start()) {
+      String leaf = local();
+      byte[] intact = read(leaf);
+      source.pipe(intact, "block", "put");
+      source.connect(kubo);
+      String root = pinned(List.of(parentOf(leaf))).getFirst();
+      Path file = Files.write(file(leaf), WRONG);
+      idleAgent();
+      await(wantChecked(root), Status.PINNED);
+      assertArrayEquals(intact, Files.readAllBytes(file));
+    } finally {
+      hashOnRead(false);
+    }
+  }
+
+  private void hashOnRead(boolean enabled) throws IOException {
+    kubo.run("config", "--json", "Datastore.HashOnRead", String.valueOf(enabled));
+    kubo.kill();
+    kubo.restart();
+  }
+
+  @Test
+  void pinThatRanDuringAnOutageIsHashed() throws IOException {
+    String fetched = local();
+    String last = absent();
+    String root = want(parentOf(fetched, last));
+    byte[] intact = read(fetched);
+    Path file = file(fetched);
+    new BlockReplacer(daemon.blocks()).offer(Cid.parse(fetched));
+    agent();
+    await(root, Status.PINNING);
+    kubo.kill();
+    Files.write(file, new byte[0]);
+    kubo.restart();
+    provide(last);
+    await(root, Status.PINNED);
+    assertArrayEquals(intact, Files.readAllBytes(file));
+  }
+
+  @Test
+  void canaryWithACorruptRootIsLost() throws IOException {
+    String cid = pinned(local(1)).getFirst();
+    Canaries canaries = new Canaries(daemon, new DamageLedger());
+    canaries.add(cid, true);
+    assertFalse(canaries.isOneLost());
+    Files.write(file(cid), WRONG);
+    assertTrue(canaries.isOneLost());
+  }
+}
