@@ -36,7 +36,11 @@ final class AgentProcess implements AutoCloseable {
   }
 
   private Process launch() throws IOException {
-    return PinfoldCommand.of(arguments)
+    return launch(PinfoldCommand.of(arguments));
+  }
+
+  private Process launch(ProcessBuilder command) throws IOException {
+    return command
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
         .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
         .start();
@@ -50,6 +54,13 @@ final class AgentProcess implements AutoCloseable {
   /// Starts it again after it was killed.
   void restart() throws IOException {
     process = launch();
+  }
+
+  /// Replaces the process with the agent of an earlier release.
+  void restartReleased() throws IOException, InterruptedException {
+    List<String> classes = List.of("-cp", ReleasedBuild.jar().toString());
+    kill();
+    process = launch(PinfoldCommand.of(classes, arguments));
   }
 
   @Override

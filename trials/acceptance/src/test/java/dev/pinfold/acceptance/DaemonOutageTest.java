@@ -21,7 +21,7 @@ class DaemonOutageTest {
   @TempDir Path directory;
 
   @Test
-  void anotherPeerTakesOverUntilTheDaemonReturns() throws Exception {
+  void outage_longerThanTheTimeout_movesThePinPermanently() throws Exception {
     try (IpfsHost one = IpfsHost.start("outage-one");
         IpfsHost two = IpfsHost.start("outage-two");
         ServerProcess server =
@@ -59,10 +59,9 @@ class DaemonOutageTest {
       assertEquals("cluster_error", pinset.status(one.id(), cid));
 
       one.daemon().restart();
-      pinset.awaitStatus(one.id(), cid, "pinned");
-      Await.until("the surplus copy is unpinned", () -> !two.holds(cid));
-      assertEquals(Set.of(one.id()), pinset.allocations(cid));
-      assertTrue(one.holds(cid));
+      Await.until("the surplus copy is unpinned", () -> !one.holds(cid));
+      assertEquals(Set.of(two.id()), pinset.allocations(cid));
+      assertTrue(two.holds(cid));
     }
   }
 }
