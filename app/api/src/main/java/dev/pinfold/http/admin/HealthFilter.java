@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Lists the requests of the pins with one health. The cursor is the last CID that is completely
@@ -69,8 +68,10 @@ record HealthFilter(PinStore store, HealthMonitor monitor) {
   }
 
   private static List<RequestId> requests(@Nullable Pin pin, int owner, @Nullable RequestId after) {
-    return Stream.ofNullable(pin)
-        .flatMap(found -> found.requests().stream())
+    if (pin == null) {
+      return List.of();
+    }
+    return pin.requests().stream()
         .filter(ref -> owner == RequestSearch.EVERYBODY || ref.owner() == owner)
         .map(RequestRef::id)
         .filter(id -> after == null || id.compareTo(after) > 0)

@@ -267,6 +267,7 @@ public final class PeerCommand {
     }
 
     /// Asks on a terminal, and returns true without one.
+    @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null again without a terminal.
     private boolean confirm(String name) {
       Console console = System.console();
       if (console == null || !console.isTerminal()) {
