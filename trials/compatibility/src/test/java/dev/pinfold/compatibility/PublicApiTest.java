@@ -43,7 +43,8 @@ class PublicApiTest {
         new Release(
             "5e3dcfee03150d59f1a48622fd923b57b2622b2e",
             List.of("base", "documents", "model", "pins")),
-        new Release("e2df7b646fc82a4c59683f08e80d9222b571b5f5", MODULES));
+        new Release("e2df7b646fc82a4c59683f08e80d9222b571b5f5", MODULES),
+        new Release("a89aa0455b78c874509b52a1f736e2046b38d11c", MODULES));
   }
 
   @ParameterizedTest
@@ -56,7 +57,7 @@ class PublicApiTest {
         ApiComparison.breaks(
             release.jar(REPOSITORY, scratch),
             Jars.pack(classes, scratch),
-            type -> api.stream().anyMatch(pattern -> matches(pattern, type)));
+            type -> api.contains(type.replaceFirst("\\$.*", "")));
     String prefix = release.name() + " ";
     List<String> breaks = found.stream().map(line -> prefix + line).toList();
     List<String> accepted =
@@ -76,14 +77,6 @@ class PublicApiTest {
         assertThrows(IllegalStateException.class, () -> missing.jar(REPOSITORY, scratch))
             .getMessage();
     assertTrue(message.contains("git fetch --unshallow"), message);
-  }
-
-  private static boolean matches(String pattern, String type) {
-    if (pattern.endsWith(".**")) {
-      return type.startsWith(pattern.replace("**", ""));
-    }
-    return pattern.equals(type.replaceFirst("[^.]*$", "*"))
-        || pattern.equals(type.replaceFirst("\\$.*", ""));
   }
 
   private static Stream<String> entries(String file) throws IOException {

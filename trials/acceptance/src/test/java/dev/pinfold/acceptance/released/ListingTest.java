@@ -18,7 +18,8 @@ class ListingTest {
     SortedSet<String> today = Listing.all();
     assertAll(
         () -> assertBreaks("5e3dcfe", Resources.lines("corrected.txt"), today),
-        () -> assertBreaks("e2df7b64", List.of(), today));
+        () -> assertBreaks("e2df7b64", List.of(), today),
+        () -> assertBreaks("a89aa045", List.of(), today));
   }
 
   private static void assertBreaks(String release, List<String> accepted, Set<String> today)
