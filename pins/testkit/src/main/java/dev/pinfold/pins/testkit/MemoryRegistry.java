@@ -16,6 +16,12 @@ public final class MemoryRegistry implements Registry {
     return kinds.computeIfAbsent(kind, _ -> new TreeMap<>());
   }
 
+  /// Replaces all records with those of `source`.
+  public void restore(MemoryRegistry source) {
+    kinds.clear();
+    source.kinds.forEach((kind, records) -> of(kind).putAll(records));
+  }
+
   @Override
   public byte @Nullable [] get(String kind, String id) {
     return of(kind).get(id);

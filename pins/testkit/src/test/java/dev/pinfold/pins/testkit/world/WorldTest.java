@@ -2,6 +2,7 @@ package dev.pinfold.pins.testkit.world;
 
 import dev.pinfold.documents.Database;
 import dev.pinfold.pins.documents.DocumentPinStore;
+import dev.pinfold.pins.testkit.MemoryPinStore;
 import dev.pinfold.pins.testkit.world.World.Opening;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,8 @@
-package dev.pinfold.pins.testkit.world;
+package dev.pinfold.pins.testkit;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
@@ -17,31 +18,54 @@ import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.Change;
 import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.usage.Usage;
+import dev.pinfold.pins.usage.UsageChange;
+import dev.pinfold.pins.usage.UsageCounters;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// An in-memory store with the operations that the service needs. It has no pagination of requests,
-/// change feed or idempotency keys. Not thread-safe.
-final class MemoryPinStore implements PinStore {
+/// usage history or idempotency keys. Not thread-safe.
+public final class MemoryPinStore implements PinStore {
 
   private final PinRules rules;
   private final Clock clock;
   private final TreeMap<Cid, Pin> pins = new TreeMap<>();
   private final Map<RequestId, PinRequest> requests = new TreeMap<>();
+  private final TreeMap<Long, PinChange> changes = new TreeMap<>();
+  private final Map<Cid, List<PinEvent>> events = new TreeMap<>();
   private long version;
 
-  MemoryPinStore(PinRules rules, Clock clock) {
+  public MemoryPinStore(PinRules rules, Clock clock) {
     this.rules = rules;
     this.clock = clock;
+  }
+
+  /// Replaces all pins and requests with those of `source`. As after a real restore, no version
+  /// number is reused.
+  public void restore(MemoryPinStore source) {
+    pins.clear();
+    pins.putAll(source.pins);
+    requests.clear();
+    requests.putAll(source.requests);
+    events.clear();
+    source.events.forEach((cid, history) -> events.put(cid, new ArrayList<>(history)));
+    changes.clear();
+    changes.putAll(source.changes);
+    version = Math.max(version, source.version);
   }
 
   @Override
@@ -72,6 +96,14 @@ final class MemoryPinStore implements PinStore {
       for (RequestRef ref : after.requests()) {
         requests.computeIfPresent(ref.id(), (_, request) -> request.with(after.status()));
       }
+    }
+    events
+        .computeIfAbsent(submission.command().cid(), _ -> new ArrayList<>())
+        .addAll(change.events());
+    if (change.changesPin()) {
+      changes.put(
+          version,
+          new PinChange(version, clock.instant(), submission.command().cid(), after == null));
     }
     return change.outcome();
   }
@@ -214,36 +246,108 @@ final class MemoryPinStore implements PinStore {
 
   @Override
   public PinScan scan() {
-    throw unasked();
+    Iterator<Pin> snapshot = List.copyOf(pins.values()).iterator();
+    return new PinScan() {
+      @Override
+      public @Nullable Pin next() {
+        return snapshot.hasNext() ? snapshot.next() : null;
+      }
+
+      @Override
+      public void close() {}
+    };
   }
 
   @Override
   public List<PinScan> scan(int parts) {
-    throw unasked();
+    return List.of(scan());
   }
 
   @Override
   public PinPage unsettled(Set<PlacementStatus> statuses, int max, @Nullable String token) {
-    throw unasked();
+    List<Pin> found =
+        page(token == null ? null : Cid.parse(token), Integer.MAX_VALUE).stream()
+            .filter(
+                pin ->
+                    pin.placements().values().stream()
+                        .anyMatch(placement -> statuses.contains(placement.status())))
+            .limit(max)
+            .toList();
+    return new PinPage(found, found.size() < max ? null : found.getLast().cid().toString());
   }
 
   @Override
   public List<PinEvent> events(Cid cid, int max) {
-    throw unasked();
+    return events.getOrDefault(cid, List.of()).reversed().stream().limit(max).toList();
   }
 
   @Override
   public Feed changes(long after, int max) {
-    throw unasked();
+    List<PinChange> page = changes.tailMap(after, false).values().stream().limit(max).toList();
+    return new Feed(page, page.isEmpty() ? after : page.getLast().number());
   }
 
   @Override
   public long lastChange() {
-    throw unasked();
+    return changes.isEmpty() ? 0 : changes.lastKey();
   }
 
   @Override
   public Map<String, Map<String, Long>> figures() {
     throw unasked();
+  }
+
+  @Override
+  public List<Long> digests(String peer) {
+    long[] sums = new long[PinDigests.BUCKETS];
+    for (Pin pin : pins.values()) {
+      PinDigests.differences(
+          null, pin, (holder, bucket, delta) -> sums[bucket] += holder.equals(peer) ? delta : 0);
+    }
+    return Arrays.stream(sums).boxed().toList();
+  }
+
+  @Override
+  public UsageCounters usage() {
+    return new CurrentUsage();
+  }
+
+  private final class CurrentUsage implements UsageCounters {
+    @Override
+    public Usage of(int owner) {
+      return pins.values().stream()
+          .map(pin -> Usage.differences(null, pin).getOrDefault(owner, Usage.ZERO))
+          .reduce(Usage.ZERO, Usage::plus);
+    }
+
+    @Override
+    public long totalBytes() {
+      return pins.values().stream().mapToLong(Usage::storedBytes).sum();
+    }
+
+    @Override
+    public boolean isComplete() {
+      return true;
+    }
+
+    @Override
+    public Reading read(int owner, LocalDate first, LocalDate last) {
+      throw unasked();
+    }
+
+    @Override
+    public void install(int owner, LocalDate day, UsageChange change) {
+      throw unasked();
+    }
+
+    @Override
+    public void settle(BooleanSupplier cancelled) {
+      throw unasked();
+    }
+
+    @Override
+    public void forget(LocalDate day) {
+      throw unasked();
+    }
   }
 }
