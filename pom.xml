@@ -67,6 +67,7 @@
     <module>app/cli</module>
     <module>trials/lint</module>
     <module>trials/compatibility</module>
+    <module>trials/fleet</module>
     <module>trials/bench</module>
     <module>trials/acceptance</module>
   </modules>

@@ -1,0 +1,81 @@
+package dev.pinfold.fleet.kubo;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Multihash;
+import java.io.ByteArrayOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// A block with its real encoding and CID, so that the agent and a real daemon can decode it.
+public record Block(String name, Cid cid, byte[] data, List<Block> links) {
+  static Block raw(String name) {
+    byte[] data = payload(name);
+    return new Block(name, Cid.v1(Cid.RAW, hash(data, 32)), data, List.of());
+  }
+
+  /// Encodes a DAG-PB node. It ends with its payload, so a flipped last bit leaves the links
+  /// intact.
+  static Block node(String name, Block... links) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    for (Block link : links) {
+      out.writeBytes(field(2, field(1, link.cid.bytes())));
+    }
+    out.writeBytes(field(1, payload(name)));
+    byte[] data = out.toByteArray();
+    return new Block(name, Cid.v1(Cid.DAG_PB, hash(data, 32)), data, List.of(links));
+  }
+
+  private static byte[] payload(String name) {
+    return "%-100s".formatted(name).getBytes(UTF_8);
+  }
+
+  private static byte[] field(int number, byte[] value) {
+    return java.nio.ByteBuffer.allocate(2 + value.length)
+        .put((byte) (number << 3 | 2))
+        .put((byte) value.length)
+        .put(value)
+        .array();
+  }
+
+  static Multihash hash(byte[] data, int length) {
+    try {
+      return Multihash.of(
+          Multihash.SHA2_256,
+          Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(data), length));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /// Returns this block and its descendants.
+  public List<Block> dag() {
+    Set<Block> all = new LinkedHashSet<>(List.of(this));
+    links.forEach(link -> all.addAll(link.dag()));
+    return List.copyOf(all);
+  }
+
+  public long dagBytes() {
+    return dag().stream().mapToLong(block -> block.data.length).sum();
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Block block && cid.equals(block.cid);
+  }
+
+  @Override
+  public int hashCode() {
+    return name.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

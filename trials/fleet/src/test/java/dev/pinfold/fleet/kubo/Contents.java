@@ -1,0 +1,58 @@
+package dev.pinfold.fleet.kubo;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Multihash;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The DAGs that clients pin. `a` and `b` share a subtree, `c` and `d` share a leaf, `e` is a
+/// single raw
+/// block, and `f` contains `c`.
+public final class Contents {
+  public static final List<Block> ROOTS = roots();
+  public static final List<Block> BLOCKS =
+      ROOTS.stream().flatMap(root -> root.dag().stream()).distinct().toList();
+
+  private static final Map<Multihash, Block> BY_HASH =
+      BLOCKS.stream().collect(Collectors.toMap(block -> block.cid().multihash(), block -> block));
+
+  private Contents() {}
+
+  private static List<Block> roots() {
+    Block subtree = Block.node("ab", Block.raw("ab1"));
+    Block leaf = Block.node("cd");
+    Block c = Block.node("c", Block.raw("c1"), leaf);
+    return List.of(
+        Block.node("a", Block.raw("a1"), subtree),
+        Block.node("b", Block.raw("b1"), subtree),
+        c,
+        Block.node("d", Block.node("d1"), leaf),
+        Block.raw("e"),
+        Block.node("f", Block.raw("f1"), c));
+  }
+
+  public static Block named(String name) {
+    return BLOCKS.stream()
+        .filter(block -> block.name().equals(name))
+        .findAny()
+        .orElseThrow(() -> new IllegalArgumentException("unknown block: " + name));
+  }
+
+  public static @Nullable Block of(Cid cid) {
+    return BY_HASH.get(cid.multihash());
+  }
+
+  /// Replaces the CIDs in a text with the names of their blocks.
+  public static String abbreviate(String text) {
+    String result = text;
+    for (Block block : BLOCKS) {
+      result =
+          result
+              .replace(block.cid().toString(), block.name())
+              .replace(Cid.v1(Cid.RAW, block.cid().multihash()).toString(), block.name());
+    }
+    return result;
+  }
+}

@@ -1,0 +1,128 @@
+package dev.pinfold.fleet.kubo;
+
+import dev.pinfold.fleet.runtime.Scheduler;
+import dev.pinfold.model.Multihash;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/// A daemon's disk. Pins are durable at once, and blocks after a sync or the kernel's writeback.
+public final class Repository {
+  public static final long LARGE = 10_000_000_000L;
+  private static final long WRITEBACK = 30 * Scheduler.SECOND;
+
+  /// The file of one block.
+  ///
+  /// @param intact whether the data matches the block's hash
+  /// @param undetected whether it was corrupted without an outage, and no agent has read it since
+  public record BlockFile(
+      byte[] data, boolean intact, boolean readable, boolean undetected, long durableAt) {}
+
+  /// The recursively pinned roots.
+  public final Set<Block> pins = new LinkedHashSet<>();
+
+  public final Map<Multihash, BlockFile> files = new LinkedHashMap<>();
+  public long capacity = LARGE;
+
+  private final Scheduler scheduler;
+
+  Repository(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  public long usedBytes() {
+    return files.values().stream().mapToLong(file -> file.data.length).sum();
+  }
+
+  public @Nullable BlockFile file(Block block) {
+    return files.get(block.cid().multihash());
+  }
+
+  public boolean isIntact(Block block) {
+    return file(block) != null && file(block).intact;
+  }
+
+  /// Returns whether a root is pinned and all its blocks are intact.
+  public boolean hasCopy(Block root) {
+    return pins.contains(root) && root.dag().stream().allMatch(this::isIntact);
+  }
+
+  void write(Multihash hash, byte[] data) {
+    BlockFile old = files.get(hash);
+    if (old != null && old.intact && old.readable) {
+      return;
+    }
+    if (usedBytes() + data.length > capacity) {
+      throw new KuboError("write blocks/.temp: no space left on device");
+    }
+    files.put(hash, new BlockFile(data, true, true, false, scheduler.now() + WRITEBACK));
+  }
+
+  public void sync() {
+    files.replaceAll(
+        (_, file) -> new BlockFile(file.data, file.intact, file.readable, file.undetected, 0));
+  }
+
+  /// Loses unsynced blocks. Each one survives, disappears or becomes an empty file.
+  public void losePower() {
+    for (Multihash hash : List.copyOf(files.keySet())) {
+      BlockFile file = files.get(hash);
+      if (file.durableAt > scheduler.now() && file.data.length > 0) {
+        switch (scheduler.random().nextInt(3)) {
+          case 0 -> files.remove(hash);
+          case 1 -> files.put(hash, new BlockFile(new byte[0], false, true, false, 0));
+          default -> {}
+        }
+      }
+    }
+    sync();
+  }
+
+  public void flipBit(Block block) {
+    if (isIntact(block)) {
+      byte[] data = block.data().clone();
+      data[data.length - 1] ^= 1;
+      files.compute(
+          block.cid().multihash(),
+          (_, file) -> new BlockFile(data, false, file.readable, true, file.durableAt));
+    }
+  }
+
+  public void setReadable(Block block, boolean readable) {
+    files.computeIfPresent(
+        block.cid().multihash(),
+        (_, file) ->
+            new BlockFile(file.data, file.intact, readable, file.undetected, file.durableAt));
+  }
+
+  void markDetected(Multihash hash) {
+    files.computeIfPresent(
+        hash,
+        (_, file) -> new BlockFile(file.data, file.intact, file.readable, false, file.durableAt));
+  }
+
+  /// Describes the state of each block of a DAG.
+  public String describe(Block root) {
+    StringJoiner text = new StringJoiner(", ").add(pins.contains(root) ? "pinned" : "not pinned");
+    if (root.dag().stream().allMatch(block -> file(block) == null)) {
+      return text.add("no blocks").toString();
+    }
+    for (Block block : root.dag()) {
+      BlockFile file = file(block);
+      if (file == null) {
+        text.add(block + " missing");
+      } else if (!file.intact) {
+        text.add(block + (file.data.length == 0 ? " empty" : " corrupt"));
+      } else if (!file.readable) {
+        text.add(block + " unreadable");
+      } else if (file.durableAt > scheduler.now()) {
+        text.add(block + " unsynced");
+      }
+    }
+    return text.toString();
+  }
+}

@@ -1,0 +1,269 @@
+package dev.pinfold.fleet.kubo;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.fleet.runtime.Scheduler;
+import dev.pinfold.fleet.runtime.WaitQueue;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Multihash;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Serves one RPC call on a [Daemon], and writes the HTTP response.
+public final class RpcHandler {
+  /// Observes the effects of a call just before they happen.
+  public interface Listener {
+    default void unpinning(Block root) {}
+
+    default void removing(Block block) {}
+
+    /// The client is about to read a corrupt block for the first time.
+    default void detecting() {}
+  }
+
+  private final Daemon daemon;
+  private final Listener listener;
+  private final Consumer<byte[]> out;
+  private final List<String> arguments = new ArrayList<>();
+  private final Map<String, String> options = new HashMap<>();
+  private boolean begun;
+  private int blocksFetched;
+  private long bytesFetched;
+
+  public RpcHandler(Daemon daemon, Listener listener, Consumer<byte[]> out) {
+    this.daemon = daemon;
+    this.listener = listener;
+    this.out = out;
+  }
+
+  /// Runs a call such as `pin/rm?arg=CID`. An interrupt cancels it.
+  public void handle(String call, byte[] body) {
+    String[] parts = call.replace('?', '&').split("&", -1);
+    for (int i = 1; i < parts.length; i++) {
+      String[] pair = parts[i].split("=", 2);
+      if (pair[0].equals("arg")) {
+        arguments.add(pair[1]);
+      } else {
+        options.put(pair[0], pair[1]);
+      }
+    }
+    try {
+      run(parts[0], body);
+      chunk(new byte[0]);
+      write("0\r\n\r\n");
+    } catch (KuboError e) {
+      write(
+          begun
+              ? "0\r\nX-Stream-Error: " + e.getMessage() + "\r\n\r\n"
+              : "HTTP/1.1 500 Error\r\n\r\n{\"Message\":\""
+                  + e.getMessage()
+                  + "\",\"Type\":\"error\"}");
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void run(String command, byte[] body) throws InterruptedException {
+    switch (command) {
+      case "id" ->
+          json(
+              "{'ID':'"
+                  + daemon.id()
+                  + "','Addresses':['/ip4/192.0.2.1/tcp/4001'],'AgentVersion':'kubo/0.40.1'}");
+      case "config" -> throw new KuboError("failed to get config value: not found");
+      case "repo/stat" ->
+          json(
+              "{'RepoSize':"
+                  + daemon.disk.usedBytes()
+                  + ",'StorageMax':"
+                  + daemon.disk.capacity
+                  + "}");
+      case "repo/gc" ->
+          daemon.collect(hash -> json("{'Key':{'/':'" + Cid.v1(Cid.RAW, hash) + "'}}"));
+      case "repo/verify" -> dropBadBlocks();
+      case "swarm/peers" ->
+          array(
+              "Peers",
+              daemon.swarm.neighbors(daemon).map(other -> "{'Peer':'" + other.id() + "'}"));
+      case "swarm/connect" -> connect();
+      case "pin/add" -> pin();
+      case "pin/rm" -> {
+        Block root = Contents.of(cid());
+        daemon.unpin(root, () -> listener.unpinning(root));
+        json("{'Pins':['" + cid() + "']}");
+      }
+      case "pin/ls" -> listPins();
+      case "refs" -> roots().forEach(this::refs);
+      case "dag/stat" ->
+          array("DagStats", roots().stream().map(root -> "{'Size':" + daemon.measure(root) + "}"));
+      case "block/stat" -> json("{'Size':" + block().length + "}");
+      case "block/get" -> {
+        detect(cid().multihash());
+        chunk(block());
+      }
+      case "block/put" -> put(body);
+      case "cat" -> cat();
+      default ->
+          throw new UnsupportedOperationException("the model of Kubo has no command " + command);
+    }
+  }
+
+  private Cid cid() {
+    return Cid.parse(arguments.getFirst());
+  }
+
+  private List<Block> roots() {
+    return arguments.stream().map(Cid::parse).map(Contents::of).toList();
+  }
+
+  private boolean isSet(String option) {
+    return "true".equals(options.get(option));
+  }
+
+  private byte[] block() throws InterruptedException {
+    return isSet("offline") ? daemon.read(cid()) : daemon.get(cid());
+  }
+
+  private void detect(Multihash hash) {
+    Repository.BlockFile file = daemon.disk.files.get(hash);
+    if (file != null && file.undetected() && file.readable()) {
+      listener.detecting();
+      daemon.disk.markDetected(hash);
+    }
+  }
+
+  private void connect() {
+    if (daemon
+        .swarm
+        .neighbors(daemon)
+        .noneMatch(other -> arguments.getFirst().endsWith(other.id()))) {
+      throw new KuboError("failed to dial");
+    }
+    json("{'Strings':[]}");
+  }
+
+  private void pin() throws InterruptedException {
+    if (!isSet("recursive")) {
+      throw new UnsupportedOperationException("the model of Kubo has no direct pins");
+    }
+    Thread ticker = isSet("progress") ? daemon.process().start(this::reportProgress) : null;
+    try {
+      for (Block root : roots()) {
+        daemon.pin(
+            root,
+            isSet("offline"),
+            bytes -> {
+              blocksFetched++;
+              bytesFetched += bytes;
+            });
+      }
+    } finally {
+      if (ticker != null) {
+        ticker.interrupt();
+      }
+    }
+    array("Pins", arguments.stream().map(cid -> "'" + cid + "'"));
+  }
+
+  /// Kubo reports twice a second. The model slows down, to save processor time.
+  private void reportProgress() {
+    try {
+      for (long pause = Scheduler.SECOND / 2;
+          ;
+          pause = Math.min(2 * pause, 15 * Scheduler.SECOND)) {
+        new WaitQueue().await(pause);
+        json(
+            blocksFetched == 0
+                ? "{}"
+                : "{'Progress':" + blocksFetched + ",'Bytes':" + bytesFetched + "}");
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void listPins() throws InterruptedException {
+    List<Block> pins =
+        "direct".equals(options.get("type")) ? List.of() : List.copyOf(daemon.disk.pins);
+    if (arguments.isEmpty()) {
+      daemon.pause();
+      pins.forEach(root -> json("{'Cid':'" + root.cid() + "','Type':'recursive'}"));
+    } else if (pins.containsAll(roots())) {
+      json("{'Keys':{'" + arguments.getFirst() + "':{'Type':'recursive'}}}");
+    } else {
+      throw new KuboError("path '" + arguments.getFirst() + "' is not pinned");
+    }
+  }
+
+  /// Omits the references, because the agent reads only the errors.
+  private void refs(Block root) {
+    boolean rootRead = false;
+    try {
+      daemon.read(root.cid());
+      rootRead = true;
+      daemon.measure(root);
+    } catch (KuboError e) {
+      json("{'Ref':'','Err':'" + (rootRead ? "failed to fetch all nodes" : e.getMessage()) + "'}");
+    }
+  }
+
+  private void put(byte[] multipart) {
+    String text = new String(multipart, ISO_8859_1);
+    byte[] data =
+        Arrays.copyOfRange(multipart, text.indexOf("\r\n\r\n") + 4, text.lastIndexOf("\r\n--"));
+    daemon.put(Block.hash(data, Integer.parseInt(options.getOrDefault("mhlen", "32"))), data);
+    json("{'Size':" + data.length + "}");
+  }
+
+  /// Reads an inline file with one raw leaf. Kubo fetches a leaf whose local read fails for any
+  /// reason.
+  private void cat() throws InterruptedException {
+    byte[] node = cid().multihash().digest();
+    Cid leaf = Cid.of(Arrays.copyOfRange(node, 4, 4 + node[3]));
+    try {
+      chunk(daemon.get(leaf));
+    } catch (KuboError _) {
+      chunk(daemon.download(leaf.multihash()));
+    }
+  }
+
+  /// `repo verify --drop` also removes intact blocks that it cannot read.
+  private void dropBadBlocks() {
+    for (Block block : Contents.BLOCKS) {
+      Repository.BlockFile file = daemon.disk.file(block);
+      if (isSet("drop") && file != null && !(file.intact() && file.readable())) {
+        listener.removing(block);
+        daemon.disk.files.remove(block.cid().multihash());
+      }
+    }
+  }
+
+  private void array(String field, Stream<String> items) {
+    json(items.collect(Collectors.joining(",", "{'" + field + "':[", "]}")));
+  }
+
+  private void json(String singleQuoted) {
+    chunk((singleQuoted.replace('\'', '"') + "\n").getBytes(UTF_8));
+  }
+
+  private void chunk(byte[] data) {
+    if (!begun) {
+      begun = true;
+      write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
+    }
+    if (data.length > 0) {
+      write(Integer.toHexString(data.length) + "\r\n" + new String(data, ISO_8859_1) + "\r\n");
+    }
+  }
+
+  private void write(String text) {
+    out.accept(text.getBytes(ISO_8859_1));
+  }
+}

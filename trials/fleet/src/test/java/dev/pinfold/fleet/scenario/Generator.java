@@ -1,0 +1,139 @@
+package dev.pinfold.fleet.scenario;
+
+import dev.pinfold.fleet.kubo.Block;
+import dev.pinfold.fleet.kubo.Contents;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Draws a scenario from a seed by interleaving *episodes*, which are templates of related steps.
+///
+/// In a template, `x|y` is a random choice. `$p` and `$q` are two hosts, `$c` and `$d` two DAGs,
+/// `$block`
+/// is a block of `$c`, `$factor` a minimum and maximum, and `$time` a number of seconds. Each seed
+/// uses only
+/// some of the episodes, so that it repeats and combines them.
+public final class Generator {
+  private static final String PIN = "pin alice|bob $c $factor";
+
+  private static final List<String> EPISODES =
+      List.of(
+          // Clients.
+          PIN,
+          "unpin $c",
+          "unpin $c; wait $time; " + PIN,
+          "factor $c $factor",
+          "factor $c 1 1",
+          "move $c $p",
+          "move $c $p; wait $time; move $c $q",
+          "replace $c $d",
+          "expire $c $time",
+          "clear-origin",
+          // Hosts and disks.
+          "power-off $p; wait $time; start $p",
+          "kill-agent|stop-agent|kill-daemon $p; wait $time; start $p",
+          "power-off|kill-daemon $p; wait $time; wipe|wipe-blocks|replace-disk $p; start $p",
+          "power-off $p; wait 150; replace-disk|wipe-blocks $p; start $p",
+          "move $c $p; wait 1|5|20; power-off $p; start $p",
+          PIN + "; wait 1|5; power-off $p; start $p; wait $time; move $c $p",
+          "destroy $p",
+          "corrupt $p $block; wait $time; scrub $p",
+          "corrupt $p $block",
+          "unreadable $p $block; scrub $p; wait $time; heal $p",
+          "fill-disk $p 0|150|400; wait $time; heal $p",
+          "slow-disk $p 1|5|20",
+          "daemon-gc $p",
+          // Networks and pauses.
+          "partition|drop-responses|isolate|freeze $p; wait $time; heal $p",
+          // Wrong reports. Only one host lies, because Pinfold trusts a majority.
+          "report p1 $c pinned|missing|failed|unpinned|over-quota|huge|large|tiny",
+          "misreport-sizes p1 huge|large|tiny; pin alice $c $factor; pin bob $c $factor",
+          // Servers.
+          "failover 0|5|60|150",
+          "backup; wait $time; wait $time; restore; wait $time; release-unpins",
+          // Operators.
+          "gc $p",
+          "recover $c",
+          "remove-peer $p; wait $time; kill-agent $p; start $p",
+          "join p5 local",
+          "second-agent $p; wait $time; " + PIN + "; wait $time; factor $c 1 1");
+
+  private final SplittableRandom random;
+  private final List<String> hosts;
+  private final List<Block> contents = new ArrayList<>(Contents.ROOTS);
+
+  private Generator(long seed) {
+    random = new SplittableRandom(seed);
+    hosts = IntStream.rangeClosed(1, pick(List.of(2, 3, 3, 4))).mapToObj(i -> "p" + i).toList();
+    Collections.shuffle(contents, random);
+    contents.subList(random.nextInt(2, 5), contents.size()).clear();
+  }
+
+  public static Scenario draw(long seed) {
+    Generator generator = new Generator(seed);
+    List<String> steps = generator.setUp();
+    steps.addAll(generator.episodes());
+    return new Scenario(seed, steps);
+  }
+
+  private List<String> setUp() {
+    List<String> steps =
+        expand("set reallocate-after 0|40|40|60; set servers 1|1|1|2; set attempts 2|1000|1000");
+    for (String host : hosts) {
+      steps.addAll(
+          expand("join " + host + " local|local|local|local|local|remote|released|hash-on-read"));
+    }
+    for (Block root : contents.subList(1, contents.size())) {
+      steps.addAll(expand(PIN.replace("$c", root.name())));
+    }
+    steps.addAll(expand("wait $time"));
+    return steps;
+  }
+
+  private List<String> episodes() {
+    List<String> enabled =
+        Stream.generate(() -> pick(EPISODES)).limit(random.nextInt(3, 12)).toList();
+    List<String> steps = new ArrayList<>();
+    List<List<String>> open = new ArrayList<>();
+    for (int left = random.nextInt(5, 13); left > 0 || !open.isEmpty(); ) {
+      if (left > 0 && random.nextInt(1 + 2 * open.size()) == 0) {
+        open.add(expand(pick(enabled) + (random.nextBoolean() ? "; wait $time" : "")));
+        left--;
+      }
+      steps.add(pick(open).removeFirst());
+      open.removeIf(List::isEmpty);
+    }
+    return steps;
+  }
+
+  private List<String> expand(String template) {
+    String host = pick(hosts);
+    Block root = pick(contents);
+    String bound =
+        template
+            .replace("$p", host)
+            .replace("$q", pickOther(hosts, host))
+            .replace("$c", root.name())
+            .replace("$d", pickOther(contents, root).name())
+            .replace("$block", pick(root.dag()).name())
+            .replace("$time", "0.01|0.2|1|5|10|20|45|100")
+            .replace("$factor", "1,1|1,1|1,2|2,2|2,2|2,3|3,3|-1,-1");
+    String chosen =
+        Pattern.compile("[^ ;]+")
+            .matcher(bound)
+            .replaceAll(word -> pick(List.of(word.group().split("\\|", -1))));
+    return new ArrayList<>(Scenario.parse(chosen.replace(',', ' ')).steps());
+  }
+
+  private <T> T pick(List<T> values) {
+    return values.get(random.nextInt(values.size()));
+  }
+
+  private <T> T pickOther(List<T> values, T taken) {
+    return pick(values.stream().filter(value -> !value.equals(taken)).toList());
+  }
+}

@@ -1,0 +1,185 @@
+package dev.pinfold.fleet.world;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.agent.Agent;
+import dev.pinfold.agent.AgentOptions;
+import dev.pinfold.agent.HttpCoordinator;
+import dev.pinfold.agent.KuboClient;
+import dev.pinfold.agent.KuboTimeouts;
+import dev.pinfold.agent.http.Request;
+import dev.pinfold.fleet.kubo.Block;
+import dev.pinfold.fleet.kubo.Contents;
+import dev.pinfold.fleet.kubo.RpcHandler;
+import dev.pinfold.fleet.runtime.Pipe;
+import dev.pinfold.fleet.runtime.SimulatedProcess;
+import dev.pinfold.http.MemoryTransport;
+import dev.pinfold.model.Cid;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/// One run of the real agent, and its connections to the server and the daemon.
+final class AgentProcess extends SimulatedProcess {
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final URI SERVER = URI.create("http://server.invalid");
+  private static final Duration PROBE = Duration.ofSeconds(6);
+  private static final Duration VERIFY = Duration.ofMinutes(5);
+
+  final Host host;
+  final Map<Block, Safety.Handout> unpins = new HashMap<>();
+  private final World world;
+  private final Agent agent;
+  private final int serverChoice;
+  private final RpcHandler.Listener listener;
+
+  /// Whether the server rejected the last heartbeat because the peer was removed.
+  boolean removed;
+
+  AgentProcess(World world, Host host, String peer) {
+    super(world.scheduler, peer);
+    this.world = world;
+    this.host = host;
+    this.serverChoice = world.scheduler.random().nextInt(world.settings.servers());
+    this.listener = world.safety.listener(this);
+    this.agent = call(this::boot);
+  }
+
+  private Agent boot() {
+    AgentOptions.Times usual = AgentOptions.Times.DEFAULT;
+    AgentOptions.Times times =
+        new AgentOptions.Times(
+            usual.workWait(),
+            usual.gather(),
+            usual.repeat(),
+            PROBE,
+            VERIFY,
+            usual.close(),
+            usual.pauseMin(),
+            usual.pauseMax());
+    // No socket is opened. The address only tells the agent whether its daemon is local.
+    URI daemon =
+        URI.create(host.kind == Host.Kind.REMOTE ? "http://kubo.invalid" : "http://127.0.0.1");
+    Agent started =
+        new Agent(
+            AgentOptions.of(name()).with(times),
+            new KuboClient(daemon, KuboTimeouts.DEFAULT),
+            new HttpCoordinator(SERVER, null, Duration.ofSeconds(30)),
+            world.scheduler.clock(),
+            world.scheduler.random());
+    started.start();
+    return started;
+  }
+
+  void shutDown() {
+    resume();
+    call(
+        () -> {
+          agent.close();
+          return true;
+        });
+  }
+
+  void syncDisk() {
+    world.scheduler.delay();
+    host.daemon.disk.sync();
+  }
+
+  void send(URI base, Request request, Pipe pipe) throws IOException {
+    if (base.equals(SERVER)) {
+      sendToServer(request, pipe);
+    } else {
+      sendToDaemon(request, pipe);
+    }
+  }
+
+  private void sendToDaemon(Request request, Pipe pipe) throws IOException {
+    if (host.daemon.process() == null) {
+      throw new ConnectException("Connection refused");
+    }
+    byte[] body = request.stream() == null ? request.content() : request.stream().readAllBytes();
+    pipe.serve(
+        host.daemon.process(),
+        () -> {
+          pipe.cancelOnDisconnect();
+          world.callDaemon(
+              host, request.target().substring("/api/v0/".length()), body, listener, pipe::write);
+        });
+  }
+
+  private void sendToServer(Request request, Pipe pipe) throws IOException {
+    if (host.partitioned) {
+      return;
+    }
+    if (serverChoice >= world.servers.running.size()) {
+      throw new ConnectException("Connection refused");
+    }
+    Servers.Server server = world.servers.running.get(serverChoice);
+    String target = request.target();
+    String body = outgoing(target, new String(request.content(), UTF_8));
+    pipe.serve(
+        server.process(),
+        () -> {
+          if (request.method().equals("GET")) {
+            pipe.cancelOnDisconnect();
+          }
+          MemoryTransport response = server.handle(request.method(), target, body);
+          String answer = response.body();
+          world.scheduler.trace(
+              () ->
+                  String.join(
+                      " ",
+                      name(),
+                      request.method(),
+                      target,
+                      body,
+                      "-> " + response.status(),
+                      target.endsWith("/digests") ? "" : answer));
+          if (!host.partitioned && !host.dropsResponses) {
+            observe(target, response.status(), answer);
+            world.scheduler.delay();
+            pipe.write(("HTTP/1.1 " + response.status() + " \r\n\r\n" + answer).getBytes(UTF_8));
+          }
+        });
+  }
+
+  private String outgoing(String target, String body) {
+    if (target.endsWith("/acks")) {
+      return world.lies.distort(host, body);
+    }
+    if (host.kind == Host.Kind.RELEASED && target.endsWith("/" + name())) {
+      return parse(body).without("confirmation").toString();
+    }
+    return body;
+  }
+
+  private void observe(String target, int status, String answer) {
+    if (target.endsWith("/" + name())) {
+      removed = status == 409;
+    } else if (status == 200 && (target.contains("/work?") || target.endsWith("/acks"))) {
+      for (JsonNode item : answer.lines().map(AgentProcess::parse).toList()) {
+        Block root = Contents.of(Cid.parse(item.path("cid").asText()));
+        switch (item.path(item.has("now") ? "now" : "action").asText()) {
+          case "unpin" -> world.safety.unpinHandedOut(this, root, item.path("epoch").asLong());
+          case "pin" -> world.convergence.pinHandedOut(name(), root);
+          default -> {}
+        }
+      }
+    }
+  }
+
+  private static ObjectNode parse(String json) {
+    try {
+      return (ObjectNode) JSON.readTree(json);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package dev.pinfold.fleet.world;
+
+import dev.pinfold.fleet.kubo.Contents;
+import dev.pinfold.fleet.kubo.Daemon;
+import dev.pinfold.fleet.kubo.Repository;
+import dev.pinfold.fleet.kubo.RpcHandler;
+import dev.pinfold.fleet.runtime.Scheduler;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// A storage host: a daemon, its agents and the faults of its network.
+final class Host {
+  enum Kind {
+    LOCAL,
+    /// The agent runs on another machine. It cannot sync the disk, and survives a power failure.
+    REMOTE,
+    /// The agent speaks only the protocol of the released versions.
+    RELEASED,
+    HASH_ON_READ
+  }
+
+  /// A daemon takes longer to restart than the interval of the agent's probes.
+  private static final long RESTART = 10 * Scheduler.SECOND;
+
+  final String name;
+  final Kind kind;
+  final Daemon daemon;
+
+  /// The running agents by peer ID. The regular agent's ID is the host's name.
+  final Map<String, AgentProcess> agents = new TreeMap<>();
+
+  boolean partitioned;
+  boolean dropsResponses;
+
+  private final World world;
+  private long downSince;
+
+  Host(World world, String name, Kind kind) {
+    this.world = world;
+    this.name = name;
+    this.kind = kind;
+    this.daemon = new Daemon(world.swarm, name);
+    daemon.hashOnRead = kind == Kind.HASH_ON_READ;
+  }
+
+  /// Starts the daemon and the regular agent, unless they are running.
+  void start() {
+    if (daemon.process() == null) {
+      world.scheduler.sleep(downSince + RESTART - world.scheduler.now());
+      daemon.start();
+    }
+    startAgent(name);
+  }
+
+  void startAgent(String peer) {
+    if (!agents.containsKey(peer)) {
+      agents.put(peer, new AgentProcess(world, this, peer));
+    }
+  }
+
+  String secondPeer() {
+    return name + "b";
+  }
+
+  void killAgent(String peer) {
+    AgentProcess agent = agents.remove(peer);
+    if (agent != null) {
+      agent.kill();
+    }
+  }
+
+  void stopAgent() {
+    if (agents.containsKey(name)) {
+      agents.get(name).shutDown();
+      killAgent(name);
+    }
+  }
+
+  void killDaemon() {
+    if (daemon.process() != null) {
+      world.safety.beforeOutage(this);
+      daemon.kill();
+      downSince = world.scheduler.now();
+    }
+  }
+
+  void powerOff() {
+    killDaemon();
+    daemon.disk.losePower();
+    if (kind != Kind.REMOTE) {
+      List.copyOf(agents.keySet()).forEach(this::killAgent);
+    }
+  }
+
+  void wipeBlocks() {
+    killDaemon();
+    daemon.disk.files.clear();
+  }
+
+  void wipe() {
+    wipeBlocks();
+    daemon.disk.pins.clear();
+  }
+
+  void replaceDisk() {
+    wipe();
+    daemon.changeId();
+  }
+
+  /// Starts a garbage collection of which the agent knows nothing, as `--enable-gc` does.
+  void collectGarbage() {
+    if (daemon.process() != null) {
+      daemon
+          .process()
+          .start(
+              () ->
+                  world.callDaemon(
+                      this, "repo/gc", new byte[0], new RpcHandler.Listener() {}, _ -> {}));
+    }
+  }
+
+  /// Ends the faults of the network and the disk that destroy no data.
+  void heal() {
+    partitioned = false;
+    dropsResponses = false;
+    daemon.isolated = false;
+    daemon.latency = Daemon.NORMAL_LATENCY;
+    daemon.disk.capacity = Repository.LARGE;
+    Contents.BLOCKS.forEach(block -> daemon.disk.setReadable(block, true));
+    agents.values().forEach(AgentProcess::resume);
+    world.swarm.changed();
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

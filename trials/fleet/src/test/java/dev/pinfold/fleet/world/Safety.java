@@ -1,0 +1,207 @@
+package dev.pinfold.fleet.world;
+
+import dev.pinfold.fleet.kubo.Block;
+import dev.pinfold.fleet.kubo.Contents;
+import dev.pinfold.fleet.kubo.Repository;
+import dev.pinfold.fleet.kubo.RpcHandler;
+import dev.pinfold.fleet.scenario.Violation;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.rules.OverQuota;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/// The invariants that hold at all times. They are judged by the daemons' disks and the clients'
+/// record.
+/// docs/design/fleet-simulation.md lists the excuses.
+final class Safety {
+  /// The time in which a fault can be unknown to the server: three heartbeats, and a probe or a
+  /// refresh.
+  private static final long DETECTION = Servers.HEARTBEAT.multipliedBy(4).toNanos();
+
+  /// An unpin, with the times at which the server scheduled it and first sent it to an agent.
+  record Handout(long epoch, long decided, long sent) {}
+
+  private final World world;
+
+  /// The last time at which each replica was credible just before an outage of its daemon.
+  private final Map<Replica, Long> outages = new HashMap<>();
+
+  /// The same for faults of which the server need not learn before it hands out an unpin.
+  private final Map<Replica, Long> lateReports = new HashMap<>();
+
+  /// The replacing requests that have had their minimum of copies, and so protect no older root.
+  private final Set<RequestId> fulfilled = new HashSet<>();
+
+  Safety(World world) {
+    this.world = world;
+  }
+
+  RpcHandler.Listener listener(AgentProcess agent) {
+    return new RpcHandler.Listener() {
+      @Override
+      public void unpinning(Block root) {
+        checkUnpin(agent, root);
+      }
+
+      @Override
+      public void removing(Block block) {
+        checkBlockRemoval(agent.host, block);
+      }
+
+      @Override
+      public void detecting() {
+        recordCredible(agent.host, lateReports);
+      }
+    };
+  }
+
+  void beforeOutage(Host host) {
+    recordCredible(host, host.kind == Host.Kind.RELEASED ? lateReports : outages);
+  }
+
+  private void recordCredible(Host host, Map<Replica, Long> times) {
+    recordFulfilled();
+    for (Block root : Contents.ROOTS) {
+      if (isCredible(host, root)) {
+        times.put(new Replica(host.name, root), world.scheduler.now());
+      }
+    }
+  }
+
+  void unpinHandedOut(AgentProcess agent, Block root, long epoch) {
+    long now = world.scheduler.now();
+    Placement placement = world.servers.placement(agent.name(), root);
+    long age =
+        placement == null || placement.epoch() != epoch
+            ? now
+            : Duration.between(placement.assigned(), world.scheduler.clock().instant()).toNanos();
+    agent.unpins.merge(
+        root,
+        new Handout(epoch, now - age, now),
+        (first, next) -> first.epoch == epoch ? first : next);
+  }
+
+  /// Returns whether a host has a complete copy on disk, or Pinfold has no means to know otherwise.
+  private boolean isCredible(Host host, Block root) {
+    Repository disk = host.daemon.disk;
+    return world.lies.claims(host, root)
+        || (disk.pins.contains(root)
+            && (host.kind == Host.Kind.RELEASED
+                || root.dag().stream()
+                    .map(disk::file)
+                    .allMatch(
+                        file ->
+                            file != null
+                                && (file.intact() || file.undetected())
+                                && file.durableAt() <= world.scheduler.now())));
+  }
+
+  private boolean counts(Host host, Block root, Handout unpin) {
+    Replica replica = new Replica(host.name, root);
+    long unknownSince = unpin.sent - DETECTION;
+    return isCredible(host, root)
+        || lateReports.getOrDefault(replica, Long.MIN_VALUE) >= unknownSince
+        || outages.getOrDefault(replica, Long.MIN_VALUE) >= Math.max(unknownSince, unpin.decided);
+  }
+
+  private void recordFulfilled() {
+    long now = world.scheduler.now();
+    for (Clients.Accepted request : world.clients.requests()) {
+      if (!request.replaced().isEmpty()
+          && world
+                  .allHosts()
+                  .filter(host -> counts(host, request.root(), new Handout(0, 0, now)))
+                  .count()
+              >= request.minimum()) {
+        fulfilled.add(request.id());
+      }
+    }
+  }
+
+  /// Returns the copies of a root that the requests accepted before a time require.
+  private int required(Block root, long before) {
+    recordFulfilled();
+    int required = 0;
+    for (Clients.Accepted request : world.clients.requests()) {
+      boolean retains =
+          !request.replaced().isEmpty()
+              && !fulfilled.contains(request.id())
+              && request.replaced().getLast().root().equals(root);
+      if ((retains || request.root().equals(root)) && request.since() < before) {
+        required = Math.max(required, request.minimum());
+      }
+    }
+    return required;
+  }
+
+  private void checkUnpin(AgentProcess agent, Block root) {
+    Host host = agent.host;
+    long now = world.scheduler.now();
+    Handout unpin = agent.unpins.getOrDefault(root, new Handout(0, now, now));
+    int required = required(root, unpin.sent);
+    // An incomplete replica is no copy, but may have the last intact blocks.
+    int needed = host.daemon.disk.hasCopy(root) ? required : Math.min(required, 1);
+    long others =
+        world.allHosts().filter(other -> !other.equals(host) && counts(other, root, unpin)).count();
+    if (others < needed && !world.lies.isAbout(agent.name(), root)) {
+      throw new Violation(
+          "copies",
+          "%s unpins %s, which leaves %d of %d copies. %s"
+              .formatted(agent.name(), root, others, needed, world.describe(root)));
+    }
+    outages.remove(new Replica(host.name, root));
+    lateReports.remove(new Replica(host.name, root));
+  }
+
+  private void checkBlockRemoval(Host host, Block block) {
+    Repository disk = host.daemon.disk;
+    boolean wanted =
+        disk.pins.stream()
+            .anyMatch(
+                root -> root.dag().contains(block) && required(root, world.scheduler.now()) > 0);
+    if (wanted && (disk.isIntact(block) || !world.swarm.provides(block))) {
+      throw new Violation(
+          "blocks", host + " removes block " + block + ", which is intact or has no replacement");
+    }
+  }
+
+  /// Checks the store against the clients' record.
+  void checkRequests() {
+    recordFulfilled();
+    for (Clients.Accepted request : world.clients.requests()) {
+      Block root = request.root();
+      if (world.servers.store.request(request.id()) == null) {
+        throw new Violation(
+            "requests",
+            "the request of "
+                + request.owner()
+                + " for "
+                + root
+                + " is gone. "
+                + world.describe(root));
+      }
+      world
+          .servers
+          .store
+          .pin(root.cid())
+          .placements()
+          .forEach(
+              (peer, placement) -> {
+                if (OverQuota.hasFailed(placement) && !world.lies.isAbout(peer, root)) {
+                  throw new Violation(
+                      "own-replicas",
+                      "another host's report failed "
+                          + root
+                          + " on "
+                          + peer
+                          + ". "
+                          + world.describe(root));
+                }
+              });
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package dev.pinfold.fleet.world;
+
+import dev.pinfold.fleet.kubo.Block;
+import dev.pinfold.fleet.kubo.Contents;
+import dev.pinfold.fleet.kubo.DaemonCall;
+import dev.pinfold.fleet.kubo.Repository;
+import dev.pinfold.fleet.kubo.RpcHandler;
+import dev.pinfold.fleet.kubo.Swarm;
+import dev.pinfold.fleet.runtime.Scheduler;
+import dev.pinfold.fleet.scenario.Scenario;
+import dev.pinfold.fleet.scenario.Violation;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.service.Peer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One run of a scenario: performs its steps, ends all faults, and waits for the fleet to converge.
+public final class World {
+  private static final long CHECK_INTERVAL = 20 * Scheduler.SECOND;
+
+  /// Shorter than the hour after which an agent scrubs unasked, and would hide a missed repair.
+  private static final long CONVERGENCE = Duration.ofMinutes(25).toNanos();
+
+  final Scheduler scheduler;
+  final Settings settings;
+  final Swarm swarm;
+  final Servers servers;
+  final Clients clients;
+  final Lies lies = new Lies(this);
+  final Safety safety = new Safety(this);
+  final Convergence convergence = new Convergence(this);
+  final Map<String, Host> hosts = new TreeMap<>();
+  private final List<Host> destroyed = new ArrayList<>();
+  private final @Nullable Consumer<DaemonCall> calls;
+
+  private World(Scheduler scheduler, Settings settings, @Nullable Consumer<DaemonCall> calls) {
+    this.scheduler = scheduler;
+    this.settings = settings;
+    this.calls = calls;
+    this.swarm = new Swarm(scheduler);
+    this.servers = new Servers(scheduler, settings);
+    this.clients = new Clients(this);
+  }
+
+  /// Runs a scenario, and returns its first failure.
+  public static @Nullable Throwable run(
+      Scenario scenario, Scheduler scheduler, @Nullable Consumer<DaemonCall> calls) {
+    return scheduler.run(
+        () -> {
+          World world = new World(scheduler, Settings.of(scenario), calls);
+          scenario.steps().forEach(world::perform);
+          world.endFaults();
+          world.awaitConvergence();
+        });
+  }
+
+  private void perform(String step) {
+    scheduler.trace(() -> "STEP " + step);
+    scheduler.markActive();
+    Steps.perform(this, step);
+    safety.checkRequests();
+  }
+
+  private void endFaults() {
+    scheduler.trace(() -> "STEP (faults end)");
+    lies.stop();
+    hosts.values().forEach(Host::heal);
+    for (Host host : hosts.values()) {
+      host.killAgent(host.secondPeer());
+      host.start();
+    }
+    perform("release-unpins");
+  }
+
+  /// Does what the manual leaves to an operator, or to a scrub that would be due within a month.
+  private void operate() {
+    for (Peer peer : servers.call(services -> List.copyOf(services.peers().all()))) {
+      if (!hosts.containsKey(peer.id())) {
+        perform("remove-peer " + peer.id());
+      }
+    }
+    for (Host host : hosts.values()) {
+      if (host.agents.get(host.name).removed) {
+        perform("kill-agent " + host);
+        perform("start " + host);
+      }
+      if (needsScrub(host)) {
+        perform("scrub " + host);
+      }
+    }
+    for (Pin pin : servers.store.page(null, Contents.ROOTS.size())) {
+      Block root = Contents.of(pin.cid());
+      boolean givenUp =
+          pin.placements().values().stream()
+              .anyMatch(
+                  placement ->
+                      placement.status() != PlacementStatus.PINNED && placement.due() == null);
+      if (givenUp && (settings.attemptsCanRunOut() || lies.isAbout(root))) {
+        perform("recover " + root);
+      }
+    }
+  }
+
+  private boolean needsScrub(Host host) {
+    Repository disk = host.daemon.disk;
+    return disk.pins.stream()
+        .filter(root -> !disk.hasCopy(root))
+        .anyMatch(
+            root ->
+                host.kind == Host.Kind.RELEASED
+                    || lies.claims(host, root)
+                    || root.dag().stream()
+                        .map(disk::file)
+                        .anyMatch(file -> file != null && file.undetected()));
+  }
+
+  /// Returns when the invariants have held at two checks in a row.
+  private void awaitConvergence() {
+    long deadline = scheduler.now() + CONVERGENCE;
+    for (int passed = 0; passed < 2; ) {
+      scheduler.sleep(CHECK_INTERVAL);
+      safety.checkRequests();
+      Violation violation = convergence.check();
+      if (violation != null && scheduler.now() > deadline) {
+        throw violation;
+      }
+      passed = violation == null ? passed + 1 : 0;
+      operate();
+    }
+  }
+
+  void join(String name, Host.Kind kind) {
+    if (allHosts().noneMatch(host -> host.name.equals(name))) {
+      Host host = new Host(this, name, kind);
+      hosts.put(name, host);
+      host.start();
+      scheduler.sleep(Scheduler.SECOND);
+    }
+  }
+
+  /// Loses a host and its disk permanently, unless it is the last one.
+  void destroy(Host host) {
+    if (hosts.size() > 1) {
+      host.wipe();
+      List.copyOf(host.agents.keySet()).forEach(host::killAgent);
+      destroyed.add(hosts.remove(host.name));
+    }
+  }
+
+  void removePeer(String peer) {
+    convergence.peerRemoved(peer);
+    servers.request("DELETE", "/v1/peers/" + peer, "");
+  }
+
+  Stream<Host> allHosts() {
+    return Stream.concat(hosts.values().stream(), destroyed.stream());
+  }
+
+  void callDaemon(
+      Host host, String call, byte[] body, RpcHandler.Listener listener, Consumer<byte[]> out) {
+    scheduler.trace(() -> host + " kubo " + call);
+    if (calls != null) {
+      calls.accept(host.daemon.snapshot(call, body));
+    }
+    new RpcHandler(host.daemon, listener, out).handle(call, body);
+  }
+
+  String describe(Block root) {
+    return hosts.values().stream()
+        .map(host -> host + ": " + host.daemon.disk.describe(root))
+        .collect(Collectors.joining("; ", "Disks: ", ". Store: " + servers.describe(root.cid())));
+  }
+}
