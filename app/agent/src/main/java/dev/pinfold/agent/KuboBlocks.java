@@ -10,6 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -61,11 +62,16 @@ final class KuboBlocks {
 
   /// Returns the stored bytes of a block, which the daemon does not hash by default.
   byte[] read(Cid cid) {
-    if (cid.multihash().equals(evicting)) {
-      eviction.lock();
+    RpcCall call = offline("block/get").arg(cid.toString());
+    if (!Objects.equals(cid.multihash(), evicting)) {
+      return bytes(call, timeouts.call());
+    }
+    eviction.lock();
+    try {
+      return bytes(call, timeouts.call());
+    } finally {
       eviction.unlock();
     }
-    return bytes(offline("block/get").arg(cid.toString()), timeouts.call());
   }
 
   /// Returns a local block converted to DAG-CBOR.
