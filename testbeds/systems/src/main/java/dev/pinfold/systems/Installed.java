@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /// Installs the programs that tests need into the user's cache, on first use.
@@ -52,13 +54,22 @@ final class Installed {
 
   /// Returns the interpreter of a virtual environment with packages from PyPI.
   ///
-  /// @param name the name of the environment, which must change with the requirements
-  static Path pip(String name, String... requirements) throws IOException {
-    Path prefix = CACHE.resolve(name);
+  /// @param name selects the resource `NAME.lock`, which has the exact version of every package
+  static Path pip(String name) throws IOException {
+    List<String> requirements;
+    try (InputStream lock =
+        Objects.requireNonNull(Installed.class.getResourceAsStream(name + ".lock"), name)) {
+      requirements =
+          new String(lock.readAllBytes(), UTF_8)
+              .lines()
+              .filter(line -> !line.startsWith("#"))
+              .toList();
+    }
+    Path prefix = CACHE.resolve("%s-%08x".formatted(name, requirements.hashCode()));
     String script =
-        "python3 -m venv \"$0\" && \"$0/bin/python\" -m pip install --quiet --no-compile \"$@\"";
+        "python3 -m venv \"$0\" && \"$0/bin/python\" -m pip install --quiet --no-compile --no-deps \"$@\"";
     Stream<String> command = Stream.of("sh", "-c", script, prefix.toString());
-    return once(prefix, Stream.concat(command, Stream.of(requirements)).toArray(String[]::new))
+    return once(prefix, Stream.concat(command, requirements.stream()).toArray(String[]::new))
         .resolve("bin/python");
   }
 

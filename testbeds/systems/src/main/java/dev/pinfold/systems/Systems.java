@@ -153,13 +153,7 @@ public final class Systems {
 
   /// The BigQuery emulator bqemulator. It accepts any credentials.
   public static SystemProcess bigQuery(boolean fillable) throws IOException {
-    Path python =
-        Installed.pip(
-            "bqemulator-1.4.0",
-            "bqemulator==1.4.0",
-            "numpy",
-            "duckdb==1.5.5",
-            "duckdb-extension-spatial==1.5.5");
+    Path python = Installed.pip("bqemulator");
     SystemProcess system = new SystemProcess(fillable);
     return system.run(
         "rest.listen",
@@ -176,9 +170,7 @@ public final class Systems {
   /// The Snowflake emulator fakesnow. It accepts any credentials, and creates the database and
   /// schema that a client names.
   public static SystemProcess snowflake(boolean fillable) throws IOException {
-    Path python =
-        Installed.pip(
-            "fakesnow-0.12.1", "fakesnow[server]==0.12.1", "snowflake-connector-python==4.8.1");
+    Path python = Installed.pip("fakesnow");
     SystemProcess system = new SystemProcess(fillable);
     return system.run(
         "Uvicorn running",
