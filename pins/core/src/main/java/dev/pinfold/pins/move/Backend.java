@@ -39,6 +39,7 @@ public record Backend(String name, MovablePinStore pins, Registry registry)
           "peers",
           "peer-scrubs",
           "removed-peers",
+          "sweep-repeats",
           "sweeps",
           "webhooks",
           "webhook-losses",

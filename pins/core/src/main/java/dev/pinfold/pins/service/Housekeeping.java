@@ -137,6 +137,7 @@ public final class Housekeeping implements AutoCloseable {
     if (!now.isBefore(refreshed.plus(settings.heartbeat().dividedBy(2)))) {
       refreshed = now;
       peers.refresh();
+      sweeps.repeatDue();
     }
     sweeps.findLost();
     return false;

@@ -308,15 +308,14 @@ public final class Peers {
     return choice().candidates().confirmations();
   }
 
-  /// Returns when a peer confirmed its replicas, or null if it has not, or if other servers may not
-  /// have read that yet.
-  @Nullable Instant confirmedOnAllServers(Peer peer) {
-    Instant time = hosts.of(peer).confirmed();
-    return time == null
-            || !isWell(peer, clock.instant())
-            || time.plus(settings.heartbeat()).isAfter(clock.instant())
-        ? null
-        : time;
+  Instant now() {
+    return clock.instant();
+  }
+
+  /// Returns whether every server has had time to [refresh][#refresh] since a change of the peers.
+  boolean isKnownToAllServers(Instant changed) {
+    // The change may have been recorded by a clock that was ahead.
+    return Duration.between(changed, now()).abs().compareTo(settings.heartbeat()) >= 0;
   }
 
   HostState host(Peer peer) {

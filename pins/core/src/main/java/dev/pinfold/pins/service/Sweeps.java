@@ -54,6 +54,9 @@ public final class Sweeps {
   private static final String SWEEPS = "sweeps";
   private static final String LOST = "lost";
 
+  /// The start time of each sweep that has yet to be restarted; see [#beginTwice].
+  private static final String REPEATS = "sweep-repeats";
+
   /// The last confirmation of each peer for which a sweep was started.
   private static final String CONFIRMED = "swept-confirmations";
 
@@ -164,12 +167,12 @@ public final class Sweeps {
     if (service.store().placementCounts(peer).values().stream().anyMatch(count -> count > 0)) {
       peers.gracePeriod().expect();
     }
-    begin(Reason.JOINED, peer);
+    beginTwice(Reason.JOINED, peer);
   }
 
   /// Starts a sweep for a peer that was permanently removed.
   public void removed(String peer) {
-    begin(Reason.REMOVED, peer);
+    beginTwice(Reason.REMOVED, peer);
     registry.remove(CONFIRMED, peer);
     confirmed.remove(peer);
   }
@@ -189,6 +192,33 @@ public final class Sweeps {
     registry.put(SWEEPS, reason + " " + about, Progress.start().encode());
   }
 
+  /// Starts a sweep now, and restarts it once all servers know its cause. Until then, they can
+  /// allocate pins behind its cursor by their outdated view of the peers.
+  private void beginTwice(Reason reason, String about) {
+    registry.put(REPEATS, reason + " " + about, encode(peers.now()));
+    begin(reason, about);
+  }
+
+  /// Restarts the sweeps whose causes all servers have read by now.
+  void repeatDue() {
+    registry.forEach(
+        REPEATS,
+        (id, started) -> {
+          if (peers.isKnownToAllServers(
+              Instant.ofEpochMilli(Long.parseLong(new String(started, StandardCharsets.UTF_8))))) {
+            boolean rejoined = Reason.of(id) == Reason.REMOVED && peers.find(subject(id)) != null;
+            if (!rejoined) {
+              begin(Reason.of(id), subject(id));
+            }
+            registry.update(REPEATS, id, stored -> Arrays.equals(stored, started) ? null : stored);
+          }
+        });
+  }
+
+  private static byte[] encode(Instant time) {
+    return Long.toString(time.toEpochMilli()).getBytes(StandardCharsets.UTF_8);
+  }
+
   /// Starts sweeps for the peers that were lost, have returned or have confirmed their replicas
   /// since the last call.
   void findLost() {
@@ -197,10 +227,10 @@ public final class Sweeps {
       boolean isLost = peers.isLost(peer);
       boolean wasLost = lost.computeIfAbsent(peer.id(), id -> registry.get(LOST, id) != null);
       if (isLost && !wasLost) {
-        begin(Reason.LOST, peer.id());
+        beginTwice(Reason.LOST, peer.id());
         registry.put(LOST, peer.id(), "{}".getBytes(StandardCharsets.UTF_8));
       } else if (!isLost && wasLost) {
-        begin(Reason.SHORT, peer.id());
+        beginTwice(Reason.SHORT, peer.id());
         registry.remove(LOST, peer.id());
       }
       lost.put(peer.id(), isLost);
@@ -211,11 +241,14 @@ public final class Sweeps {
 
   /// Starts a sweep for the surplus replicas that were waiting for a peer's confirmation.
   private void findConfirmed(Peer peer) {
-    Instant time = peers.confirmedOnAllServers(peer);
-    if (time == null || time.equals(confirmed.get(peer.id()))) {
+    Instant time = peers.host(peer).confirmed();
+    if (time == null
+        || time.equals(confirmed.get(peer.id()))
+        || !peers.isKnownToAllServers(time)
+        || !peers.confirmations().isLive(peer.id())) {
       return;
     }
-    byte[] mark = Long.toString(time.toEpochMilli()).getBytes(StandardCharsets.UTF_8);
+    byte[] mark = encode(time);
     if (!Arrays.equals(mark, registry.get(CONFIRMED, peer.id()))) {
       if (service.store().placementCounts(peer.id()).getOrDefault(PlacementStatus.PINNED, 0L) > 0) {
         begin(Reason.SHORT, peer.id());
@@ -283,7 +316,7 @@ public final class Sweeps {
   /// One sweep does for all peers that are back; for those that return meanwhile, there is another.
   private void beginShort() {
     if (registry.get(SWEEPS, Reason.SHORT + " ") == null && peers.takeReturned()) {
-      begin(Reason.SHORT, "");
+      beginTwice(Reason.SHORT, "");
     }
   }
 

@@ -10,6 +10,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Outcome;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -136,6 +137,25 @@ class SweepsTest {
 
     stage.sweeps.removed("unknown");
     assertEquals(List.of(Sweeps.Step.BUSY, Sweeps.Step.SCANNED, Sweeps.Step.SCANNED), pages());
+  }
+
+  @Test
+  void repeatDue_pinFromAServerThatMissedAJoin_assignsTheNewPeer() {
+    PinService other =
+        new PinService(
+            stage.store,
+            new Peers(stage.registry, stage.settings, stage.clock),
+            stage.settings,
+            stage.clock,
+            new SecureRandom());
+    stage.alive("c");
+    stage.sweep();
+    other.want(owner, Wish.of(Stage.cid(1), Stage.everywhere(), true));
+    assertEquals(0, placements("c"));
+    stage.elapse(stage.settings.heartbeat(), "a", "b", "c");
+    stage.sweeps.repeatDue();
+    stage.sweep();
+    assertEquals(1, placements("c"));
   }
 
   @Test
