@@ -62,6 +62,8 @@ class HousekeepingTest {
     assertFalse(stage.housekeeping.round());
     assertTrue(isWanted(1));
     stage.clock.advance(Duration.ofSeconds(10));
+    stage.sweeps.repeatDue();
+    stage.sweep();
     assertFalse(stage.housekeeping.round());
     assertFalse(isWanted(1));
     assertTrue(isWanted(2));
@@ -90,6 +92,8 @@ class HousekeepingTest {
     stage.service.want(owner, Wish.of(Stage.cid(1), two, false));
     stage.peers.remove("b");
     stage.clock.advance(Duration.ofSeconds(10));
+    stage.sweeps.repeatDue();
+    stage.sweep();
     assertFalse(stage.housekeeping.round());
     assertNotNull(ends.request());
     assertNull(stage.store.request(ends.request().id()));
