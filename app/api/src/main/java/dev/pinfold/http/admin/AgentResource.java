@@ -203,7 +203,7 @@ final class AgentResource {
       if (bytesMax != ByteQuotas.UNLIMITED) {
         json.number("bytes_max", bytesMax);
       }
-      if (work.needsCheck(peer, pin)) {
+      if (work.needsCheckAfterFetch(peer, pin)) {
         json.bool("check", true);
       }
       Cid from = pin.spec().pinUpdate();

@@ -118,10 +118,16 @@ record HostState(
           case QUEUED, PINNING, FAILED ->
               placement.attempts() > 0
                   || !placement.error().isEmpty()
-                  || (since.isAfter(joined) && placement.assigned().isBefore(since))
+                  || (mayHaveRebooted(joined) && placement.assigned().isBefore(since))
                   || isLaterCopy(pin, placement);
           case UNPIN_QUEUED, UNPINNING, UNPIN_FAILED -> false;
         };
+  }
+
+  /// Returns whether a peer whose agent can check blocks has had an outage or restart since it
+  /// joined.
+  boolean mayHaveRebooted(Instant joined) {
+    return generation != LEGACY && since.isAfter(joined);
   }
 
   /// Returns whether a placement may replace another replica.

@@ -118,6 +118,15 @@ public final class PeerWork {
         && peers.host(known).needsCheck(pin, placement, known.joined());
   }
 
+  /// Returns whether a peer must hash the blocks of a work item before it acknowledges the pin. A
+  /// power
+  /// failure can leave empty blocks that belong to no pin, and any later pin may include them.
+  public boolean needsCheckAfterFetch(String peer, Pin pin) {
+    Peer known = peers.find(peer);
+    return (known != null && peers.host(known).mayHaveRebooted(known.joined()))
+        || needsCheck(peer, pin);
+  }
+
   /// Removes and returns the checks that [PinRecovery] has requested from a peer; null if there are
   /// none.
   public PinChecks.@Nullable Pending takeChecks(String peer) {
