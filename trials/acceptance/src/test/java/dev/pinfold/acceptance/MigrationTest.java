@@ -111,6 +111,10 @@ class MigrationTest {
       }
       changers.verify(server.cluster());
       Pinset.of(server).awaitSettled();
+      Await.until(
+          "all pins of the new store are counted as healthy",
+          () -> server.admin().get("/v1/overview").expect(200).json(),
+          overview -> overview.at("/health/healthy").equals(overview.path("pins")));
       server.stop();
     }
     theOldStoreIsRefused(data);
