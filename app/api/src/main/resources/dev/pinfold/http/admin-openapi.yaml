@@ -2853,7 +2853,7 @@ paths:
                   peers_alive: {type: integer}
                   health:
                     type: object
-                    description: The number of pins by health. The numbers are absent until the server has scanned the pins after its start.
+                    description: The number of pins by health, unless `count-health` is off. The numbers are absent until the server has scanned the pins after its start.
                     required: [current]
                     properties:
                       current: {type: boolean, description: False while changes of pins or peers are waiting to be counted.}

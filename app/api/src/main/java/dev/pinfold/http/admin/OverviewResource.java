@@ -31,9 +31,11 @@ record OverviewResource(Services services) {
                 OwnersResource.counts(requests, json.name("requests"));
               }
               PinJson.counts(services.store().placementCounts(null), json);
-              json.beginObject("health").bool("current", health.current());
-              health.pins().forEach((kind, count) -> json.number(kind.word(), count));
-              json.endObject();
+              if (services.pins().health().isEnabled()) {
+                json.beginObject("health").bool("current", health.current());
+                health.pins().forEach((kind, count) -> json.number(kind.word(), count));
+                json.endObject();
+              }
               json.name("pinned_per_second")
                   .fraction(services.history().pinnedPerSecond())
                   .number("peers", peers.size())

@@ -133,4 +133,13 @@ class PinHealthTest {
     }
     assertEquals("unavailable", get("/v1/pins/" + SINGLE).path("health").asText());
   }
+
+  @Test
+  void serverWithoutCountsStillJudgesSinglePins() throws Exception {
+    server.close();
+    server = RunningServer.start(directory.resolve("data"), Map.of("count-health", "false"), 0);
+    assertTrue(get("/v1/overview").path("health").isMissingNode());
+    assertTrue(call("GET", "/v1/pins?health=unavailable", "", 400).contains("health_disabled"));
+    assertEquals("unavailable", get("/v1/pins/" + SINGLE).path("health").asText());
+  }
 }

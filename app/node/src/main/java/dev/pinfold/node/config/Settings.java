@@ -414,6 +414,13 @@ final class Settings {
           ValueTypes.number(10_000, 1_000_000_000),
           "100000",
           "Number of recent changes retained for change feed consumers.");
+  static final Setting<Boolean> COUNT_HEALTH =
+      KEYS.define(
+          "count-health",
+          ValueTypes.flag(),
+          "true",
+          "Count pins by health, which takes one scan of all pins after each start. Without the"
+              + " counts, this server has no health lists, alerts or webhook events.");
 
   static final Setting<LogLevel> LOG_LEVEL =
       KEYS.define("log.level", ValueTypes.choice(LogLevel.class), "info", "Log level.");

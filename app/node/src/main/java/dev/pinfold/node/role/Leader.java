@@ -108,7 +108,9 @@ public record Leader(
         HealthMonitor.CACHED_MAX,
         () -> store.mover().serving().now().pins().history());
     closing.add("pin health", health::close);
-    closing.add("metrics", metrics.offer(new HealthMetrics(health)));
+    if (health.isEnabled()) {
+      closing.add("metrics", metrics.offer(new HealthMetrics(health)));
+    }
     Housekeeping housekeeping = services.housekeeping();
     closing.add("housekeeping", housekeeping::close);
     housekeeping.start();

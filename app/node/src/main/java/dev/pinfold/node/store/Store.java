@@ -56,6 +56,9 @@ public record Store(
             config.admin().eventsKept(),
             clock,
             new SecureRandom());
+    if (!config.countHealth()) {
+      services.pins().health().disable();
+    }
     services.peers().restrictAllocation(config.allocation()::allows);
     serving.onSwitch(services.work()::storeSwitched);
     return new Store(config, backends, mover, pins, services, caches.buckets(), caches.alerts());

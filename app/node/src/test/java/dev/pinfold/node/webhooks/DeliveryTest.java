@@ -676,4 +676,27 @@ class DeliveryTest {
     }
     assertEquals(10_000, stored);
   }
+
+  @Test
+  void serverThatCountsHealthTakesTheLeaseFromOneThatDoesNot() throws Exception {
+    Services other =
+        Services.over(
+            store,
+            services.registry(),
+            ReadCache.NONE,
+            services.settings(),
+            Duration.ofDays(1),
+            clock,
+            new SecureRandom());
+    other.pins().health().disable();
+    DeliveryPolicy policy = new DeliveryPolicy(SOON, 1_000);
+    try (Dispatcher standby = new Dispatcher(other, () -> active, () -> true, transport, policy)) {
+      standby.start();
+      pin(alice, 1);
+      await(() -> !receiver.received.isEmpty());
+      dispatcher = new Dispatcher(services, () -> active, () -> true, transport, policy);
+      dispatcher.start();
+      advanceUntil("pin.unavailable", 1);
+    }
+  }
 }

@@ -85,7 +85,7 @@ public final class Dispatcher implements AutoCloseable {
             clock);
     this.stores = stores;
     this.isShared = isShared;
-    this.lease = new DispatcherLease(registry);
+    this.lease = new DispatcherLease(registry, services.pins().health().isEnabled());
     this.workedAt = clock.millis();
     this.task =
         new PeriodicTask(Thread.ofPlatform().name("webhooks").daemon(), this::step, this::failed);

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 final class DispatcherLease {
 
   private static final String LEASE = "lease";
+
+  /// Starts the name of a holder that yields to any preferred server.
+  private static final String STANDBY = "standby-";
+
   private static final Duration RENEW = Duration.ofSeconds(2);
   private static final Duration LASTS = Duration.ofSeconds(20);
 
@@ -22,12 +26,14 @@ final class DispatcherLease {
   }
 
   private final Records<Stored> records;
-  private final String self = UUID.randomUUID().toString();
+  private final String self;
   private Stored seen = Stored.FREE;
   private long seenNanos;
   private long askedNanos;
 
-  DispatcherLease(Registry registry) {
+  /// @param preferred whether this server can send all types of events
+  DispatcherLease(Registry registry, boolean preferred) {
+    this.self = (preferred ? "" : STANDBY) + UUID.randomUUID();
     this.records = new Records<>(registry, "webhook-lease", Stored.class, Stored.FREE);
   }
 
@@ -39,6 +45,7 @@ final class DispatcherLease {
       boolean free =
           found.holder().isEmpty()
               || found.holder().equals(self)
+              || (found.holder().startsWith(STANDBY) && !self.startsWith(STANDBY))
               || (found.equals(seen) && now - seenNanos >= LASTS.toNanos());
       Stored next = new Stored(self, found.turn() + 1, status);
       Stored current = free ? records.update(LEASE, old -> old.equals(found) ? next : old) : found;

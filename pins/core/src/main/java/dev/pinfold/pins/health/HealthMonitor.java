@@ -33,6 +33,11 @@ public final class HealthMonitor implements AutoCloseable {
   private static final Duration RETRY = Duration.ofMinutes(5);
   private static final int PAGE = 1_000;
 
+  /// Up to this number of pins, a list first brings the table up to date.
+  private static final int SMALL_STORE = 10_000;
+
+  private static final int CATCH_UP_STEPS = 10;
+
   /// The most pages of a peer's pins that one count of last replicas reads.
   private static final int PEER_PAGES_MAX = 100;
 
@@ -66,6 +71,7 @@ public final class HealthMonitor implements AutoCloseable {
   private final Clock clock;
 
   private volatile @Nullable TableUpdater updater;
+  private volatile boolean enabled = true;
   private volatile Counts counts = new Counts(Map.of(), false, null, null, 0);
 
   private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
@@ -94,6 +100,15 @@ public final class HealthMonitor implements AutoCloseable {
     this.history = history;
   }
 
+  /// Turns counts and lists off. Single pins can still be judged. Call it before the first step.
+  public void disable() {
+    enabled = false;
+  }
+
+  public boolean isEnabled() {
+    return enabled;
+  }
+
   /// Judges one pin by the current state of the peers. This needs no previous step.
   public PinHealth of(Pin pin) {
     return Replicas.read(pin, store).health(counted.get()::contains);
@@ -106,6 +121,9 @@ public final class HealthMonitor implements AutoCloseable {
 
   /// Does a limited amount of work, and returns whether more is waiting.
   public synchronized boolean step() {
+    if (!enabled) {
+      return false;
+    }
     if (backingOff && Duration.between(discardedAt, clock.instant()).abs().compareTo(RETRY) < 0) {
       return false;
     }
@@ -117,7 +135,9 @@ public final class HealthMonitor implements AutoCloseable {
         close();
         return false;
       }
-      publishFailure(e.problem().message());
+      if (e.problem().kind() != Problem.Kind.CANCELLED) {
+        publishFailure(e.problem().message());
+      }
       throw e;
     } catch (RuntimeException | Error e) {
       // Unlike a failed read of the store, this may have left the table inconsistent.
@@ -146,7 +166,11 @@ public final class HealthMonitor implements AutoCloseable {
             : Objects.requireNonNullElse(counts.misplacedSince(), clock.instant());
     counts =
         new Counts(
-            pins, !more, null, misplacedSince, versionBase + running.table().availabilityChanges());
+            pins,
+            !more && running.isScanned(),
+            null,
+            misplacedSince,
+            versionBase + running.table().availabilityChanges());
     return more;
   }
 
@@ -176,6 +200,10 @@ public final class HealthMonitor implements AutoCloseable {
   /// @throws ProblemException `health_not_ready`
   public Page list(PinHealth health, @Nullable Cid after, int max) {
     if (health != PinHealth.HEALTHY) {
+      boolean behind = store.pinCount() <= SMALL_STORE;
+      for (int i = 0; behind && i < CATCH_UP_STEPS; i++) {
+        behind = step();
+      }
       return page(health, _ -> true, after, max);
     }
     List<Pin> pins = PinBatches.page(store, after, max);
@@ -240,6 +268,13 @@ public final class HealthMonitor implements AutoCloseable {
   }
 
   private HealthTable table() {
+    if (!enabled) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.INVALID,
+              "health_disabled",
+              "this server does not count pins by health; use a server with count-health on"));
+    }
     TableUpdater running = updater;
     if (running == null || !running.isScanned()) {
       throw new ProblemException(

@@ -16,11 +16,17 @@ final class PageFile implements AutoCloseable {
   static final int PAGE_BYTES = 16 << 10;
   private static final int HEAP_PAGES = 256;
 
+  /// The disk space that the file leaves to the database.
+  private static final long RESERVE_BYTES = 1L << 30;
+
   private final Path directory;
   private final List<byte[]> heap = new ArrayList<>();
 
   /// Not a channel, because the interruption of one reader would close it for all.
   private @Nullable RandomAccessFile file;
+
+  /// The pages below this number are known to fit on the disk.
+  private int pagesAllowed;
 
   PageFile(Path directory) {
     this.directory = directory;
@@ -48,7 +54,8 @@ final class PageFile implements AutoCloseable {
     try {
       seek(page, from).write(bytes, from, to - from);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot write a temporary file in " + directory, e);
+      throw new UncheckedIOException(
+          "cannot write a temporary file in " + directory + ": " + e.getMessage(), e);
     }
   }
 
@@ -69,6 +76,12 @@ final class PageFile implements AutoCloseable {
       } finally {
         Files.delete(path);
       }
+    }
+    if (page >= pagesAllowed) {
+      if (Files.getFileStore(directory).getUsableSpace() < RESERVE_BYTES) {
+        throw new IOException("less than 1 GiB of disk space is free");
+      }
+      pagesAllowed = page + HEAP_PAGES;
     }
     open.seek((long) (page - HEAP_PAGES) * PAGE_BYTES + offset);
     return open;

@@ -24,6 +24,10 @@ final class TableUpdater {
   private static final int FEED_PAGE = 2_000;
   private static final int PEER_PAGE = 1_000;
   private static final int LEAVES_PER_STEP = 256;
+
+  /// The share of each second that the scan of a store may use if its pins are not cached.
+  private static final long SCAN_MILLIS = 200;
+
   private static final int SCAN_PAGE_MIN = 16;
 
   /// One less than a page of the CQL store, which would otherwise fetch a second page.
@@ -41,6 +45,7 @@ final class TableUpdater {
   private long position;
   private @Nullable Cid scannedTo;
   private int scanPage = SCAN_PAGE_MIN;
+  private long scanWindow;
   private boolean needsPass;
 
   /// The next leaf of the pass that judges all rows again, or -1 between passes.
@@ -87,12 +92,12 @@ final class TableUpdater {
     judgeLeaves();
     boolean behind = followFeed();
     listDepartedPeer();
-    scan();
+    boolean scanning = scan();
     if (keepsHealthy && table.count(PinHealth.HEALTHY) > healthyMax) {
       keepsHealthy = false;
       needsPass = true;
     }
-    return behind || !scanned || needsPass || nextLeaf >= 0 || !departed.isEmpty();
+    return behind || scanning || needsPass || nextLeaf >= 0 || !departed.isEmpty();
   }
 
   /// A pass ends before the next one starts, so a flapping peer cannot starve the last leaves.
@@ -144,8 +149,17 @@ final class TableUpdater {
     }
   }
 
-  private void scan() {
-    for (int read = 0; !scanned && read < FEED_PAGE; ) {
+  /// Returns whether the scan should continue at once. A long scan reads one page per step and then
+  /// rests, so that the other background tasks keep their pace.
+  private boolean scan() {
+    long now = clock.millis();
+    if (Math.abs(now - scanWindow) >= 1_000) {
+      scanWindow = now;
+    }
+    if (!keepsHealthy && now - scanWindow >= SCAN_MILLIS) {
+      return false;
+    }
+    for (int read = 0; !scanned && read < (keepsHealthy ? FEED_PAGE : 1); ) {
       List<Pin> pins = store.page(scannedTo, scanPage);
       int largest = 1;
       for (Pin pin : pins) {
@@ -158,6 +172,7 @@ final class TableUpdater {
       // The scan is in hash order, so one page predicts the size of the next.
       scanPage = Math.clamp(MemoryPool.batchBytes() / largest, SCAN_PAGE_MIN, SCAN_PAGE_MAX);
     }
+    return !scanned;
   }
 
   private void put(Pin pin) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -167,7 +168,7 @@ class HealthMonitorTest {
 
     failure = new ProblemException(Problem.of(Problem.Kind.NOT_FOUND, "changes_gone", "gone"));
     monitor.step();
-    assertThrows(ProblemException.class, () -> monitor.list(PinHealth.UNAVAILABLE, null, 1));
+    assertThrows(ProblemException.class, () -> monitor.isUnavailable(Stage.cid(0)));
     assertEquals(3, count(PinHealth.HEALTHY));
 
     failure = new IllegalStateException();
@@ -177,5 +178,25 @@ class HealthMonitorTest {
     stage.clock.advance(Duration.ofMinutes(5));
     assertEquals(3, count(PinHealth.HEALTHY));
     assertEquals(4, scans);
+  }
+
+  @Test
+  void scanOfAnUncachedStoreRestsAndIsNotCurrent() {
+    start(40, 0);
+    monitor.close();
+    assertTrue(monitor.step());
+    stage.clock.advance(Duration.ofMillis(200));
+    assertFalse(monitor.step());
+    assertFalse(monitor.counts().current());
+    stage.clock.advance(Duration.ofMillis(800));
+    assertEquals(40, count(PinHealth.HEALTHY));
+  }
+
+  @Test
+  void listOfASmallStoreNeedsNoPreviousStep() {
+    start(3, 10);
+    monitor.close();
+    counted = Set.of();
+    assertEquals(3, monitor.list(PinHealth.UNAVAILABLE, null, 10).cids().size());
   }
 }
