@@ -229,13 +229,14 @@ final class Retentions {
     List<Submission> releases = new ArrayList<>();
     for (int i = 0; i < links.size(); i++) {
       Pin root = roots.get(i);
+      Pin successor = next.get(i);
       RequestId id = retentions.get(i).id();
-      if (root != null && !links.get(i).isNeeded(root, next.get(i), confirmations, now)) {
+      if (root != null && !links.get(i).isNeeded(root, successor, confirmations, now)) {
         watched.computeIfPresent(links.get(i).successorCid(), (_, ids) -> without(ids, id));
         releases.add(
             Submission.of(
                 new Command.Release(root.cid(), id.owner(), id, service.allocator(), null, null)));
-      } else if (next.get(i) instanceof Pin successor && successor.status() == PinStatus.PINNED) {
+      } else if (successor != null && successor.status() == PinStatus.PINNED) {
         service.requestSyncs(successor);
       }
     }
