@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.IntSummaryStatistics;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
@@ -21,6 +20,7 @@ import java.util.stream.Stream;
 
 /// The command `./dev fleet`. Exits with 1 if a scenario fails, and with 2 on invalid arguments.
 public final class FleetCommand {
+  private static final int PROGRESS_INTERVAL = 250;
   private static final String USAGE =
       """
       Usage: ./dev fleet [OPTIONS] SEED | FIRST..LAST | FILE | 'STEP; STEP; ...'  (one or more)
@@ -30,6 +30,9 @@ public final class FleetCommand {
 
   private final List<Stream<Scenario>> scenarios = new ArrayList<>();
   private final List<Patch> mutation = new ArrayList<>();
+  private final long start = System.nanoTime();
+  private int finished;
+  private int failed;
   private boolean trace;
   private boolean shrink = true;
 
@@ -80,16 +83,24 @@ public final class FleetCommand {
 
   private boolean run() {
     Simulator simulator = new Simulator(mutation);
-    long start = System.nanoTime();
-    IntSummaryStatistics failures =
-        scenarios.stream()
-            .flatMap(Function.identity())
-            .mapToInt(scenario -> passes(simulator, scenario) ? 0 : 1)
-            .summaryStatistics();
+    scenarios.stream()
+        .flatMap(Function.identity())
+        .forEach(
+            scenario -> {
+              if (finished > 0 && finished % PROGRESS_INTERVAL == 0) {
+                printCounts();
+              }
+              failed += passes(simulator, scenario) ? 0 : 1;
+              finished++;
+            });
+    printCounts();
+    return failed == 0;
+  }
+
+  private void printCounts() {
     System.out.printf(
         "%d scenarios, %d failed, %d s%n",
-        failures.getCount(), failures.getSum(), (System.nanoTime() - start) / Scheduler.SECOND);
-    return failures.getSum() == 0;
+        finished, failed, (System.nanoTime() - start) / Scheduler.SECOND);
   }
 
   private boolean passes(Simulator simulator, Scenario scenario) {

@@ -3,10 +3,56 @@ package dev.pinfold.fleet;
 import dev.pinfold.fleet.runtime.Patch;
 import java.util.List;
 
+/// Reverts one fix in the loaded classes. Each mutant has a sequence in `sequences/mutants` that
+/// detects it.
 enum Mutant {
-  NONE;
+  /// A returned peer's replicas count before its agent has confirmed them.
+  UNCONFIRMED_REPLICAS(
+      Patch.assuming("pins.Confirmations", "isConfirmed", "confirmed", 1),
+      Patch.returning("pins.Confirmations", "isDurable", true)),
+  /// The agent confirms replicas without looking at them.
+  BLIND_CONFIRMATION(Patch.returning("agent.Confirmer", "isPresent", true)),
+  /// The server releases a source without waiting for the sync of the new copy.
+  UNSYNCED_COPY(Patch.returning("pins.Confirmations", "isDurable", true)),
+  /// The agent reports a sync without running it.
+  NO_SYNC(Patch.skip("agent.DiskSync", "await")),
+  /// The latest pins are not hashed after a reboot.
+  NO_CHECK_AFTER_REBOOT(Patch.returning("pins.service.HostState", "needsCheck", false)),
+  /// An unpin is not checked again when it is handed out.
+  UNCHECKED_HANDOUT(Patch.assuming("pins.rules.SurplusRule", "judge", "isLeaving", 0)),
+  /// The response to a stale acknowledgement bypasses the check of an unpin.
+  UNPIN_IN_STALE_RESPONSE(
+      Patch.assuming("pins.service.PeerWork", "withoutUnsafeUnpin", "isLeaving", 0)),
+  /// A replaced root is released on the plain reports of its successor's peers.
+  EARLY_REPLACEMENT(Patch.assuming("pins.rules.SurplusRule", "isSafe", "isLegacy", 1)),
+  /// Two peers on one daemon count as two replicas.
+  SHARED_DAEMON(
+      Patch.skip("pins.service.HostStates", "rival"),
+      Patch.assuming("pins.service.HostStates", "snapshot", "add", 1)),
+
+  /// A repair runs `repo verify --drop`, and then fetches the block.
+  DROPPING_SCRUB(Patch.delegate("agent.BlockReplacer", "alias", RevertedCode.class)),
+  /// A block that fails under `HashOnRead` is not repaired.
+  NO_REPAIR_UNDER_HASH_ON_READ(Patch.skip("agent.KuboBlocks", "fetchUnreadable")),
+
+  /// The last reported size becomes the bill.
+  LAST_SIZE_WINS(Patch.assuming("pins.rules.SizeRules", "measured", "size", 0L)),
+  /// The first reported size stays, whatever the other holders report.
+  FIRST_SIZE_WINS(Patch.assuming("pins.service.SizeDispute", "agreedSize", "isEmpty", 1)),
+  /// One peer's size removes a request.
+  REPORT_REMOVES_REQUEST(
+      Patch.assuming("pins.service.SizeDisputes", "corroborate", "largestExcept", Long.MAX_VALUE)),
+  /// One peer's quota failure fails all placements.
+  REPORT_FAILS_OTHERS(Patch.delegate("pins.rules.PinRules", "failOverQuota", RevertedCode.class));
+
+  @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
+  private final List<Patch> patches;
+
+  Mutant(Patch... patches) {
+    this.patches = List.of(patches);
+  }
 
   List<Patch> patches() {
-    return List.of();
+    return patches;
   }
 }

@@ -81,6 +81,11 @@ final class Simulator {
   /// Shrinks a failing scenario, and describes the failure and the command that replays it.
   String explain(Scenario scenario, Violation violation) {
     Scenario shrunk = shrink(scenario, violation);
-    return run(shrunk).orElseThrow().getMessage() + "\n  ./dev fleet '" + shrunk + "'";
+    return run(shrunk)
+            .map(Violation::getMessage)
+            .orElse("not repeatable: " + violation.getMessage())
+        + "\n  ./dev fleet '"
+        + shrunk
+        + "'";
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -36,14 +37,14 @@ public record Block(String name, Cid cid, byte[] data, List<Block> links) {
   }
 
   private static byte[] field(int number, byte[] value) {
-    return java.nio.ByteBuffer.allocate(2 + value.length)
+    return ByteBuffer.allocate(2 + value.length)
         .put((byte) (number << 3 | 2))
         .put((byte) value.length)
         .put(value)
         .array();
   }
 
-  static Multihash hash(byte[] data, int length) {
+  public static Multihash hash(byte[] data, int length) {
     try {
       return Multihash.of(
           Multihash.SHA2_256,

@@ -4,6 +4,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,8 @@ public final class Contents {
 
   private static final Map<Multihash, Block> BY_HASH =
       BLOCKS.stream().collect(Collectors.toMap(block -> block.cid().multihash(), block -> block));
+
+  private static final Pattern CID = Pattern.compile("\\bbaf[a-z2-7]{56}\\b");
 
   private Contents() {}
 
@@ -46,13 +49,11 @@ public final class Contents {
 
   /// Replaces the CIDs in a text with the names of their blocks.
   public static String abbreviate(String text) {
-    String result = text;
-    for (Block block : BLOCKS) {
-      result =
-          result
-              .replace(block.cid().toString(), block.name())
-              .replace(Cid.v1(Cid.RAW, block.cid().multihash()).toString(), block.name());
-    }
-    return result;
+    return CID.matcher(text)
+        .replaceAll(
+            cid -> {
+              Block block = of(Cid.parse(cid.group()));
+              return block == null ? cid.group() : block.name();
+            });
   }
 }

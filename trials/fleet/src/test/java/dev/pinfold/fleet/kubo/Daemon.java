@@ -88,7 +88,6 @@ public final class Daemon {
         .flatMap(other -> other.disk.files.keySet().stream())
         .forEach(hash -> swarm.find(this, hash).ifPresent(data -> provided.put(hash, data)));
     return new DaemonCall(
-        name,
         call,
         body,
         hashOnRead,
@@ -101,7 +100,7 @@ public final class Daemon {
     root.dag().forEach(block -> put(block.cid().multihash(), block.data()));
   }
 
-  void put(Multihash hash, byte[] data) {
+  public void put(Multihash hash, byte[] data) {
     disk.write(hash, data);
     swarm.changed();
   }

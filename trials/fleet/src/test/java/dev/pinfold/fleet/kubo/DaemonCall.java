@@ -8,7 +8,6 @@ import java.util.Set;
 ///
 /// @param provided the blocks that connected daemons could send
 public record DaemonCall(
-    String daemon,
     String call,
     byte[] body,
     boolean hashOnRead,

@@ -77,7 +77,7 @@ public final class RpcHandler {
               "{'ID':'"
                   + daemon.id()
                   + "','Addresses':['/ip4/192.0.2.1/tcp/4001'],'AgentVersion':'kubo/0.40.1'}");
-      case "config" -> throw new KuboError("failed to get config value: not found");
+
       case "repo/stat" ->
           json(
               "{'RepoSize':"
@@ -102,7 +102,10 @@ public final class RpcHandler {
       case "pin/ls" -> listPins();
       case "refs" -> roots().forEach(this::refs);
       case "dag/stat" ->
-          array("DagStats", roots().stream().map(root -> "{'Size':" + daemon.measure(root) + "}"));
+          array(
+              "DagStats",
+              roots().stream()
+                  .map(root -> "{'Cid':'" + root.cid() + "','Size':" + daemon.measure(root) + "}"));
       case "block/stat" -> json("{'Size':" + block().length + "}");
       case "block/get" -> {
         detect(cid().multihash());
@@ -230,7 +233,8 @@ public final class RpcHandler {
     try {
       chunk(daemon.get(leaf));
     } catch (KuboError _) {
-      chunk(daemon.download(leaf.multihash()));
+      daemon.put(leaf.multihash(), daemon.download(leaf.multihash()));
+      chunk(daemon.read(leaf));
     }
   }
 

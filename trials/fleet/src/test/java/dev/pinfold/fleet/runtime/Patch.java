@@ -2,9 +2,12 @@ package dev.pinfold.fleet.runtime;
 
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.TypeKind;
+import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +34,28 @@ public record Patch(String type, String method, BiConsumer<CodeBuilder, MethodMo
   /// Makes a method return a constant.
   public static Patch returning(String type, String method, boolean value) {
     return new Patch(type, method, (code, _) -> code.loadConstant(value ? 1 : 0).ireturn());
+  }
+
+  /// Replaces the result of a method's first call of `callee` with a constant. A boolean is 0 or 1.
+  public static Patch assuming(String type, String method, String callee, ConstantDesc result) {
+    return new Patch(
+        type,
+        method,
+        (code, original) -> {
+          boolean found = false;
+          for (CodeElement element : original.code().orElseThrow()) {
+            code.with(element);
+            if (!found
+                && element instanceof InvokeInstruction call
+                && call.name().equalsString(callee)) {
+              found = true;
+              (result instanceof Long ? code.pop2() : code.pop()).loadConstant(result);
+            }
+          }
+          if (!found) {
+            throw new IllegalArgumentException(type + "." + method + " does not call " + callee);
+          }
+        });
   }
 
   /// Makes a method call the static method of the same name in `target`, with the named fields of

@@ -163,9 +163,7 @@ public final class Scheduler {
   /// the
   /// processor time. An operating system may also wake a thread late.
   long withSlack(long nanos) {
-    return nanos < POLL_MIN
-        ? nanos
-        : Math.max(nanos, Math.min((now - lastActivity) / 2, IDLE_POLL_MAX));
+    return nanos < POLL_MIN ? nanos : Math.max(nanos, Math.min(now - lastActivity, IDLE_POLL_MAX));
   }
 
   /// Returns the nanoseconds since the start of the run.

@@ -20,15 +20,16 @@ import java.util.stream.Stream;
 public final class Generator {
   private static final String PIN = "pin alice|bob $c $factor";
 
+  /// Every seed may use these episodes, because content is lost where replicas are released.
+  private static final List<String> RELEASES = List.of("move $c $p", "factor $c $factor");
+
   private static final List<String> EPISODES =
       List.of(
           // Clients.
           PIN,
           "unpin $c",
           "unpin $c; wait $time; " + PIN,
-          "factor $c $factor",
           "factor $c 1 1",
-          "move $c $p",
           "move $c $p; wait $time; move $c $q",
           "replace $c $d",
           "expire $c $time",
@@ -40,6 +41,9 @@ public final class Generator {
           "power-off $p; wait 150; replace-disk|wipe-blocks $p; start $p",
           "move $c $p; wait 1|5|20; power-off $p; start $p",
           PIN + "; wait 1|5; power-off $p; start $p; wait $time; move $c $p",
+          "partition|freeze|drop-responses $q; move $c $p; wait $time; wipe|power-off $p; wait $time; heal $q; start $p",
+          "replace $c $d; wait 1|5|20; power-off|wipe $p; start $p",
+          "corrupt $p $block; move $c $p; wait $time; recover $c",
           "destroy $p",
           "corrupt $p $block; wait $time; scrub $p",
           "corrupt $p $block",
@@ -52,6 +56,7 @@ public final class Generator {
           // Wrong reports. Only one host lies, because Pinfold trusts a majority.
           "report p1 $c pinned|missing|failed|unpinned|over-quota|huge|large|tiny",
           "misreport-sizes p1 huge|large|tiny; pin alice $c $factor; pin bob $c $factor",
+          "pin alice|bob $c $factor; pin bob $c $factor; report p1 $c pinned|over-quota|huge|tiny",
           // Servers.
           "failover 0|5|60|150",
           "backup; wait $time; wait $time; restore; wait $time; release-unpins",
@@ -95,8 +100,8 @@ public final class Generator {
   }
 
   private List<String> episodes() {
-    List<String> enabled =
-        Stream.generate(() -> pick(EPISODES)).limit(random.nextInt(3, 12)).toList();
+    List<String> enabled = new ArrayList<>(RELEASES);
+    Stream.generate(() -> pick(EPISODES)).limit(random.nextInt(3, 12)).forEach(enabled::add);
     List<String> steps = new ArrayList<>();
     List<List<String>> open = new ArrayList<>();
     for (int left = random.nextInt(5, 13); left > 0 || !open.isEmpty(); ) {

@@ -2,6 +2,8 @@ package dev.pinfold.fleet.scenario;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /// A sequence of steps such as `pin alice a 2 3`, and the seed of the thread schedule.
 public record Scenario(long seed, List<String> steps) {
@@ -20,6 +22,11 @@ public record Scenario(long seed, List<String> steps) {
       }
     }
     return new Scenario(seed, steps);
+  }
+
+  /// Returns these steps with `count` consecutive seeds.
+  public Stream<Scenario> schedules(int count) {
+    return LongStream.range(seed, seed + count).mapToObj(other -> new Scenario(other, steps));
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.pinfold.fleet.scenario;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 
 /// Shortens a failing scenario by delta debugging.
 public final class Shrinker {
@@ -37,8 +36,8 @@ public final class Shrinker {
       List<String> steps = new ArrayList<>(best.steps());
       steps.subList(Math.max(0, end - size), end).clear();
       best =
-          LongStream.range(best.seed(), best.seed() + schedules)
-              .mapToObj(seed -> new Scenario(seed, steps))
+          new Scenario(best.seed(), steps)
+              .schedules(schedules)
               .filter(fails)
               .findFirst()
               .orElse(best);

@@ -9,8 +9,9 @@ import dev.pinfold.fleet.runtime.SimulatedProcess;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.InvocationTargetException;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.net.URI;
 import java.util.List;
 import java.util.function.Consumer;
@@ -24,30 +25,41 @@ public final class AgentIo {
           // The model has no block cache.
           Patch.skip("agent.KuboBlocks", "evictCachedKeys"));
 
-  private static final Constructor<Response> RESPONSE = responseConstructor();
+  private static final MethodHandle RESPONSE = responseConstructor();
 
   private AgentIo() {}
 
-  private static Constructor<Response> responseConstructor() {
+  private static MethodHandle responseConstructor() {
     try {
-      Constructor<Response> constructor =
-          Response.class.getDeclaredConstructor(InputStream.class, String.class, Consumer.class);
-      constructor.setAccessible(true);
-      return constructor;
-    } catch (NoSuchMethodException e) {
+      return MethodHandles.privateLookupIn(Response.class, MethodHandles.lookup())
+          .findConstructor(
+              Response.class,
+              MethodType.methodType(void.class, InputStream.class, String.class, Consumer.class));
+    } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
   }
 
-  public static Response send(URI base, Request request, Deadline deadline) throws Throwable {
+  public static Response send(URI base, Request request, Deadline deadline) throws IOException {
     Pipe pipe = new Pipe(deadline::remainingNanos);
-    Consumer<Boolean> release = _ -> pipe.close();
     try {
       ((AgentProcess) SimulatedProcess.current()).send(base, request, pipe);
-      return RESPONSE.newInstance(new BufferedInputStream(pipe, 256), request.method(), release);
-    } catch (IOException | InvocationTargetException e) {
+      return parse(pipe, pipe::close);
+    } catch (IOException e) {
       pipe.close();
-      throw e instanceof InvocationTargetException ? e.getCause() : e;
+      throw e;
+    }
+  }
+
+  /// Reads an HTTP response with the agent's own parser.
+  public static Response parse(InputStream in, Runnable onClose) throws IOException {
+    Consumer<Boolean> release = _ -> onClose.run();
+    try {
+      return (Response) RESPONSE.invoke(new BufferedInputStream(in, 256), "POST", release);
+    } catch (IOException e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new IllegalStateException(e);
     }
   }
 

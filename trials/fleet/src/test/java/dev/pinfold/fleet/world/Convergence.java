@@ -97,10 +97,26 @@ final class Convergence {
             .max()
             .orElse(0);
     require(
-        copies(root).size() >= Math.min(min, world.hosts.size()) || !world.swarm.provides(root),
+        copies(root).size()
+                >= Math.min(
+                    min,
+                    world.hosts.values().stream().filter(host -> canRepair(host, root)).count())
+            || !world.swarm.provides(root),
         "repair",
         root,
         "has a source, but fewer than " + min + " copies");
+  }
+
+  /// Without `HashOnRead`, Kubo cannot fetch a block of which it has a corrupt file. Only another
+  /// agent can then provide it.
+  private boolean canRepair(Host host, Block root) {
+    return host.daemon.hashOnRead
+        || root.dag().stream()
+            .filter(block -> host.daemon.disk.file(block) != null)
+            .allMatch(
+                block ->
+                    world.hosts.values().stream()
+                        .anyMatch(other -> other.daemon.disk.isIntact(block)));
   }
 
   private void checkNothingUnwanted(Block root) {
