@@ -66,6 +66,11 @@ class KuboDoctorTest {
       assertShows(
           doctor(daemon), "announce all blocks", "is 2TB", "syncs each block", "HashOnRead is on");
 
+      edit(daemon, "/Datastore", store -> store.put("BloomFilterSize", 1 << 20));
+      assertShows(doctor(daemon), "Datastore.BlockKeyCacheSize 0");
+      edit(daemon, "/Datastore", store -> store.put("BlockKeyCacheSize", 0));
+      assertShows(doctor(daemon), "the scrub can overwrite");
+
       edit(daemon, "/Provide", provide -> provide.put("Strategy", "roots"));
       assertShows(doctor(daemon), "Provide.Strategy is roots");
       edit(daemon, "/Provide/DHT", dht -> dht.put("Interval", "0s"));

@@ -18,6 +18,8 @@ public final class KuboCheck {
   private static final String STORAGE = "Kubo storage";
   private static final String SYNC = "Kubo block sync";
   private static final String HASHING = "Kubo hashing";
+  private static final String REPAIR = "Kubo block repair";
+  private static final String KEY_CACHE_DEFAULT = "65536";
   private static final String STORAGE_DEFAULT = "10GB";
 
   private KuboCheck() {}
@@ -42,7 +44,12 @@ public final class KuboCheck {
 
   private static List<Finding> examine(KuboSettings settings) {
     try {
-      return List.of(providing(settings), storage(settings), sync(settings), hashing(settings));
+      return List.of(
+          providing(settings),
+          storage(settings),
+          sync(settings),
+          hashing(settings),
+          repair(settings));
     } catch (ProblemException e) {
       // The daemon's error could quote its configuration, so only the code is shown.
       return List.of(
@@ -131,6 +138,24 @@ public final class KuboCheck {
         settings.get("Datastore.HashOnRead", "false").equals("true")
             ? "Datastore.HashOnRead is on: the daemon does not serve corrupt blocks"
             : "Datastore.HashOnRead is off: only a scrub finds corrupt blocks");
+  }
+
+  private static Finding repair(KuboSettings settings) {
+    if (settings.get("Datastore.WriteThrough", "true").equals("false")) {
+      return Finding.warning(
+          REPAIR,
+          "Datastore.WriteThrough is false, so the scrub cannot overwrite corrupt blocks",
+          set("--json Datastore.WriteThrough true"));
+    }
+    String keys = settings.get("Datastore.BlockKeyCacheSize", KEY_CACHE_DEFAULT);
+    boolean bloom = !settings.get("Datastore.BloomFilterSize", "0").equals("0");
+    if (!keys.equals("0") && (bloom || !keys.equals(KEY_CACHE_DEFAULT))) {
+      return Finding.warning(
+          REPAIR,
+          "a Bloom filter or an enlarged key cache can keep the scrub from overwriting corrupt blocks",
+          set("--json Datastore.BlockKeyCacheSize 0"));
+    }
+    return Finding.ok(REPAIR, "the scrub can overwrite corrupt blocks");
   }
 
   private static String set(String setting) {
