@@ -28,6 +28,7 @@ final class Run {
   private volatile boolean blocked;
   private volatile @Nullable Stop stop;
   private volatile @Nullable Thread thread;
+  private boolean ended;
 
   Run(Task task) {
     this.task = task;
@@ -70,6 +71,17 @@ final class Run {
   /// Records that the run has not stalled.
   void touch() {
     progressNanos = System.nanoTime();
+  }
+
+  /// Ends the progress reports. One that followed the result would replace it at the server.
+  synchronized void end() {
+    ended = true;
+  }
+
+  synchronized void unlessEnded(Runnable report) {
+    if (!ended) {
+      report.run();
+    }
   }
 
   Duration age() {

@@ -75,7 +75,7 @@ final class Supervisor {
       Set<String> stalledCids = new HashSet<>();
       for (Run run : slow) {
         Attention attention = watched.computeIfAbsent(run, Attention::new);
-        report(run, attention);
+        run.unlessEnded(() -> report(run, attention));
         List<String> origins = table.current(run).origins();
         if (!origins.equals(attention.origins)) {
           attention.origins = origins;

@@ -77,11 +77,11 @@ final class Worker {
     try {
       next = step(run);
       if (next == null) {
-        succeeded(run.item);
+        succeeded(run);
       }
     } catch (TooLargeException e) {
       WorkItem item = run.item;
-      report(new Acknowledgement(item.cid(), item.epoch(), State.FAILED, OVER_QUOTA, e.bytes));
+      report(run, new Acknowledgement(item.cid(), item.epoch(), State.FAILED, OVER_QUOTA, e.bytes));
       counters.count(Counter.FAILED);
     } catch (ProblemException e) {
       next = recover(run, e);
@@ -215,14 +215,15 @@ final class Worker {
     return null;
   }
 
-  private void succeeded(WorkItem item) {
+  private void succeeded(Run run) {
+    WorkItem item = run.item;
     if (item.action() == WorkItem.Action.UNPIN) {
-      report(Acknowledgement.of(item, State.UNPINNED, null));
+      report(run, Acknowledgement.of(item, State.UNPINNED, null));
       counters.count(Counter.UNPINNED);
       return;
     }
     Long size = item.bytesMax() == WorkItem.UNLIMITED ? null : measure(item);
-    report(new Acknowledgement(item.cid(), item.epoch(), State.PINNED, null, size));
+    report(run, new Acknowledgement(item.cid(), item.epoch(), State.PINNED, null, size));
     counters.count(Counter.PINNED);
     canaries.add(item.cid(), item.recursive());
     if (size == null) {
@@ -243,7 +244,7 @@ final class Worker {
 
   private void failed(Run run, String reason) {
     WorkItem item = run.item;
-    report(Acknowledgement.of(item, State.FAILED, reason));
+    report(run, Acknowledgement.of(item, State.FAILED, reason));
     counters.count(Counter.FAILED);
     String action = run.stage == Stage.UNPIN ? "unpin" : "pin";
     String line =
@@ -252,7 +253,8 @@ final class Worker {
     throttle.say(run.stage.name(), more -> LOG.log(Level.WARNING, line + more));
   }
 
-  private void report(Acknowledgement acknowledgement) {
+  private void report(Run run, Acknowledgement acknowledgement) {
+    run.end();
     if (!outbox.add(acknowledgement)) {
       counters.count(Counter.DROPPED);
     }
