@@ -22,6 +22,10 @@ final class BlockReplacer {
   /// Kubo rejects shorter digests.
   private static final int DIGEST_BYTES_MIN = 20;
 
+  private static final String ADVICE =
+      "; to repair it from any connected daemon, run `ipfs config --json Datastore.HashOnRead true`"
+          + " on this peer and restart its daemon";
+
   private final KuboBlocks blocks;
 
   BlockReplacer(KuboBlocks blocks) {
@@ -57,7 +61,7 @@ final class BlockReplacer {
           : "the daemon did not overwrite it; see docs/operations/scrub.md";
     } catch (ProblemException e) {
       if (DaemonProblem.is(e, DaemonProblem.TIMEOUT)) {
-        return "no other peer provides it";
+        return "no other peer provides it" + (damage.kind() == Damage.Kind.CORRUPT ? ADVICE : "");
       }
       if (DaemonProblem.is(e, DaemonProblem.FAILED)) {
         return DaemonProblem.text(e);

@@ -331,7 +331,9 @@ public final class KuboClient implements AutoCloseable {
 
   /// Pins CIDs in order without fetching anything, and fails if a block is missing. Fails with
   /// `daemon_timeout` after little more than a second. Like [#pinAdd], it replaces existing pins.
-  void pinLocal(List<String> cids, boolean recursive) {
+  ///
+  /// @param grace additional time for writing the pins, once all blocks are known to be local
+  void pinLocal(List<String> cids, boolean recursive, Duration grace) {
     RpcCall call =
         RpcCall.once("pin/add")
             .with("offline", "true")
@@ -341,7 +343,7 @@ public final class KuboClient implements AutoCloseable {
     if (recursive) {
       requireDescendants(cids, Deadline.in(timeout));
     }
-    if (rpc.object(call, Deadline.in(timeout)).path("Pins").size() != cids.size()) {
+    if (rpc.object(call, Deadline.in(timeout.plus(grace))).path("Pins").size() != cids.size()) {
       throw failure(call, "The IPFS daemon did not confirm the pin.", "pins are missing");
     }
   }

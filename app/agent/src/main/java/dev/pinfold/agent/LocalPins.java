@@ -2,8 +2,10 @@ package dev.pinfold.agent;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +25,9 @@ final class LocalPins {
 
   /// The daemon syncs to disk for each pin. Concurrent calls keep it busy in between.
   private static final int CALLS_MAX = 6;
+
+  /// On a busy disk, a complete DAG should not have to wait for a transfer slot.
+  private static final Duration GRACE = Duration.ofSeconds(10);
 
   enum Result {
     PINNED,
@@ -65,7 +70,8 @@ final class LocalPins {
       }
     }
     try {
-      daemon.pinLocal(List.of(cid), recursive);
+      daemon.pinLocal(
+          List.of(cid), recursive, Collections.min(List.of(GRACE, daemon.timeouts().pinStall())));
       batching = true;
       return Result.PINNED;
     } catch (ProblemException e) {
@@ -116,7 +122,7 @@ final class LocalPins {
   private void sendBatches() {
     for (List<Member> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
       try {
-        daemon.pinLocal(batch.stream().map(Member::cid).toList(), true);
+        daemon.pinLocal(batch.stream().map(Member::cid).toList(), true, Duration.ZERO);
         batch.forEach(member -> member.result().complete(Result.PINNED));
       } catch (ProblemException e) {
         // Any other error occurs again, and is reported, when its CID is pinned alone.
