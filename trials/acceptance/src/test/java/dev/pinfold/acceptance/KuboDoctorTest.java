@@ -55,7 +55,8 @@ class KuboDoctorTest {
           "Routing.Type is none",
           "full at 10GB",
           "flatfs does not sync",
-          "HashOnRead is off");
+          "HashOnRead is off",
+          "scrub can overwrite");
 
       edit(daemon, "/Routing", routing -> routing.remove("Type"));
       edit(daemon, "/Datastore", store -> store.put("StorageMax", "2TB").put("HashOnRead", true));
@@ -74,7 +75,8 @@ class KuboDoctorTest {
       edit(daemon, "/Provide", provide -> provide.put("Strategy", "roots"));
       assertShows(doctor(daemon), "Provide.Strategy is roots");
       edit(daemon, "/Provide/DHT", dht -> dht.put("Interval", "0s"));
-      assertShows(doctor(daemon), "Provide.DHT.Interval is 0");
+      edit(daemon, "/Datastore", store -> store.put("WriteThrough", false));
+      assertShows(doctor(daemon), "Provide.DHT.Interval is 0", "WriteThrough is false");
       edit(daemon, "/Provide", provide -> provide.put("Enabled", false));
       assertShows(
           PinfoldCommand.run("doctor", "--ipfs", "/unix" + daemon.socket()),
