@@ -145,7 +145,9 @@ abstract class ReportsContract extends ContractSection {
             () -> stopped("a"));
     for (String order : List.of("abc", "bac", "bca", "aabaca")) {
       for (Runnable fault : faults) {
-        for (int variant = 0; variant < 4; variant++) {
+        // The short run rotates the variants, so that each fault and each order meets all four.
+        for (int i = 0; i < count(1, 4); i++) {
+          int variant = cids % 4;
           outvote(order, fault, variant % 2 == 0, variant >= 2);
         }
       }
