@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -34,6 +35,9 @@ final class KuboBlocks {
 
   /// The start of a raw CID in hexadecimal, which lacks the last 8 bytes of its digest.
   private static final String ABSENT_CID = "f01551214" + "00".repeat(12);
+
+  /// Limits the memory for local blocks, which hundreds of work items can read at once.
+  private final Semaphore readers = new Semaphore(8, true);
 
   private final KuboRpc rpc;
   private final KuboTimeouts timeouts;
@@ -64,7 +68,12 @@ final class KuboBlocks {
   byte[] read(Cid cid) {
     RpcCall call = offline("block/get").arg(cid.toString());
     if (!Objects.equals(cid.multihash(), evicting)) {
-      return bytes(call, timeouts.call());
+      readers.acquireUninterruptibly();
+      try {
+        return bytes(call, timeouts.call());
+      } finally {
+        readers.release();
+      }
     }
     eviction.lock();
     try {

@@ -25,12 +25,26 @@ final class ReplicaRepairer {
   }
 
   /// Returns whether the daemon's pin is insufficient proof of the run's content.
-  boolean isNeeded(Run run) {
+  private boolean isNeeded(Run run) {
     return hashesAll(run) || ledger.suspectsAnyBlock();
   }
 
   private boolean hashesAll(Run run) {
     return run.task.check || ledger.has(run.item.cid());
+  }
+
+  /// Returns whether a pinned replica needs no repair. It fetches nothing, so local content does
+  /// not
+  /// wait for a transfer slot.
+  boolean isIntact(Run run) {
+    if (!isNeeded(run)) {
+      return true;
+    }
+    try {
+      return !ledger.has(run.item.cid()) && checker(run).next().isEmpty();
+    } catch (InterruptedException e) {
+      throw cancelled(e);
+    }
   }
 
   /// Replaces the corrupt blocks that would make `pin/add` fail or follow a wrong link.
@@ -54,17 +68,20 @@ final class ReplicaRepairer {
     }
   }
 
-  private void repair(Run run, Predicate<Damage> selected) {
-    String cid = run.item.cid();
+  private BlockChecker checker(Run run) {
     boolean all = hashesAll(run);
     long[] read = {0};
-    BlockChecker checker =
-        new BlockChecker(
-            blocks,
-            cid,
-            run.item.recursive(),
-            leaf -> all || ledger.suspects(leaf),
-            _ -> run.progress(++read[0]));
+    return new BlockChecker(
+        blocks,
+        run.item.cid(),
+        run.item.recursive(),
+        leaf -> all || ledger.suspects(leaf),
+        _ -> run.progress(++read[0]));
+  }
+
+  private void repair(Run run, Predicate<Damage> selected) {
+    String cid = run.item.cid();
+    BlockChecker checker = checker(run);
     try {
       for (List<Damage> found = checker.next(); !found.isEmpty(); found = checker.next()) {
         run.touch();
@@ -76,12 +93,15 @@ final class ReplicaRepairer {
         }
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.CANCELLED, "daemon_call_cancelled", "The IPFS call was cancelled."),
-          e);
+      throw cancelled(e);
     }
+  }
+
+  private static ProblemException cancelled(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new ProblemException(
+        Problem.of(Problem.Kind.CANCELLED, "daemon_call_cancelled", "The IPFS call was cancelled."),
+        cause);
   }
 
   private void replace(Run run, BlockChecker checker, Damage damage) throws InterruptedException {

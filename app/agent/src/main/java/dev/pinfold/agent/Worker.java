@@ -105,7 +105,7 @@ final class Worker {
     return switch (run.stage) {
       case LOCAL ->
           switch (localPins.pin(item.cid(), item.recursive())) {
-            case PINNED -> repairer.isNeeded(run) ? Stage.TRANSFER : null;
+            case PINNED -> repairer.isIntact(run) ? null : Stage.TRANSFER;
             case ROOT_MISSING -> Stage.SEARCH;
             case INCOMPLETE -> Stage.TRANSFER;
           };
@@ -114,7 +114,7 @@ final class Worker {
         daemon.fetchBlock(item.cid());
         // Content of a single block is complete now, and needs no transfer slot.
         yield localPins.pin(item.cid(), item.recursive()) == LocalPins.Result.PINNED
-                && !repairer.isNeeded(run)
+                && repairer.isIntact(run)
             ? null
             : Stage.TRANSFER;
       }

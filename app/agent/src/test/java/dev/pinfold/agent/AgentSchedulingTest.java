@@ -50,6 +50,22 @@ final class AgentSchedulingTest extends AgentFixture {
     await(cid, Status.PINNED);
     await(unwanted, null);
     assertEquals(Set.of(cid), pins());
+
+    String checked = parentOf(local());
+    server.want(
+        new WorkItem(
+            checked,
+            WorkItem.Action.PIN,
+            true,
+            1,
+            0,
+            List.of(),
+            null,
+            0,
+            Priority.NORMAL,
+            WorkItem.UNLIMITED,
+            true));
+    await(checked, Status.PINNED);
   }
 
   @Test
