@@ -203,7 +203,7 @@ final class AgentResource {
       if (bytesMax != ByteQuotas.UNLIMITED) {
         json.number("bytes_max", bytesMax);
       }
-      if (work.needsCheckAfterFetch(peer, pin)) {
+      if (work.needsCheck(peer, pin)) {
         json.bool("check", true);
       }
       Cid from = pin.spec().pinUpdate();

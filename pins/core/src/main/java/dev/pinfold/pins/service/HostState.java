@@ -110,29 +110,26 @@ record HostState(
   /// Returns whether the agent must hash a placement's blocks before it confirms or acknowledges
   /// it. Kubo pins local blocks without hashing them, and a power failure can leave them empty.
   ///
-  /// @param joined the time of the peer's first heartbeat
-  boolean needsCheck(Pin pin, Placement placement, Instant joined) {
+  /// @param leftovers whether the daemon may have damaged blocks that belong to no placement
+  boolean needsCheck(Pin pin, Placement placement, boolean leftovers) {
     return generation != LEGACY
         && switch (placement.status()) {
           case PINNED -> confirmed == null && !placement.observed().isBefore(synced);
           case QUEUED, PINNING, FAILED ->
               placement.attempts() > 0
                   || !placement.error().isEmpty()
-                  || (mayHaveRebooted(joined) && placement.assigned().isBefore(since))
+                  || leftovers
                   || isLaterCopy(pin, placement);
           case UNPIN_QUEUED, UNPINNING, UNPIN_FAILED -> false;
         };
   }
 
-  /// Returns whether a peer whose agent can check blocks has had an outage or restart since it
-  /// joined.
-  boolean mayHaveRebooted(Instant joined) {
-    return generation != LEGACY && since.isAfter(joined);
-  }
-
   /// Returns whether a placement may replace another replica.
   private static boolean isLaterCopy(Pin pin, Placement placement) {
-    return pin.allocations().size() > Math.max(0, pin.replicationMax())
+    if (pin.replicationMax() < 0) {
+      return false;
+    }
+    return pin.allocations().size() > pin.replicationMax()
         || pin.placements().values().stream()
             .anyMatch(
                 other ->

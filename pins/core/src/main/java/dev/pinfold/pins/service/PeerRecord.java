@@ -79,7 +79,7 @@ final class PeerRecord {
         time(host, "synced", peer.seen().minus(HostState.WRITEBACK)));
   }
 
-  private static Instant time(JsonNode json, String field, Instant otherwise) {
+  static Instant time(JsonNode json, String field, Instant otherwise) {
     return Instant.ofEpochMilli(json.path(field).asLong(otherwise.toEpochMilli()));
   }
 

@@ -8,6 +8,7 @@ import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.SurplusRule;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -115,16 +117,20 @@ public final class PeerWork {
     Placement placement = pin.placements().get(peer);
     return known != null
         && placement != null
-        && peers.host(known).needsCheck(pin, placement, known.joined());
+        && peers.host(known).needsCheck(pin, placement, mayHaveLeftovers(peer));
   }
 
-  /// Returns whether a peer must hash the blocks of a work item before it acknowledges the pin. A
-  /// power
-  /// failure can leave empty blocks that belong to no pin, and any later pin may include them.
-  public boolean needsCheckAfterFetch(String peer, Pin pin) {
+  /// Returns whether a peer's daemon may have damaged blocks of earlier work: a power failure can
+  /// leave
+  /// empty blocks that belong to no placement. A restored store may have forgotten that work.
+  private boolean mayHaveLeftovers(String peer) {
     Peer known = peers.find(peer);
-    return (known != null && peers.host(known).mayHaveRebooted(known.joined()))
-        || needsCheck(peer, pin);
+    if (known == null) {
+      return false;
+    }
+    HostState host = peers.host(known);
+    return host.generation() != HostState.LEGACY
+        && (host.since().isAfter(known.joined()) || mark.last() != null);
   }
 
   /// Removes and returns the checks that [PinRecovery] has requested from a peer; null if there are
@@ -334,6 +340,37 @@ public final class PeerWork {
   ///
   /// @return one outcome per result, in order
   public List<Outcome> verify(List<Command.Verify> found) {
+    Set<Command.Verify> unchecked = unchecked(found);
+    Iterator<Outcome> applied =
+        record(found.stream().filter(each -> !unchecked.contains(each)).toList()).iterator();
+    return found.stream()
+        .map(
+            each ->
+                unchecked.contains(each)
+                    ? new Outcome.Stale(PinIntent.RELEASED, 0)
+                    : applied.next())
+        .toList();
+  }
+
+  /// Returns the reported pins whose blocks need a check, but for which the peer had no placement
+  /// that
+  /// could request it. If such a pin is wanted on all peers, a sweep assigns it.
+  private Set<Command.Verify> unchecked(List<Command.Verify> found) {
+    List<Command.Verify> suspect =
+        found.stream().filter(each -> each.held() && mayHaveLeftovers(each.peer())).toList();
+    List<@Nullable Pin> pins =
+        PinBatches.abridged(service.store(), suspect.stream().map(Command.Verify::cid).toList());
+    Set<Command.Verify> unchecked = new HashSet<>();
+    for (int i = 0; i < pins.size(); i++) {
+      Pin pin = pins.get(i);
+      if (pin == null || !pin.placements().containsKey(suspect.get(i).peer())) {
+        unchecked.add(suspect.get(i));
+      }
+    }
+    return unchecked;
+  }
+
+  private List<Outcome> record(List<Command.Verify> found) {
     List<Outcome> outcomes =
         service.apply(
             found.stream()

@@ -233,11 +233,8 @@ public final class Peers {
                   "the cluster has reached the maximum number of peers; remove a peer first")
               .with("allowed", PEERS_MAX));
     }
-    if (before == null) {
-      comeBack(told.id(), report.session());
-    }
-    Peer peer =
-        checkDaemon(told.with(told.error(), now, before == null ? now : before.joined()), report);
+    Instant joined = before == null ? comeBack(told.id(), report.session(), now) : before.joined();
+    Peer peer = checkDaemon(told.with(told.error(), now, joined), report);
     HostState previous = hosts.of(peer);
     HostState state = nextState(peer, report);
     if (peer.error().isEmpty()) {
@@ -331,10 +328,12 @@ public final class Peers {
   }
 
   /// An agent that runs on after its peer was removed does not bring it back.
-  private void comeBack(String id, String session) {
+  ///
+  /// @return the time of the first heartbeat, which may have preceded a removal
+  private Instant comeBack(String id, String session, Instant now) {
     byte[] removed = registry.get(REMOVED, id);
     if (removed == null) {
-      return;
+      return now;
     }
     if (PeerRecord.session(removed).equals(session)) {
       throw new ProblemException(
@@ -345,6 +344,7 @@ public final class Peers {
               .with("peer", id));
     }
     registry.remove(REMOVED, id);
+    return PeerRecord.time(Owners.read(removed), "joined", now);
   }
 
   /// Removes a peer. Later heartbeats of an agent that runs on are refused.
@@ -354,7 +354,10 @@ public final class Peers {
     Peer removed = peers.get(id);
     if (removed != null) {
       String session = hosts.of(removed).session();
-      ObjectNode json = JSON.createObjectNode().put(PeerRecord.SESSION, session);
+      ObjectNode json =
+          JSON.createObjectNode()
+              .put(PeerRecord.SESSION, session)
+              .put("joined", removed.joined().toEpochMilli());
       registry.put(REMOVED, id, json.toString().getBytes(StandardCharsets.UTF_8));
       registry.remove(PEERS, id);
       registry.remove(Scrubs.KIND, id);

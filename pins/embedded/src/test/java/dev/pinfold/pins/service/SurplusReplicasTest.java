@@ -167,6 +167,23 @@ class SurplusReplicasTest {
   }
 
   @Test
+  void verify_pinOnAllPeers_isAdoptedByANewPeerButCheckedByARejoinedOne() {
+    stage.want(owner, CID, Stage.everywhere());
+    stage.peers.remove("c");
+    stage.sweeps.removed("c");
+    run(10, "a", "b");
+    for (String peer : List.of("c", "d")) {
+      stage.work.heartbeat(
+          Stage.peer(peer, 100), new HostReport("new", "", new HostReport.Progress(0, 0, 0)));
+      stage.work.verify(List.of(new Command.Verify(CID, peer, true)));
+    }
+    stage.sweep();
+    assertEquals(PlacementStatus.PINNED, status("d"));
+    assertEquals(PlacementStatus.QUEUED, status("c"));
+    assertTrue(stage.work.needsCheck("c", stage.pin(CID)));
+  }
+
+  @Test
   void heartbeat_newDaemonId_withdrawsTheConfirmation() {
     stage.work.heartbeat(onDaemon("a", "new"), report(0, stage.work.confirmationId("a")));
     assertEquals(Set.of("b", "c"), stage.peers.confirmations().counted());
