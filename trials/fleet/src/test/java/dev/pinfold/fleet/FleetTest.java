@@ -57,6 +57,8 @@ class FleetTest {
 
   @Test
   void seedGivesTheSameTraceInAnotherJvm() throws Exception {
+    // The other JVM initializes its classes during the trace, and this one before.
+    assertPasses(Generator.draw(1));
     List<String> here = new ArrayList<>();
     for (long seed = 1; seed <= 8; seed++) {
       SIMULATOR.run(Generator.draw(seed), here::add, null);

@@ -51,6 +51,14 @@ public final class Hooks {
     throw failure;
   }
 
+  public static void beginInitializer() {
+    scheduler().initializers++;
+  }
+
+  public static void endInitializer() {
+    scheduler().initializers--;
+  }
+
   @Replaces("System.nanoTime")
   public static long nanoTime() {
     return scheduler().tick();

@@ -60,10 +60,12 @@ final class Rewriter implements CodeTransform {
 
   private final MethodModel method;
   private final boolean isSynchronized;
+  private final boolean isInitializer;
   private Label start;
 
   Rewriter(MethodModel method) {
     this.method = method;
+    this.isInitializer = method.methodName().equalsString(ConstantDescs.CLASS_INIT_NAME);
     this.isSynchronized = method.flags().has(AccessFlag.SYNCHRONIZED);
   }
 
@@ -100,6 +102,9 @@ final class Rewriter implements CodeTransform {
 
   @Override
   public void atStart(CodeBuilder code) {
+    if (isInitializer) {
+      code.invokestatic(HOOKS, "beginInitializer", ConstantDescs.MTD_void);
+    }
     if (isSynchronized) {
       monitor(code, "monitorEnter");
       start = code.newBoundLabel();
@@ -136,6 +141,8 @@ final class Rewriter implements CodeTransform {
         monitor(code, "monitorExit");
         code.with(element);
       }
+      case ReturnInstruction _ when isInitializer ->
+          code.invokestatic(HOOKS, "endInitializer", ConstantDescs.MTD_void).with(element);
       case InvokeInstruction call -> redirect(code, call);
       case InvokeDynamicInstruction site ->
           code.invokedynamic(

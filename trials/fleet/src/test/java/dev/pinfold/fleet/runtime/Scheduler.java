@@ -52,6 +52,10 @@ public final class Scheduler {
     }
   }
 
+  /// The class initializers in progress. They take no time, because only the first run executes
+  /// them.
+  int initializers;
+
   private final Thread carrier = Thread.currentThread();
   private final List<Runnable> runnable = new ArrayList<>();
   private final PriorityQueue<Timer> timers = new PriorityQueue<>();
@@ -177,7 +181,7 @@ public final class Scheduler {
       fail(new IllegalStateException("livelock: the threads never wait"));
       LockSupport.park();
     }
-    now += 1_000;
+    now += initializers == 0 ? 1_000 : 0;
     return now;
   }
 
@@ -192,7 +196,7 @@ public final class Scheduler {
 
   public void trace(Supplier<String> line) {
     if (trace != null) {
-      trace.accept(String.format(Locale.ROOT, "%9.3f %s", now / 1e9, line.get()));
+      trace.accept(String.format(Locale.ROOT, "%11.6f %s", now / 1e9, line.get()));
     }
   }
 }

@@ -12,7 +12,6 @@ import dev.pinfold.fleet.scenario.Violation;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.service.Peer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,7 @@ public final class World {
   private static final long CHECK_INTERVAL = 20 * Scheduler.SECOND;
 
   /// Shorter than the hour after which an agent scrubs unasked, and would hide a missed repair.
-  private static final long CONVERGENCE = Duration.ofMinutes(25).toNanos();
+  private static final long CONVERGENCE = 25 * 60 * Scheduler.SECOND;
 
   final Scheduler scheduler;
   final Settings settings;
