@@ -122,7 +122,7 @@ final class Worker {
         dialer.begin(run);
         if (!daemon.holds(item.cid(), item.recursive())) {
           repairer.beforePin(run);
-          fetch(run);
+          fetchWithinLimit(run);
         }
         repairer.afterPin(run);
         yield null;
@@ -141,6 +141,17 @@ final class Worker {
         yield null;
       }
     };
+  }
+
+  private void fetchWithinLimit(Run run) {
+    try {
+      fetch(run);
+    } catch (TooLargeException e) {
+      // Kubo reports its last progress after it has pinned. The server then has to order the unpin.
+      if (!daemon.holds(run.item.cid(), run.item.recursive())) {
+        throw e;
+      }
+    }
   }
 
   private void fetch(Run run) {

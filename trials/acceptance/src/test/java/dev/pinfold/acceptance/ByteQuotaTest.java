@@ -188,6 +188,11 @@ class ByteQuotaTest {
       origin.run("block", "rm", origin.run("refs", endless).lines().toList().getLast());
       assertOverQuota(settled(server.pinning(token), endless));
 
+      // The daemon has pinned this DAG by the time that it reports its progress.
+      String quick = origin.add(bytes(900_000), "--cid-version=1");
+      assertOverQuota(settled(server.pinning(token), quick));
+      Await.until("the daemon has unpinned the quick fetch", () -> !daemon.isPinned(quick));
+
       // A fetch that completes is measured, fails, and is unpinned. Another owner then gets it.
       String shared = origin.add(bytes(700_000), "--cid-version=1", "--chunker=size-1000000");
       JsonNode failed = settled(server.pinning(token), shared);
@@ -210,7 +215,7 @@ class ByteQuotaTest {
           bill.getFirst());
       assertEquals(2, bill.size());
       assertTrue(
-          bill.getLast().startsWith("alice,3," + stored + "," + stored + ","), bill::toString);
+          bill.getLast().startsWith("alice,4," + stored + "," + stored + ","), bill::toString);
       Path parquet = directory.resolve("days.parquet");
       asAlice(server, "report", "daily", "--to", parquet.toString()).expect(0);
       assertEquals("PAR1", new String(Files.readAllBytes(parquet), 0, 4, UTF_8));

@@ -112,7 +112,10 @@ final class PlacementRules {
             new Allocator.Demand(
                 current,
                 peers(pin, PlacementRules::isPinned),
-                retry == Retry.NONE ? peers(pin, PlacementRules::needsSubstitute) : Set.of(),
+                // Content that exceeds its quota would exceed it on a substitute too.
+                retry == Retry.NONE && !OverQuota.hasFailed(pin)
+                    ? peers(pin, PlacementRules::needsSubstitute)
+                    : Set.of(),
                 Math.max(1, pin.replicationMin()),
                 max,
                 preferred,
