@@ -8,7 +8,6 @@ import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
-import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.SurplusRule;
@@ -39,6 +38,7 @@ public final class PeerWork {
   private final PinService service;
   private final Peers peers;
   private final Leases leases;
+  private final ReportFilter filter;
   private final SizeDisputes sizeDisputes;
   private final FetchLimits fetchLimits;
   private final ServiceSettings settings;
@@ -73,6 +73,7 @@ public final class PeerWork {
     this.sweeps = sweeps;
     this.mark = mark;
     this.clock = clock;
+    this.filter = new ReportFilter(service.store(), this::mayHaveLeftovers, this::usesVersion2);
   }
 
   /// Returns the marker that suspends unpins after a restore.
@@ -272,7 +273,8 @@ public final class PeerWork {
   /// Records acknowledgements from peers.
   ///
   /// @return one outcome per acknowledgement, in order
-  public List<Outcome> acknowledge(List<Command.Acknowledge> told) {
+  public List<Outcome> acknowledge(List<Command.Acknowledge> reports) {
+    List<Command.Acknowledge> told = filter.measured(reports);
     Instant now = clock.instant();
     Set<String> roomy = new HashSet<>();
     List<Outcome> outcomes =
@@ -340,7 +342,7 @@ public final class PeerWork {
   ///
   /// @return one outcome per result, in order
   public List<Outcome> verify(List<Command.Verify> found) {
-    Set<Command.Verify> unchecked = unchecked(found);
+    Set<Command.Verify> unchecked = filter.unchecked(found);
     Iterator<Outcome> applied =
         record(found.stream().filter(each -> !unchecked.contains(each)).toList()).iterator();
     return found.stream()
@@ -352,22 +354,9 @@ public final class PeerWork {
         .toList();
   }
 
-  /// Returns the reported pins whose blocks need a check, but for which the peer had no placement
-  /// that
-  /// could request it. If such a pin is wanted on all peers, a sweep assigns it.
-  private Set<Command.Verify> unchecked(List<Command.Verify> found) {
-    List<Command.Verify> suspect =
-        found.stream().filter(each -> each.held() && mayHaveLeftovers(each.peer())).toList();
-    List<@Nullable Pin> pins =
-        PinBatches.abridged(service.store(), suspect.stream().map(Command.Verify::cid).toList());
-    Set<Command.Verify> unchecked = new HashSet<>();
-    for (int i = 0; i < pins.size(); i++) {
-      Pin pin = pins.get(i);
-      if (pin == null || !pin.placements().containsKey(suspect.get(i).peer())) {
-        unchecked.add(suspect.get(i));
-      }
-    }
-    return unchecked;
+  /// Only agents of protocol version 2 and later use a [FairQueue].
+  private boolean usesVersion2(String peer) {
+    return queues.containsKey(peer) && peers.confirmations().isLegacy(peer);
   }
 
   private List<Outcome> record(List<Command.Verify> found) {

@@ -223,6 +223,24 @@ class SurplusReplicasTest {
   }
 
   @Test
+  void move_agentOfVersion2_keepsTheSourceUntilTheCopyIsMeasured() throws InterruptedException {
+    measure("a");
+    stage.elapse(Duration.ofSeconds(10), "b");
+    assertFalse(unpins("b"));
+    moveToB();
+    stage.work.verify(List.of(new Command.Verify(CID, "b", true)));
+    assertFalse(unpins("a"));
+    measure("b");
+    assertTrue(unpins("a"));
+  }
+
+  private void measure(String peer) {
+    long epoch = stage.pin(CID).placements().get(peer).epoch();
+    stage.work.acknowledge(
+        List.of(new Command.Acknowledge(CID, peer, epoch, Observation.PINNED, "", 100)));
+  }
+
+  @Test
   void acknowledge_repairFails_keepsTheDamagedReplicaUntilASubstituteExists()
       throws InterruptedException {
     run(40, "a", "b");
