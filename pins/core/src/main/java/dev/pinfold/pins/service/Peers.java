@@ -64,6 +64,7 @@ public final class Peers {
   private volatile Instant started;
 
   private final HostStates hosts = new HostStates();
+  private final Set<String> reappeared = ConcurrentHashMap.newKeySet();
 
   /// When the outage began, for each peer whose agent reports that its daemon is down.
   private final Map<String, Instant> downSince = new ConcurrentHashMap<>();
@@ -151,9 +152,12 @@ public final class Peers {
     return settings.heartbeat().multipliedBy(3);
   }
 
+  /// The write waits for the next heartbeat, and other servers read it up to half an interval
+  /// later. The sum
+  /// must stay below [#silence].
   private Duration keepEvery() {
-    Duration half = silence().dividedBy(2);
-    return half.compareTo(KEEP_EVERY_MOST) < 0 ? half : KEEP_EVERY_MOST;
+    Duration interval = settings.heartbeat();
+    return interval.compareTo(KEEP_EVERY_MOST) < 0 ? interval : KEEP_EVERY_MOST;
   }
 
   /// Reads the heartbeats that other servers received.
@@ -177,6 +181,9 @@ public final class Peers {
     Peer told = PeerRecord.decode(id, record);
     Peer known = peers.get(id);
     if (known == null || told.seen().isAfter(known.seen())) {
+      if (known != null && !isAlive(known, now())) {
+        reappeared.add(id);
+      }
       load(told, record);
       kept.put(id, told.seen());
     }
@@ -187,6 +194,7 @@ public final class Peers {
     peers.remove(id);
     kept.remove(id);
     hosts.remove(id);
+    reappeared.remove(id);
     queues.remove(id);
     downSince.remove(id);
   }
@@ -313,6 +321,12 @@ public final class Peers {
   boolean isKnownToAllServers(Instant changed) {
     // The change may have been recorded by a clock that was ahead.
     return Duration.between(changed, now()).abs().compareTo(settings.heartbeat()) >= 0;
+  }
+
+  /// Returns, once, whether another server has recorded a heartbeat of a peer that seemed silent
+  /// here.
+  boolean takeReappeared(String id) {
+    return reappeared.remove(id);
   }
 
   HostState host(Peer peer) {

@@ -235,6 +235,10 @@ public final class Sweeps {
       }
       lost.put(peer.id(), isLost);
       findConfirmed(peer);
+      if (peers.takeReappeared(peer.id())) {
+        // The peer's own server may have seen no outage, so that no confirmation follows.
+        begin(Reason.SHORT, peer.id());
+      }
     }
     lost.keySet().retainAll(all.stream().map(Peer::id).collect(Collectors.toSet()));
   }
