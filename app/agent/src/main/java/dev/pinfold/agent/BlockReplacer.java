@@ -5,6 +5,9 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Overwrites damaged blocks with verified bytes from other daemons. It removes no block and no
@@ -14,13 +17,17 @@ import org.jspecify.annotations.Nullable;
 /// Kubo does not fetch a block for which it can read any bytes, even wrong ones. The replacement
 /// for
 /// a corrupt block therefore travels under an *alias*: the block's hash without its last byte. The
-/// agents of the other peers store that alias on request; see [#offer].
+/// agents of the other peers store that alias on request; see [#offer]. A power failure can damage
+/// an
+/// alias too, so a block has several, each one byte shorter.
 ///
 /// Thread-safe.
 final class BlockReplacer {
 
   /// Kubo rejects shorter digests.
   private static final int DIGEST_BYTES_MIN = 20;
+
+  private static final int ALIASES = 3;
 
   private static final String ADVICE =
       "; to repair it from any connected daemon, run `ipfs config --json Datastore.HashOnRead true`"
@@ -32,13 +39,18 @@ final class BlockReplacer {
     this.blocks = blocks;
   }
 
-  /// Stores an unpinned alias of a block that another peer needs, if the block is intact here.
-  void offer(Cid block) {
-    Cid alias = alias(block);
-    if (alias != null && blocks.has(block.toString()) && !blocks.has(alias.toString())) {
-      byte[] data = blocks.read(block);
-      if (BlockHashes.matches(block.multihash(), data)) {
-        blocks.put(alias.multihash(), data);
+  /// Stores the unpinned aliases of a block that another peer needs, if the block is intact here.
+  void offer(Cid block) throws InterruptedException {
+    if (!blocks.has(block.toString())) {
+      return;
+    }
+    byte[] data = blocks.read(block);
+    if (BlockHashes.matches(block.multihash(), data)) {
+      for (Cid alias : aliases(block)) {
+        BooleanSupplier intact = () -> BlockChecker.check(blocks, alias) == null;
+        if (!intact.getAsBoolean()) {
+          blocks.overwrite(alias.multihash(), data, intact, () -> {});
+        }
       }
     }
   }
@@ -86,11 +98,25 @@ final class BlockReplacer {
     };
   }
 
-  private static @Nullable Cid alias(Cid block) {
+  /// Returns the first alias that has no damaged file here, or null.
+  private @Nullable Cid alias(Cid block) {
+    for (Cid alias : aliases(block)) {
+      Damage damage = BlockChecker.check(blocks, alias);
+      if (damage == null || damage.kind() == Damage.Kind.MISSING) {
+        return alias;
+      }
+    }
+    return null;
+  }
+
+  private static List<Cid> aliases(Cid block) {
     Multihash hash = block.multihash();
-    int length = hash.digestLength() - 1;
-    return length < DIGEST_BYTES_MIN
-        ? null
-        : Cid.v1(Cid.RAW, Multihash.of(hash.code(), Arrays.copyOf(hash.digest(), length)));
+    return IntStream.rangeClosed(1, ALIASES)
+        .map(cut -> hash.digestLength() - cut)
+        .filter(length -> length >= DIGEST_BYTES_MIN)
+        .mapToObj(
+            length ->
+                Cid.v1(Cid.RAW, Multihash.of(hash.code(), Arrays.copyOf(hash.digest(), length))))
+        .toList();
   }
 }

@@ -141,7 +141,9 @@ final class Scrubber {
             List<String> wanted = sync();
             if (polling) {
               due.extend();
-              wanted.stream().map(Cid::parse).forEach(new BlockReplacer(blocks)::offer);
+              for (String block : wanted) {
+                new BlockReplacer(blocks).offer(Cid.parse(block));
+              }
             }
           }
         });

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.agent.Placement.Status;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Priority;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
@@ -85,7 +86,7 @@ final class AgentRepairTest extends AgentFixture {
   }
 
   @Test
-  void corruptNodeAndEmptiedLeafAreOverwrittenFromAliases() throws IOException {
+  void corruptNodeAndEmptiedLeafAreOverwrittenFromAliases() throws Exception {
     String leaf = local();
     String node = parentOf(leaf);
     byte[] leafBytes = read(leaf);
@@ -134,7 +135,31 @@ final class AgentRepairTest extends AgentFixture {
   }
 
   @Test
-  void pinThatRanDuringAnOutageIsHashed() throws IOException {
+  void repairSkipsADamagedAliasAndOfferRewritesIt() throws Exception {
+    String leaf = local();
+    byte[] intact = read(leaf);
+    Path leafFile = file(leaf);
+    Multihash hash = Cid.parse(leaf).multihash();
+    Multihash alias = Multihash.of(hash.code(), Arrays.copyOf(hash.digest(), 31));
+    // A file is found by its content, which only the alias may have meanwhile.
+    Files.write(leafFile, WRONG);
+    daemon.blocks().put(alias, intact);
+    Path aliasFile = file(Cid.v1(Cid.RAW, alias).toString());
+    Files.write(leafFile, intact);
+    BlockReplacer replacer = new BlockReplacer(daemon.blocks());
+    replacer.offer(Cid.parse(leaf));
+    Files.write(leafFile, new byte[0]);
+    Files.write(aliasFile, new byte[0]);
+    wantChecked(parentOf(leaf));
+    agent();
+    awaitAllPinned();
+    assertArrayEquals(intact, Files.readAllBytes(leafFile));
+    replacer.offer(Cid.parse(leaf));
+    assertArrayEquals(intact, Files.readAllBytes(aliasFile));
+  }
+
+  @Test
+  void pinThatRanDuringAnOutageIsHashed() throws Exception {
     String fetched = local();
     String last = absent();
     String root = want(parentOf(fetched, last));

@@ -1,6 +1,7 @@
 package dev.pinfold.fleet;
 
 import dev.pinfold.fleet.runtime.Patch;
+import java.lang.constant.ConstantDescs;
 import java.util.List;
 
 /// Reverts one fix in the loaded classes. Each mutant has a sequence in `sequences/mutants` that
@@ -32,6 +33,8 @@ enum Mutant {
 
   /// A repair runs `repo verify --drop`, and then fetches the block.
   DROPPING_SCRUB(Patch.delegate("agent.BlockReplacer", "alias", RevertedCode.class)),
+  /// A repair uses an alias of which the daemon has a damaged file.
+  DAMAGED_ALIAS(Patch.assuming("agent.BlockReplacer", "alias", "check", ConstantDescs.NULL)),
   /// A block that fails under `HashOnRead` is not repaired.
   NO_REPAIR_UNDER_HASH_ON_READ(Patch.skip("agent.KuboBlocks", "fetchUnreadable")),
 
