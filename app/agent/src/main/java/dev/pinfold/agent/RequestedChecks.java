@@ -3,7 +3,7 @@ package dev.pinfold.agent;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The pins whose check `pin recover` has requested. They are checked one at a time, because a
+/// The pins whose check the server has requested. They are checked one at a time, because a
 /// check
 /// reads all blocks and any owner can request it. Thread-safe.
 final class RequestedChecks {
@@ -21,6 +21,11 @@ final class RequestedChecks {
     waiting.putAll(checks);
     notifyAll();
     return true;
+  }
+
+  /// Discards a request that the server repeated while the check was running.
+  synchronized void finished(String cid) {
+    waiting.remove(cid);
   }
 
   /// Waits for the oldest check, and removes it.

@@ -150,6 +150,7 @@ final class Verifier {
     // Reading all blocks can take long enough for the pin to be removed.
     boolean intact =
         hasRoot && (!recursive || scrubber.inspect(cid, true)) && daemon.holds(cid, recursive);
+    checks.finished(cid);
     if (!intact || !busy.test(cid)) {
       coordinator.drift(options.peer(), List.of(new Drift(cid, intact)));
     }

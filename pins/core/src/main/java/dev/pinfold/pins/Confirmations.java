@@ -18,11 +18,11 @@ public final class Confirmations {
   ///
   /// @param counted whether its replicas count for the health of pins
   /// @param confirmed whether its agent has checked all replicas since the last outage
-  /// @param legacySince for an agent that cannot confirm all replicas, the end of the last outage;
-  ///     otherwise null
+  /// @param legacy whether its agent is older than protocol version 3
+  /// @param since the end of the last outage or restart
   /// @param synced all replicas that were acknowledged before this time are on disk
   public record Host(
-      boolean counted, boolean confirmed, @Nullable Instant legacySince, Instant synced) {}
+      boolean counted, boolean confirmed, boolean legacy, Instant since, Instant synced) {}
 
   private final Map<String, Host> hosts;
   private final Set<String> counted;
@@ -52,13 +52,13 @@ public final class Confirmations {
   /// confirms a replica only by completing an assignment.
   public boolean isLegacy(String peer) {
     Host host = hosts.get(peer);
-    return host != null && host.legacySince() != null;
+    return host != null && host.legacy();
   }
 
   /// Returns whether a live peer has confirmed all of its replicas since its last outage.
   public boolean hasConfirmedAll(String peer) {
     Host host = hosts.get(peer);
-    return host != null && host.confirmed() && host.legacySince() == null;
+    return host != null && host.confirmed() && !host.legacy();
   }
 
   /// Returns whether a placement is a replica that was confirmed after its host's last outage.
@@ -67,8 +67,16 @@ public final class Confirmations {
     if (host == null || placement == null || placement.status() != PlacementStatus.PINNED) {
       return false;
     }
-    Instant since = host.legacySince();
-    return since == null ? host.confirmed() : !placement.assigned().isBefore(since);
+    return host.legacy() ? !placement.assigned().isBefore(host.since()) : host.confirmed();
+  }
+
+  /// Returns whether a live peer has fetched or hashed a replica since `decided` and since its last
+  /// outage.
+  public boolean isFresh(String peer, Placement placement, Instant decided) {
+    Host host = hosts.get(peer);
+    return host != null
+        && !placement.observed().isBefore(decided)
+        && !placement.observed().isBefore(host.since());
   }
 
   /// Returns whether a live peer has written a replica to disk, and was still up after `decided`.

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// @param error the reason for the last failure, or while `PINNING` what the peer is waiting for;
 ///     may be empty
 /// @param assigned when the pin was assigned to the peer
-/// @param observed when `status` last changed
+/// @param observed when `status` last changed, or when the replica was checked before an unpin
+/// elsewhere
 /// @param due the earliest time of the next attempt; null if the work is complete, or if the peer
 ///     has used up its attempts and waits for a recover
 public record Placement(

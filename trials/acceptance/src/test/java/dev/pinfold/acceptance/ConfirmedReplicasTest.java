@@ -72,6 +72,20 @@ class ConfirmedReplicasTest {
   }
 
   @Test
+  void release_keeperHasASilentlyCorruptLeaf_keepsAnIntactCopy() throws Exception {
+    try (ServerProcess server = serve()) {
+      String cid = pinOnBoth(server);
+      one.corrupt(one.daemon().run("refs", cid).lines().findFirst().orElseThrow());
+      one.daemon().connect(two.daemon());
+      keepOnlyOnOne(server, cid);
+      Await.until("one replica is unpinned", () -> !one.holds(cid) || !two.holds(cid));
+      IpfsHost keeper = one.holds(cid) ? one : two;
+      assertTrue(keeper.holds(cid));
+      assertArrayEquals(CONTENT, keeper.daemon().pipe(new byte[0], "cat", "--offline", cid));
+    }
+  }
+
+  @Test
   void release_keeperHasAReleasedAgentAndLostItsPin_waitsForTheFetch() throws Exception {
     try (ServerProcess server = serve()) {
       String cid = pinOnBoth(server);

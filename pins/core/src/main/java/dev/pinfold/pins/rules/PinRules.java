@@ -251,6 +251,9 @@ public final class PinRules {
         && status != PlacementStatus.PINNED) {
       placements.put(peer, placement.observed(PlacementStatus.PINNED, now, null));
       events.add(PinEvent.on(peer, PinEvent.Kind.PINNED, "", now));
+    } else if (found.held() && status == PlacementStatus.PINNED && SurplusRule.hasLeaving(pin)) {
+      // The unpin waits for this result; see SurplusRule.toHash.
+      placements.put(peer, placement.observed(PlacementStatus.PINNED, now, null));
     } else {
       return unchanged(pin);
     }

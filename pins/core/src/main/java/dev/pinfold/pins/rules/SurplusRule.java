@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// Decides whether a peer may unpin content that is still wanted. It may only if the pin has as
 /// many confirmed replicas on other peers as its maximum replication factor.
@@ -22,7 +23,7 @@ public final class SurplusRule {
   public enum Verdict {
     /// The item is not a surplus replica, or enough other replicas are on disk.
     PROCEED,
-    /// Enough other replicas are confirmed, but their peers have yet to report a sync.
+    /// Enough other replicas are confirmed, but their peers have yet to hash or sync them.
     WAIT,
     /// The replica is needed again.
     KEEP
@@ -56,7 +57,37 @@ public final class SurplusRule {
                     confirmations.isDurable(other.getKey(), other.getValue(), own.assigned(), now))
             .count();
     // A peer that is not live may share its daemon with one of the others.
-    return durable >= needed(pin) && confirmations.isLive(peer) ? Verdict.PROCEED : Verdict.WAIT;
+    return durable >= needed(pin)
+            && confirmations.isLive(peer)
+            && toHash(pin, peer, confirmations).isEmpty()
+        ? Verdict.PROCEED
+        : Verdict.WAIT;
+  }
+
+  /// Returns the peers that must hash their replicas before `leaving` may unpin. A confirmation
+  /// reads
+  /// only roots, so the pin's minimum number of replicas are read completely, as far as their
+  /// agents can.
+  public static List<String> toHash(Pin pin, String leaving, Confirmations confirmations) {
+    Instant decided = Objects.requireNonNull(pin.placements().get(leaving)).assigned();
+    int lacking = Math.max(1, pin.replicationMin());
+    List<String> unread = new ArrayList<>();
+    for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
+      String peer = entry.getKey();
+      if (confirmations.isConfirmed(peer, entry.getValue()) && !confirmations.isLegacy(peer)) {
+        if (confirmations.isFresh(peer, entry.getValue(), decided)) {
+          lacking--;
+        } else {
+          unread.add(peer);
+        }
+      }
+    }
+    return unread.subList(0, Math.clamp(lacking, 0, unread.size()));
+  }
+
+  /// Returns whether any peer is scheduled to unpin a surplus replica.
+  static boolean hasLeaving(Pin pin) {
+    return pin.placements().keySet().stream().anyMatch(peer -> isLeaving(pin, peer));
   }
 
   /// Returns the number of replicas that can justify the release of a source that is not one of the

@@ -5,12 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.pins.Registry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -37,6 +41,8 @@ public final class PinChecks {
   /// More pending checks than this are replaced by a full verification.
   private static final int CIDS_MAX = 1_000;
 
+  private static final Duration RETRY = Duration.ofSeconds(15);
+  private static final int REMEMBERED_MAX = 20_000;
   private static final JsonMapper JSON = new JsonMapper();
 
   /// The checks that one peer has to run.
@@ -47,6 +53,8 @@ public final class PinChecks {
   private record Check(String peer, Cid cid) {}
 
   private final Registry registry;
+  private final Cache<Check, Instant> requested =
+      Caffeine.newBuilder().maximumSize(REMEMBERED_MAX).build();
 
   /// For each waiting caller, the checks without a result. Guarded by this object.
   private final Set<Set<Check>> awaited = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -64,6 +72,31 @@ public final class PinChecks {
             json.put(ALL, true).remove(CIDS);
           }
         });
+  }
+
+  /// Requests checks for a caller that keeps asking until it has the results. Checks that were
+  /// requested
+  /// recently, or that exceed the limit, are skipped.
+  void requestUnlessPending(String peer, List<Pin> pins, Instant now) {
+    List<Pin> due =
+        pins.stream()
+            .filter(
+                pin -> {
+                  Instant last = requested.getIfPresent(new Check(peer, pin.cid()));
+                  return last == null || Duration.between(last, now).abs().compareTo(RETRY) >= 0;
+                })
+            .toList();
+    if (!due.isEmpty()) {
+      update(
+          peer,
+          json -> {
+            ObjectNode cids = json.withObjectProperty(CIDS);
+            due.stream()
+                .limit(Math.max(0, CIDS_MAX - cids.size()))
+                .forEach(pin -> cids.put(pin.cid().toString(), pin.mode().name()));
+          });
+      due.forEach(pin -> requested.put(new Check(peer, pin.cid()), now));
+    }
   }
 
   /// Requests a verification of all pins.
@@ -140,6 +173,7 @@ public final class PinChecks {
 
   /// Notifies the callers that wait for a peer's report on a CID.
   synchronized void reported(String peer, Cid cid) {
+    requested.invalidate(new Check(peer, cid));
     for (Set<Check> open : awaited) {
       if (open.remove(new Check(peer, cid))) {
         notifyAll();

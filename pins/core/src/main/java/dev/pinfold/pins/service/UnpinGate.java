@@ -7,7 +7,11 @@ import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.SurplusRule;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// Applies the [SurplusRule] to the work that one poll would hand to a peer. Not thread-safe.
@@ -18,6 +22,7 @@ final class UnpinGate {
   private final String peer;
   private final Instant now;
   private final Set<Cid> needed = new LinkedHashSet<>();
+  private final Map<String, List<Pin>> checks = new LinkedHashMap<>();
   private final Set<String> awaited = new LinkedHashSet<>();
 
   UnpinGate(PinService service, Peers peers, String peer, Instant now) {
@@ -37,15 +42,22 @@ final class UnpinGate {
     if (confirmations.isLive(peer)) {
       switch (verdict) {
         case KEEP -> needed.add(pin.cid());
-        case WAIT -> awaited.addAll(pin.allocations());
+        case WAIT -> {
+          awaited.addAll(pin.allocations());
+          for (String keeper : SurplusRule.toHash(pin, peer, confirmations)) {
+            checks.computeIfAbsent(keeper, _ -> new ArrayList<>()).add(pin);
+          }
+        }
         case PROCEED -> {}
       }
     }
     return verdict == SurplusRule.Verdict.PROCEED;
   }
 
-  /// Cancels the unpins that have lost their justification, and asks for the awaited syncs.
+  /// Cancels the unpins that have lost their justification, and asks for the awaited checks and
+  /// syncs.
   void finish() {
+    checks.forEach((keeper, pins) -> peers.checks().requestUnlessPending(keeper, pins, now));
     awaited.forEach(keeper -> service.arrivals().requestSync(keeper, now));
     if (!needed.isEmpty()) {
       // After a failure the unpin is still queued, so the next poll repeats this.

@@ -152,7 +152,8 @@ class SurplusReplicasTest {
   }
 
   @Test
-  void sweep_preferredPeerReturns_keepsTheSubstituteUntilItConfirms() throws InterruptedException {
+  void sweep_preferredPeerReturns_keepsTheSubstituteUntilItHasHashedTheReplica()
+      throws InterruptedException {
     run(320, "b");
     stage.tell(CID, "b", Observation.PINNED);
     long outdated = stage.work.confirmationId("a");
@@ -163,6 +164,10 @@ class SurplusReplicasTest {
     assertEquals(Set.of("b"), stage.peers.confirmations().counted());
     assertFalse(unpins("b"));
     run(30, "a", "b");
+    assertFalse(unpins("b"));
+    assertEquals(Set.of(CID), stage.work.takeChecks("a").cids().keySet());
+    stage.work.verify(List.of(new Command.Verify(CID, "a", true)));
+    run(10, "a", "b");
     assertTrue(unpins("b"));
   }
 

@@ -10,6 +10,7 @@ import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.service.HostReport;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.PeerWork;
+import dev.pinfold.pins.service.PinChecks;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -98,6 +99,14 @@ final class SimulatedPeer {
       confirmed = work.confirmationId(id);
       verify(work);
       work.heartbeat(told, report(now));
+    }
+    PinChecks.Pending checks = work.takeChecks(id);
+    if (checks != null) {
+      work.verify(
+          checks.cids().keySet().stream()
+              .map(cid -> new Command.Verify(cid, id, data.contains(cid)))
+              .toList());
+      world.judge.observe(Cause.PEERS);
     }
     try {
       List<Pin> items = work.work(id, slow ? 1 : WORK_MAX, java.time.Duration.ZERO);
