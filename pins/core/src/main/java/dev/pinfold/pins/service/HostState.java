@@ -49,7 +49,9 @@ record HostState(
   /// Returns the state of a peer before its first heartbeat.
   static HostState joining(Instant now) {
     Instant time = now.truncatedTo(ChronoUnit.MILLIS);
-    return new HostState("", LEGACY, new Daemon("", "", time), time, true, null, time);
+    // A removed peer can rejoin while it still has placements, whose blocks may be unsynced.
+    return new HostState(
+        "", LEGACY, new Daemon("", "", time), time, true, null, time.minus(WRITEBACK));
   }
 
   /// Returns the state after a heartbeat.
