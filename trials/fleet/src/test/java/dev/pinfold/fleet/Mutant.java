@@ -10,11 +10,14 @@ enum Mutant {
   /// A returned peer's replicas count before its agent has confirmed them.
   UNCONFIRMED_REPLICAS(
       Patch.assuming("pins.Confirmations", "isConfirmed", "confirmed", 1),
+      Patch.returning("pins.Confirmations", "isFresh", true),
       Patch.returning("pins.Confirmations", "isDurable", true)),
   /// The agent confirms replicas without looking at them.
   BLIND_CONFIRMATION(Patch.returning("agent.Confirmer", "isPresent", true)),
   /// The server releases a source without waiting for the sync of the new copy.
   UNSYNCED_COPY(Patch.returning("pins.Confirmations", "isDurable", true)),
+  /// The remaining replicas are not hashed before an unpin.
+  UNHASHED_KEEPER(Patch.assuming("pins.rules.SurplusRule", "toHash", "isFresh", 1)),
   /// The agent reports a sync without running it.
   NO_SYNC(Patch.skip("agent.DiskSync", "await")),
   /// The latest pins are not hashed after a reboot.

@@ -46,6 +46,10 @@ public final class Repository {
     return file(block) != null && file(block).intact;
   }
 
+  public boolean isFlipped(Block block) {
+    return file(block) != null && !file(block).intact && file(block).data.length > 0;
+  }
+
   /// Returns whether a root is pinned and all its blocks are intact.
   public boolean hasCopy(Block root) {
     return pins.contains(root) && root.dag().stream().allMatch(this::isIntact);

@@ -101,11 +101,7 @@ public final class RpcHandler {
       }
       case "pin/ls" -> listPins();
       case "refs" -> roots().forEach(this::refs);
-      case "dag/stat" ->
-          array(
-              "DagStats",
-              roots().stream()
-                  .map(root -> "{'Cid':'" + root.cid() + "','Size':" + daemon.measure(root) + "}"));
+      case "dag/stat" -> measure();
       case "block/stat" -> json("{'Size':" + block().length + "}");
       case "block/get" -> {
         detect(cid().multihash());
@@ -140,6 +136,16 @@ public final class RpcHandler {
       listener.detecting();
       daemon.disk.markDetected(hash);
     }
+  }
+
+  private void measure() {
+    if (roots().stream().mapToLong(daemon::measure).sum() == 0) {
+      throw new KuboError("cannot measure DAGs without bytes");
+    }
+    array(
+        "DagStats",
+        roots().stream()
+            .map(root -> "{'Cid':'" + root.cid() + "','Size':" + daemon.measure(root) + "}"));
   }
 
   private void connect() {

@@ -1,5 +1,6 @@
 package dev.pinfold.fleet.world;
 
+import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
 import dev.pinfold.fleet.kubo.Daemon;
 import dev.pinfold.fleet.kubo.Repository;
@@ -90,6 +91,13 @@ final class Host {
     daemon.disk.losePower();
     if (kind != Kind.REMOTE) {
       List.copyOf(agents.keySet()).forEach(this::killAgent);
+    }
+  }
+
+  void corrupt(Block block) {
+    if (daemon.disk.isIntact(block)) {
+      daemon.disk.flipBit(block);
+      world.safety.flipped(this, block);
     }
   }
 

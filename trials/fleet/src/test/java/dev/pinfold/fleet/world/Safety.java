@@ -4,8 +4,10 @@ import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
 import dev.pinfold.fleet.kubo.Repository;
 import dev.pinfold.fleet.kubo.RpcHandler;
+import dev.pinfold.fleet.runtime.Scheduler;
 import dev.pinfold.fleet.scenario.Violation;
 import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.rules.OverQuota;
 import java.time.Duration;
@@ -22,6 +24,9 @@ final class Safety {
   /// refresh.
   private static final long DETECTION = Servers.HEARTBEAT.multipliedBy(4).toNanos();
 
+  /// The time from the end of a hash until its result is stored.
+  private static final long REPORT = 2 * Scheduler.SECOND;
+
   /// An unpin, with the times at which the server scheduled it and first sent it to an agent.
   record Handout(long epoch, long decided, long sent) {}
 
@@ -35,6 +40,11 @@ final class Safety {
 
   /// The replacing requests that have had their minimum of copies, and so protect no older root.
   private final Set<RequestId> fulfilled = new HashSet<>();
+
+  /// The time of each replica's last flipped bit, or the end of the fetch during which it flipped.
+  private final Map<Replica, Long> flips = new HashMap<>();
+
+  private final Set<Replica> flippedInFetch = new HashSet<>();
 
   Safety(World world) {
     this.world = world;
@@ -57,6 +67,32 @@ final class Safety {
         recordCredible(agent.host, lateReports);
       }
     };
+  }
+
+  void flipped(Host host, Block block) {
+    for (Block root : Contents.ROOTS) {
+      if (root.dag().contains(block)) {
+        flippedInFetch.add(new Replica(host.name, root));
+      }
+    }
+    storeChanged();
+  }
+
+  void storeChanged() {
+    flippedInFetch.forEach(replica -> flips.put(replica, world.scheduler.now()));
+    flippedInFetch.removeIf(
+        replica -> {
+          Placement placement = world.servers.placement(replica.peer(), replica.root());
+          return placement == null || placement.status() == PlacementStatus.PINNED;
+        });
+  }
+
+  /// Returns whether a replica has a flipped bit that its hash for an unpin must have revealed.
+  private boolean hasOlderFlip(Host host, Block root, Handout unpin) {
+    return host.kind != Host.Kind.RELEASED
+        && !world.lies.claims(host, root)
+        && root.dag().stream().anyMatch(host.daemon.disk::isFlipped)
+        && flips.get(new Replica(host.name, root)) < unpin.decided - REPORT;
   }
 
   void beforeOutage(Host host) {
@@ -101,6 +137,9 @@ final class Safety {
   }
 
   private boolean counts(Host host, Block root, Handout unpin) {
+    if (hasOlderFlip(host, root, unpin)) {
+      return false;
+    }
     Replica replica = new Replica(host.name, root);
     long unknownSince = unpin.sent - DETECTION;
     return isCredible(host, root)

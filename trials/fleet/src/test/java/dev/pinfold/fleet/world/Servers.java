@@ -69,9 +69,11 @@ final class Servers {
   private final MemoryRegistry registryBackup = new MemoryRegistry();
   private final Scheduler scheduler;
   private final Settings settings;
+  private final Runnable onChange;
   private @Nullable Instant backedUp;
 
-  Servers(Scheduler scheduler, Settings settings) {
+  Servers(Scheduler scheduler, Settings settings, Runnable onChange) {
+    this.onChange = onChange;
     this.scheduler = scheduler;
     this.settings = settings;
     PinRules rules =
@@ -162,6 +164,7 @@ final class Servers {
         outcomes.add(store.apply(submission));
         if (!describe(cid).equals(before)) {
           scheduler.markActive();
+          onChange.run();
           scheduler.trace(
               () ->
                   "store "

@@ -57,7 +57,7 @@ final class Steps {
       case "wipe" -> onHost(Host::wipe);
       case "wipe-blocks" -> onHost(Host::wipeBlocks);
       case "replace-disk" -> onHost(Host::replaceDisk);
-      case "corrupt" -> onHost(host -> host.daemon.disk.flipBit(block()));
+      case "corrupt" -> onHost(host -> host.corrupt(block()));
       case "unreadable" -> onHost(host -> host.daemon.disk.setReadable(block(), false));
       case "fill-disk" ->
           onHost(host -> host.daemon.disk.capacity = host.daemon.disk.usedBytes() + number());

@@ -45,7 +45,7 @@ public final class World {
     this.settings = settings;
     this.calls = calls;
     this.swarm = new Swarm(scheduler);
-    this.servers = new Servers(scheduler, settings);
+    this.servers = new Servers(scheduler, settings, safety::storeChanged);
     this.clients = new Clients(this);
   }
 
