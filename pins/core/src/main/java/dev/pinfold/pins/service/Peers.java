@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the known IPFS peers and their liveness.
@@ -241,7 +242,10 @@ public final class Peers {
                   "the cluster has reached the maximum number of peers; remove a peer first")
               .with("allowed", PEERS_MAX));
     }
-    Instant joined = before == null ? comeBack(told.id(), report.session(), now) : before.joined();
+    Instant joined =
+        before == null
+            ? firstSeen(told.ipfsId(), comeBack(told.id(), report.session(), now))
+            : before.joined();
     Peer peer = checkDaemon(told.with(told.error(), now, joined), report);
     HostState previous = hosts.of(peer);
     HostState state = nextState(peer, report);
@@ -270,6 +274,29 @@ public final class Peers {
       kept.put(peer.id(), now);
     }
     return before == null;
+  }
+
+  /// Returns when a daemon first joined under any peer id. A new id does not undo the daemon's
+  /// outages,
+  /// after which its blocks need a check.
+  private Instant firstSeen(String daemon, Instant joined) {
+    if (daemon.isEmpty()) {
+      return joined;
+    }
+    Stream.Builder<Instant> times = Stream.<Instant>builder().add(joined);
+    peers.values().stream()
+        .filter(other -> other.ipfsId().equals(daemon))
+        .map(Peer::joined)
+        .forEach(times);
+    registry.forEach(
+        REMOVED,
+        (_, record) -> {
+          ObjectNode json = Owners.read(record);
+          if (json.path("daemon").asText().equals(daemon)) {
+            times.add(PeerRecord.time(json, "joined", joined));
+          }
+        });
+    return times.build().min(Instant::compareTo).orElseThrow();
   }
 
   private HostState nextState(Peer peer, HostReport report) {
@@ -371,6 +398,7 @@ public final class Peers {
       ObjectNode json =
           JSON.createObjectNode()
               .put(PeerRecord.SESSION, session)
+              .put("daemon", removed.ipfsId())
               .put("joined", removed.joined().toEpochMilli());
       registry.put(REMOVED, id, json.toString().getBytes(StandardCharsets.UTF_8));
       registry.remove(PEERS, id);
