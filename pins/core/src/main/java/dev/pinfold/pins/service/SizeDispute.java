@@ -39,7 +39,8 @@ final class SizeDispute {
   private static final String MEASURED = "measured";
   private static final String PRESUMED = "presumed";
 
-  /// A stopped fetch or an implausible size. It can contradict a size, but never sets one.
+  /// A stopped or rejected fetch, or an implausible size. It can contradict a size, but never
+  /// sets one.
   private static final String AT_LEAST = "at_least";
 
   private record Vote(String basis, long bytes) {
@@ -77,7 +78,10 @@ final class SizeDispute {
       opened = now;
     }
     if (report != null) {
-      String basis = SizeRules.isMeasurement(report) ? MEASURED : AT_LEAST;
+      String basis =
+          SizeRules.isMeasurement(report) && holders().anyMatch(report.peer()::equals)
+              ? MEASURED
+              : AT_LEAST;
       votes.put(report.peer(), new Vote(basis, report.size()));
     }
     updateVoters();

@@ -219,6 +219,18 @@ abstract class ReportsContract extends ContractSection {
   }
 
   @Test
+  void sizeOfARejectedFetchDoesNotAdmitItsRequestWhenAnotherOwnerPins() {
+    want(limited, on(1, 1));
+    pinned("a", 2 * QUOTA);
+    want(unlimited, on(1, 1));
+    pinned("a", 0);
+    pass(5);
+    pinned("a", 2 * QUOTA);
+    assertEquals(0, billed(limited));
+    assertEquals(2 * QUOTA, billed(unlimited));
+  }
+
+  @Test
   void onlyHolderCannotRaiseTheSizeOrFailAnAdmittedRequest() {
     RequestId id = want(limited, on(1, 1));
     pinned("a", SIZE);
