@@ -181,7 +181,7 @@ final class WorkTable {
       task.stage = item.epoch() == latest.epoch() ? task.stage : Stage.first(item);
       task.item = item;
       lane(task.stage).enqueue(task);
-    } else if (item.epoch() == task.item.epoch()) {
+    } else if (item.epoch() == task.item.epoch() && item.action() == task.item.action()) {
       task.item = item;
     } else {
       task.next = item;
