@@ -70,12 +70,13 @@ public final class Confirmations {
     return host.legacy() ? !placement.assigned().isBefore(host.since()) : host.confirmed();
   }
 
-  /// Returns whether a live peer has fetched or hashed a replica since `decided` and since its last
-  /// outage.
+  /// Returns whether a live peer has reported a replica after `decided` and since its last outage.
+  /// The report that led to the decision does not count, because its blocks may not have been
+  /// hashed.
   public boolean isFresh(String peer, Placement placement, Instant decided) {
     Host host = hosts.get(peer);
     return host != null
-        && !placement.observed().isBefore(decided)
+        && placement.observed().isAfter(decided)
         && !placement.observed().isBefore(host.since());
   }
 

@@ -79,6 +79,12 @@ class SurplusReplicasTest {
     }
   }
 
+  /// Reports that a peer has hashed the replica.
+  private void hash(String peer) {
+    stage.clock.advance(Duration.ofMillis(1));
+    stage.work.verify(List.of(new Command.Verify(CID, peer, true)));
+  }
+
   private static Peer onDaemon(String peer, String daemon) {
     return new Peer(
         peer, peer, daemon, List.of(), "", 100, 1, Map.of(), "1", Stage.START, Stage.START);
@@ -103,6 +109,7 @@ class SurplusReplicasTest {
     assertTrue(stage.work.needsCheck("b", stage.pin(CID)));
     assertFalse(unpins("a"));
     stage.tell(CID, "b", Observation.PINNED);
+    hash("b");
     run(10, "a");
     assertFalse(unpins("a"));
     run(10, "a", "b");
@@ -122,6 +129,7 @@ class SurplusReplicasTest {
   @Test
   void unpin_serverRestarted_waitsForTheKeepersHeartbeat() throws InterruptedException {
     moveToB();
+    hash("b");
     run(40, "a", "b");
     stage.clock.advance(Duration.ofDays(1));
     stage = stage.reopen();
@@ -166,7 +174,7 @@ class SurplusReplicasTest {
     run(30, "a", "b");
     assertFalse(unpins("b"));
     assertEquals(Set.of(CID), stage.work.takeChecks("a").cids().keySet());
-    stage.work.verify(List.of(new Command.Verify(CID, "a", true)));
+    hash("a");
     run(10, "a", "b");
     assertTrue(unpins("b"));
   }
@@ -257,6 +265,7 @@ class SurplusReplicasTest {
                 CID, "a", epoch, Observation.FAILED, "the replica is damaged: block", 0)));
     assertEquals(List.of("b", "a"), stage.pin(CID).allocations());
     stage.tell(CID, "b", Observation.PINNED);
+    hash("b");
     run(10, "a", "b");
     assertTrue(unpins("a"));
   }
