@@ -67,8 +67,7 @@ final class BlockChecker {
   }
 
   /// Returns the next damaged blocks, or an empty list at the end of the pin. The links of a
-  /// damaged
-  /// block are not followed.
+  /// damaged block are not followed.
   List<Damage> next() throws InterruptedException {
     List<Damage> found = new ArrayList<>();
     while (!pending.isEmpty() && found.size() < DamageLedger.BLOCKS_MAX) {

@@ -73,8 +73,7 @@ final class BlockLinks {
   }
 
   /// Returns the links of a DAG-CBOR document that the daemon has encoded. A link is the only
-  /// tagged
-  /// value: a byte string of a zero and the CID.
+  /// tagged value: a byte string of a zero and the CID.
   static List<Cid> ofDagCbor(byte[] document) {
     List<Cid> links = new ArrayList<>();
     ByteBuffer items = ByteBuffer.wrap(document);

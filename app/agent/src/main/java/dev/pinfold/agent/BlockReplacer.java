@@ -11,15 +11,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Overwrites damaged blocks with verified bytes from other daemons. It removes no block and no
-/// pin,
-/// so a crash at any point leaves the replica no worse than before.
+/// pin, so a crash at any point leaves the replica no worse than before.
 ///
 /// Kubo does not fetch a block for which it can read any bytes, even wrong ones. The replacement
-/// for
-/// a corrupt block therefore travels under an *alias*: the block's hash without its last byte. The
-/// agents of the other peers store that alias on request; see [#offer]. A power failure can damage
-/// an
-/// alias too, so a block has several, each one byte shorter.
+/// for a corrupt block therefore travels under an *alias*: the block's hash without its last byte.
+/// The agents of the other peers store that alias on request; see [#offer]. A power failure can
+/// damage an alias too, so a block has several, each one byte shorter.
 ///
 /// Thread-safe.
 final class BlockReplacer {

@@ -75,8 +75,7 @@ final class DamageLedger {
   }
 
   /// Records that a block is missing. It cannot harm a new pin, which fetches it, so it is kept
-  /// only
-  /// while an existing replica may need it.
+  /// only while an existing replica may need it.
   synchronized void markMissing(Cid block) {
     if (replicas.isEmpty() && findings == findingsSearched) {
       forgetBlock(block);

@@ -98,8 +98,7 @@ final class KuboBlocks {
   /// Like [#fetch], but also for a block that the daemon has and fails to read.
   ///
   /// Kubo asks other daemons after a read error only for the chunks of a file. This method
-  /// therefore
-  /// reads an inline file whose only chunk is the block.
+  /// therefore reads an inline file whose only chunk is the block.
   byte[] fetchUnreadable(Cid cid) {
     byte[] link = Cid.v1(Cid.RAW, cid.multihash()).bytes();
     // PBNode {Links: [{Hash: link}], Data: UnixFS {Type: File}}

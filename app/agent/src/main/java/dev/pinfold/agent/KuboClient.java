@@ -349,8 +349,7 @@ public final class KuboClient implements AutoCloseable {
   }
 
   /// Fails unless all linked blocks are local, because `pin/add` applies `offline` only to the
-  /// root.
-  /// Unlike `dag/stat`, `refs` streams its output, and so ends when the call is cancelled.
+  /// root. Unlike `dag/stat`, `refs` streams its output, and so ends when the call is cancelled.
   private void requireDescendants(List<String> cids, Deadline deadline) {
     List<String> parents = cids.stream().filter(cid -> Cid.parse(cid).codec() != Cid.RAW).toList();
     if (parents.isEmpty()) {

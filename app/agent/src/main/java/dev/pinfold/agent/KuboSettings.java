@@ -7,8 +7,7 @@ import dev.pinfold.base.ProblemException;
 import java.time.Duration;
 
 /// Reads single keys of a daemon's configuration file. The whole file is never requested, because
-/// it
-/// contains secrets.
+/// it contains secrets.
 public final class KuboSettings {
 
   /// Whether a datastore syncs each block that it writes.
@@ -36,8 +35,7 @@ public final class KuboSettings {
   }
 
   /// Returns the `sync` setting of flatfs. Kubo returns it only with the whole `Datastore.Spec`,
-  /// which
-  /// can contain the credentials of an object store, so it is not read over a network.
+  /// which can contain the credentials of an object store, so it is not read over a network.
   public BlockSync blockSync() {
     return rpc.isLocal() ? blockSync(read("Datastore.Spec")) : BlockSync.NOT_READ;
   }

@@ -34,8 +34,7 @@ final class ReplicaRepairer {
   }
 
   /// Returns whether a pinned replica needs no repair. It fetches nothing, so local content does
-  /// not
-  /// wait for a transfer slot.
+  /// not wait for a transfer slot.
   boolean isIntact(Run run) {
     if (!isNeeded(run)) {
       return true;

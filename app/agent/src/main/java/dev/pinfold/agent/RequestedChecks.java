@@ -4,8 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// The pins whose check the server has requested. They are checked one at a time, because a
-/// check
-/// reads all blocks and any owner can request it. Thread-safe.
+/// check reads all blocks and any owner can request it. Thread-safe.
 final class RequestedChecks {
 
   private static final int WAITING_MAX = 10_000;

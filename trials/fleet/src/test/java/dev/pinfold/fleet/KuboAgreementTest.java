@@ -44,8 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Replays the RPC calls of simulated sequences on real Kubo and on the model. Before each call,
-/// both get
-/// the pins, block files and providers that the simulated daemon had at that time.
+/// both get the pins, block files and providers that the simulated daemon had at that time.
 @Tag("daemons")
 class KuboAgreementTest {
   private static final int SEEDS = Integer.getInteger("pinfold.fleet.replayed", 30);

@@ -20,8 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `pinfold doctor` in the agent's package, where it checks only an IPFS daemon. [DoctorCommand]
-/// adds
-/// the checks of a server.
+/// adds the checks of a server.
 @Command(
     name = "doctor",
     description =

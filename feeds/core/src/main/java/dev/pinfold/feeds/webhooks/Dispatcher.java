@@ -22,8 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the [EventCollector], the [AvailabilityCollector] and one [Sender] per webhook. Without
-/// webhooks it only polls one
-/// registry record.
+/// webhooks it only polls one registry record.
 public final class Dispatcher implements AutoCloseable {
 
   private static final Logger LOG = System.getLogger(Dispatcher.class.getName());

@@ -11,12 +11,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The rules for the size of a pin. A peer's report can set an unknown size. Only a *verdict*,
-/// which
-/// the server derives from the reports of all peers, can change a known size.
+/// which the server derives from the reports of all peers, can change a known size.
 ///
 /// The set of commands is closed, so a verdict is an acknowledgement with an empty peer ID, which
-/// no
-/// agent can have. Its epoch is the version of the pin that it applies to.
+/// no agent can have. Its epoch is the version of the pin that it applies to.
 public final class SizeRules {
 
   /// The largest size that is stored, 1 PiB. One report therefore cannot overflow a usage counter.

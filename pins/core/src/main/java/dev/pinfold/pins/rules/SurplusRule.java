@@ -65,8 +65,7 @@ public final class SurplusRule {
   }
 
   /// Returns the peers that must hash their replicas before `leaving` may unpin. A confirmation
-  /// reads
-  /// only roots, so the pin's minimum number of replicas are read completely, as far as their
+  /// reads only roots, so the pin's minimum number of replicas are read completely, as far as their
   /// agents can.
   public static List<String> toHash(Pin pin, String leaving, Confirmations confirmations) {
     Instant decided = Objects.requireNonNull(pin.placements().get(leaving)).assigned();

@@ -122,8 +122,7 @@ public final class PeerWork {
   }
 
   /// Returns whether a peer's daemon may have damaged blocks of earlier work: a power failure can
-  /// leave
-  /// empty blocks that belong to no placement. A restored store may have forgotten that work.
+  /// leave empty blocks that belong to no placement. A restored store may have forgotten that work.
   private boolean mayHaveLeftovers(String peer) {
     Peer known = peers.find(peer);
     if (known == null) {
@@ -302,8 +301,7 @@ public final class PeerWork {
   }
 
   /// Removes an unpin from a stale outcome, which the agent would execute immediately, if unpins
-  /// are
-  /// suspended or it has to pass the [UnpinGate]. Epoch 0 means no action.
+  /// are suspended or it has to pass the [UnpinGate]. Epoch 0 means no action.
   private Outcome withoutUnsafeUnpin(Command.Acknowledge report, Outcome outcome) {
     if (!(outcome instanceof Outcome.Stale(PinIntent now, long epoch))
         || now != PinIntent.RELEASED

@@ -154,8 +154,7 @@ public final class Peers {
   }
 
   /// The write waits for the next heartbeat, and other servers read it up to half an interval
-  /// later. The sum
-  /// must stay below [#silence].
+  /// later. The sum must stay below [#silence].
   private Duration keepEvery() {
     Duration interval = settings.heartbeat();
     return interval.compareTo(KEEP_EVERY_MOST) < 0 ? interval : KEEP_EVERY_MOST;
@@ -277,8 +276,7 @@ public final class Peers {
   }
 
   /// Returns when a daemon first joined under any peer id. A new id does not undo the daemon's
-  /// outages,
-  /// after which its blocks need a check.
+  /// outages, after which its blocks need a check.
   private Instant firstSeen(String daemon, Instant joined) {
     if (daemon.isEmpty()) {
       return joined;

@@ -75,8 +75,7 @@ public final class PinChecks {
   }
 
   /// Requests checks for a caller that keeps asking until it has the results. Checks that were
-  /// requested
-  /// recently, or that exceed the limit, are skipped.
+  /// requested recently, or that exceed the limit, are skipped.
   void requestUnlessPending(String peer, List<Pin> pins, Instant now) {
     List<Pin> due =
         pins.stream()

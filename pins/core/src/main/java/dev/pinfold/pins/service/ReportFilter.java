@@ -13,8 +13,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Holds back the reports of replicas that rest only on a daemon's list of pins, where the blocks
-/// may
-/// be gone.
+/// may be gone.
 ///
 /// @param hasLeftovers selects the peers whose agents hash each pin that is assigned to them
 /// @param onlyMeasures selects the peers whose agents use protocol version 2. Such an agent hashes
@@ -51,8 +50,7 @@ record ReportFilter(
   }
 
   /// Returns the pins found at a daemon that must go through its work queue instead. If the peer
-  /// has
-  /// no placement of a pin on all peers, a sweep assigns it.
+  /// has no placement of a pin on all peers, a sweep assigns it.
   Set<Command.Verify> unchecked(List<Command.Verify> found) {
     return select(
         found,

@@ -116,8 +116,7 @@ final class SizeDispute {
   }
 
   /// Returns the lower median of the votes. One peer can never raise it, and cannot lower it
-  /// against
-  /// two others. Without a vote, returns the stored size.
+  /// against two others. Without a vote, returns the stored size.
   long agreedSize() {
     List<Long> sizes =
         votes.values().stream().filter(Vote::isExact).map(Vote::bytes).sorted().toList();

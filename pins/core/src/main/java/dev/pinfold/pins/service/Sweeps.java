@@ -37,8 +37,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reallocates pins when the set of peers changes. A sweep for a peer that is lost, removed, back
-/// or
-/// newly confirmed reads only that peer's pins. The other sweeps scan all pins.
+/// or newly confirmed reads only that peer's pins. The other sweeps scan all pins.
 ///
 /// A new peer is assigned the pins that all peers should hold and the pins with too few peers.
 /// Other peers take over if a lost or removed peer leaves a pin with too few replicas. The return

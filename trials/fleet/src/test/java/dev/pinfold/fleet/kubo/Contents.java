@@ -9,8 +9,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The DAGs that clients pin. `a` and `b` share a subtree, `c` and `d` share a leaf, `e` is a
-/// single raw
-/// block, and `f` contains `c`.
+/// single raw block, and `f` contains `c`.
 public final class Contents {
   public static final List<Block> ROOTS = roots();
   public static final List<Block> BLOCKS =

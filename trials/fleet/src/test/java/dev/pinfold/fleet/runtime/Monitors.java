@@ -4,8 +4,7 @@ import java.util.IdentityHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Replaces `synchronized`, `wait` and `notify` in one process. The JVM hands over a contended
-/// monitor
-/// on a thread of its own, at an unpredictable time.
+/// monitor on a thread of its own, at an unpredictable time.
 @SuppressWarnings("LockNotBeforeTry") // The rewritten code pairs the calls.
 final class Monitors {
   private static final class Monitor {

@@ -59,8 +59,7 @@ public record Patch(String type, String method, BiConsumer<CodeBuilder, MethodMo
   }
 
   /// Makes a method call the static method of the same name in `target`, with the named fields of
-  /// its
-  /// object and then its own arguments.
+  /// its object and then its own arguments.
   public static Patch delegate(String type, String method, Class<?> target, String... fields) {
     return new Patch(
         type,

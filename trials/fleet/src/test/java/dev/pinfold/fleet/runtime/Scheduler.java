@@ -164,8 +164,7 @@ public final class Scheduler {
   }
 
   /// Lengthens short timeouts while the system is idle. Polling loops would otherwise use most of
-  /// the
-  /// processor time. An operating system may also wake a thread late.
+  /// the processor time. An operating system may also wake a thread late.
   long withSlack(long nanos) {
     return nanos < POLL_MIN ? nanos : Math.max(nanos, Math.min(now - lastActivity, IDLE_POLL_MAX));
   }

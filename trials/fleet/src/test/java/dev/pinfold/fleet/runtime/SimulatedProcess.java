@@ -10,8 +10,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 
 /// A group of threads that can be suspended or killed together. A killed thread never runs again,
-/// not
-/// even its `finally` blocks.
+/// not even its `finally` blocks.
 public class SimulatedProcess {
   private static final ThreadLocal<SimulatedProcess> CURRENT = new ThreadLocal<>();
 

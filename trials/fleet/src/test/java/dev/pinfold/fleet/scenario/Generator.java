@@ -13,10 +13,8 @@ import java.util.stream.Stream;
 /// Draws a scenario from a seed by interleaving *episodes*, which are templates of related steps.
 ///
 /// In a template, `x|y` is a random choice. `$p` and `$q` are two hosts, `$c` and `$d` two DAGs,
-/// `$block`
-/// is a block of `$c`, `$factor` a minimum and maximum, and `$time` a number of seconds. Each seed
-/// uses only
-/// some of the episodes, so that it repeats and combines them.
+/// `$block` is a block of `$c`, `$factor` a minimum and maximum, and `$time` a number of seconds.
+/// Each seed uses only some of the episodes, so that it repeats and combines them.
 public final class Generator {
   private static final String PIN = "pin alice|bob $c $factor";
 

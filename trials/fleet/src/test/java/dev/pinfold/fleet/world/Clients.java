@@ -14,8 +14,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// The owners, and their own record of the requests that Pinfold has accepted. `alice` has no
-/// quota.
-/// All content fits into the quota of `bob`, so only a wrong report can exceed it.
+/// quota. All content fits into the quota of `bob`, so only a wrong report can exceed it.
 final class Clients {
   static final long QUOTA = 1_000_000;
 

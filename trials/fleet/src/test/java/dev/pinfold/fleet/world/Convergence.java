@@ -19,8 +19,7 @@ final class Convergence {
   private final World world;
 
   /// Replicas that Pinfold has forgotten through `peer rm`, a restore or a false `unpinned` report.
-  /// It
-  /// never touches a pin that it does not know to be its own.
+  /// It never touches a pin that it does not know to be its own.
   private final Set<Replica> abandoned = new HashSet<>();
 
   private final Set<Replica> assigned = new HashSet<>();

@@ -17,8 +17,7 @@ import java.util.Map;
 import java.util.Set;
 
 /// The invariants that hold at all times. They are judged by the daemons' disks and the clients'
-/// record.
-/// docs/design/fleet-simulation.md lists the excuses.
+/// record. docs/design/fleet-simulation.md lists the excuses.
 final class Safety {
   /// The time in which a fault can be unknown to the server: three heartbeats, and a probe or a
   /// refresh.

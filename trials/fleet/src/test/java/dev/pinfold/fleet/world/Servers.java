@@ -45,8 +45,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The real services, housekeeping and admin API on an in-memory store. Several servers share the
-/// store
-/// and nothing else, as they do on CQL.
+/// store and nothing else, as they do on CQL.
 final class Servers {
   static final Duration HEARTBEAT = Duration.ofSeconds(10);
 

@@ -10,8 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /// The steps of a scenario. A step on an absent host or request does nothing, so that every
-/// subsequence
-/// of a scenario is valid.
+/// subsequence of a scenario is valid.
 final class Steps {
   private final World world;
   private final String step;
