@@ -273,8 +273,8 @@ public final class PeerWork {
   ///
   /// @return one outcome per acknowledgement, in order
   public List<Outcome> acknowledge(List<Command.Acknowledge> reports) {
-    List<Command.Acknowledge> told = filter.measured(reports);
     Instant now = clock.instant();
+    List<Command.Acknowledge> told = filter.measured(reports, now);
     Set<String> roomy = new HashSet<>();
     List<Outcome> outcomes =
         fetchLimits.acknowledge(
