@@ -38,9 +38,6 @@ final class BlockReplacer {
 
   /// Stores the unpinned aliases of a block that another peer needs, if the block is intact here.
   void offer(Cid block) throws InterruptedException {
-    if (!blocks.has(block.toString())) {
-      return;
-    }
     byte[] data = blocks.read(block);
     if (BlockHashes.matches(block.multihash(), data)) {
       for (Cid alias : aliases(block)) {

@@ -44,6 +44,11 @@ final class DamageLedger {
     }
   }
 
+  /// Adds a damaged block whose replicas have yet to be searched.
+  synchronized void add(Damage damage) {
+    addBlock(damage.block(), damage.kind(), false);
+  }
+
   private void addBlock(Cid block, Damage.Kind kind, boolean newReplica) {
     // After an overflow, each retry of a repair would find forgotten blocks again.
     if (blocks.putLast(raw(block), kind) == null && (newReplica || !overflowed)) {

@@ -142,11 +142,21 @@ final class Scrubber {
             if (polling) {
               due.extend();
               for (String block : wanted) {
-                new BlockReplacer(blocks).offer(Cid.parse(block));
+                offer(Cid.parse(block));
               }
             }
           }
         });
+  }
+
+  /// Offers a block to the peers that need it. The local copy may be damaged too.
+  private void offer(Cid block) throws InterruptedException {
+    Damage damage = BlockChecker.check(blocks, block);
+    if (damage == null) {
+      new BlockReplacer(blocks).offer(block);
+    } else if (damage.kind() == Damage.Kind.CORRUPT) {
+      ledger.add(damage);
+    }
   }
 
   /// Runs a pass whenever one is due or requested.
