@@ -87,14 +87,19 @@ final class Convergence {
     return configured < 0 ? Math.max(1, world.hosts.size()) : configured;
   }
 
+  /// Returns the highest minimum of the requests for a root. None of them is `pinned` with fewer
+  /// copies.
+  private int minimum(Block root) {
+    return world
+        .clients
+        .requests(root)
+        .mapToInt(request -> factor(request.spec().replicationMin()))
+        .max()
+        .orElse(0);
+  }
+
   private void checkReplicated(Block root) {
-    int min =
-        world
-            .clients
-            .requests(root)
-            .mapToInt(request -> factor(request.spec().replicationMin()))
-            .max()
-            .orElse(0);
+    int min = minimum(root);
     require(
         copies(root).size()
                 >= Math.min(
@@ -121,8 +126,7 @@ final class Convergence {
   private void checkNothingUnwanted(Block root) {
     Stream<Clients.Accepted> retained =
         world.clients.requests().stream()
-            .filter(
-                request -> copies(request.root()).size() < factor(request.spec().replicationMin()))
+            .filter(request -> copies(request.root()).size() < minimum(request.root()))
             .flatMap(request -> request.replaced().stream());
     int max =
         Stream.concat(
