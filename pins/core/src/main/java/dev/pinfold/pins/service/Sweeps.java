@@ -205,10 +205,7 @@ public final class Sweeps {
         (id, started) -> {
           if (peers.isKnownToAllServers(
               Instant.ofEpochMilli(Long.parseLong(new String(started, StandardCharsets.UTF_8))))) {
-            boolean rejoined = Reason.of(id) == Reason.REMOVED && peers.find(subject(id)) != null;
-            if (!rejoined) {
-              begin(Reason.of(id), subject(id));
-            }
+            begin(Reason.of(id), subject(id));
             registry.update(REPEATS, id, stored -> Arrays.equals(stored, started) ? null : stored);
           }
         });
@@ -356,16 +353,15 @@ public final class Sweeps {
     peers.gracePeriod().refresh();
     List<String> joined =
         id.startsWith(MERGED) ? peers.all().stream().map(Peer::id).toList() : List.of(about);
+    // A peer that has rejoined keeps its placements, or nothing would ever unpin them.
+    String removed = reason == Reason.REMOVED && peers.find(about) == null ? about : null;
     List<Submission> changes = new ArrayList<>();
     for (Pin pin : page.pins()) {
       if (reason == Reason.SHORT && hasRegainedSource(pin)) {
         changes.add(Submission.of(new Command.Recover(pin.cid(), null)));
       }
       if (concerns(reason, about, joined, pin)) {
-        changes.add(
-            Submission.of(
-                new Command.Assign(
-                    pin.cid(), peers.allocator(), reason == Reason.REMOVED ? about : null, null)));
+        changes.add(Submission.of(new Command.Assign(pin.cid(), peers.allocator(), removed, null)));
       }
     }
     if (service.apply(changes).stream().anyMatch(Sweeps::isOpen)) {
