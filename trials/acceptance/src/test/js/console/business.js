@@ -56,7 +56,7 @@ await check('counts and badges agree about pins that are retried', async () => {
   await tab.sees('1 pin, including 1 retrying')
   await tab.sees(REASON, tab.row('Retrying'))
   await tab.follow('archive.tar')
-  same(await page.locator('.badge').allInnerTexts(), ['Retrying', 'Retrying', 'Retrying'])
+  same(await page.locator('.badge').allInnerTexts(), ['Retrying', 'Pending', 'Retrying', 'Retrying'])
   await tab.visit('owner?name=bob')
   await tile('Retrying 1')
 })
