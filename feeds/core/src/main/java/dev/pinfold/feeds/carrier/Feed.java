@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Safe for use by many threads.
 public final class Feed implements AutoCloseable {
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+  private static final Duration LEASE = Duration.ofSeconds(30);
 
   /// The time that in-flight writes get to finish when the feed closes.
   private static final Duration GRACE = Duration.ofSeconds(5);
@@ -36,7 +37,7 @@ public final class Feed implements AutoCloseable {
   private final Notes notes;
   private final Clock clock;
   private final FeedCopies copies;
-  private final Lease lease;
+  private final Lease<FeedStatus> lease;
   private final Semaphore news = new Semaphore(0);
   private volatile FeedStatus status;
   private volatile FeedCommands orders = FeedCommands.NONE;
@@ -47,13 +48,24 @@ public final class Feed implements AutoCloseable {
 
   /// A feed that does nothing yet. Closing it closes the sink.
   public Feed(FeedPlan plan, Source source, Sink sink, Notes notes, Clock clock) {
+    this(plan, source, sink, notes, clock, Lease.Timing.of(LEASE));
+  }
+
+  /// Creates a feed whose lease has the given timing. The feed renews it at most once per second.
+  public Feed(
+      FeedPlan plan, Source source, Sink sink, Notes notes, Clock clock, Lease.Timing timing) {
     this.plan = plan;
     this.source = source;
     this.sink = sink;
     this.notes = notes;
     this.clock = clock;
     this.copies = new FeedCopies(plan, source, sink, notes, clock);
-    this.lease = new Lease(notes);
+    this.lease =
+        new Lease<>(
+            () -> notes.get("leases"),
+            change -> notes.update("leases", change),
+            FeedStatus.class,
+            timing);
     this.status = FeedStatus.starting(clock.millis());
   }
 

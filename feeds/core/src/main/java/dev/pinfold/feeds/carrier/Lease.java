@@ -1,51 +1,90 @@
 package dev.pinfold.feeds.carrier;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.feeds.RowJson;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Elects the server that runs a feed, and publishes the feed's status to the other servers.
-/// Another server takes over when the lease record has not changed for 30 seconds, so clocks need
-/// not be synchronized.
+/// Elects the server that runs a feed or dispatches webhooks, and publishes its status to the other
+/// servers. Another server takes over when the lease record has not changed for the lease's
+/// duration, so clocks need not be synchronized. Two holders can overlap.
 ///
-/// Safe for use by many threads.
-final class Lease {
-  private static final String KIND = "leases";
-  private static final Duration RENEW = Duration.ofSeconds(2);
-  private static final Duration LASTS = Duration.ofSeconds(30);
+/// Thread-safe.
+///
+/// @param <S> the status, which is stored as JSON
+public final class Lease<S> {
 
-  /// @param holder empty if it was given back
-  /// @param turn grows with each renewal
-  record Stored(String holder, long turn, FeedStatus status) {}
+  /// The duration of a lease, and the monotonic clock that measures it.
+  public record Timing(Duration duration, LongSupplier nanoTime) {
+    private static final Duration RENEWAL_MAX = Duration.ofSeconds(2);
 
-  private final Notes notes;
-  private final String self = UUID.randomUUID().toString();
-  private @Nullable Stored seen;
+    /// Returns a timing on the system's clock.
+    public static Timing of(Duration duration) {
+      return new Timing(duration, System::nanoTime);
+    }
+
+    long renewalNanos() {
+      return Math.min(RENEWAL_MAX.toNanos(), duration.toNanos() / 10);
+    }
+  }
+
+  /// Changes the lease record atomically, and returns the new record.
+  @FunctionalInterface
+  public interface Updater {
+    byte[] update(Function<byte @Nullable [], byte[]> change);
+  }
+
+  /// Starts the name of a holder that yields to any other server.
+  private static final String STANDBY = "standby-";
+
+  /// @param holder empty after a release
+  /// @param turn increases with each renewal
+  record Stored<S>(String holder, long turn, S status) {}
+
+  private final Supplier<byte @Nullable []> reader;
+  private final Updater updater;
+  private final Class<S> statusType;
+  private final Timing timing;
+  private String self = UUID.randomUUID().toString();
+  private @Nullable Stored<S> seen;
   private long seenNanos;
   private long askedNanos;
   private boolean preempts;
 
-  Lease(Notes notes) {
-    this.notes = notes;
+  /// @param reader returns the lease record, or null
+  public Lease(
+      Supplier<byte @Nullable []> reader, Updater updater, Class<S> statusType, Timing timing) {
+    this.reader = reader;
+    this.updater = updater;
+    this.statusType = statusType;
+    this.timing = timing;
   }
 
   /// Treats the lease as free until this server has acquired it once.
-  synchronized void preempt() {
+  public synchronized void preempt() {
     preempts = true;
+  }
+
+  /// Yields the lease to any server that is not a standby. Call it before the first [#claim].
+  public synchronized void standBy() {
+    self = STANDBY + self;
   }
 
   /// Acquires or renews the lease.
   ///
   /// @return null if this server holds it, otherwise the status published by the holder
-  synchronized @Nullable FeedStatus claim(FeedStatus status) {
-    long now = System.nanoTime();
-    Stored last = seen;
-    if (last == null || now - askedNanos >= RENEW.toNanos()) {
-      last = parse(notes.get(KIND));
+  public synchronized @Nullable S claim(S status) {
+    long now = timing.nanoTime().getAsLong();
+    Stored<S> last = seen;
+    if (last == null || last.holder().isEmpty() || now - askedNanos >= timing.renewalNanos()) {
+      byte[] json = reader.get();
+      last = json == null ? null : parse(json);
       if (last == null || preempts || isFree(last, now)) {
-        last = replace(last, self, status);
+        last = replace(last, status);
       }
       preempts &= !last.holder().equals(self);
       seenNanos = last.equals(seen) ? seenNanos : now;
@@ -55,34 +94,39 @@ final class Lease {
     return last.holder().equals(self) ? null : last.status();
   }
 
-  /// Renews it, if it is this server's.
-  synchronized void keep(FeedStatus status) {
+  /// Renews the lease if this server holds it.
+  synchronized void keep(S status) {
     if (seen != null && seen.holder().equals(self)) {
       claim(status);
     }
   }
 
-  private boolean isFree(Stored stored, long now) {
+  private boolean isFree(Stored<S> stored, long now) {
     return stored.holder().isEmpty()
         || stored.holder().equals(self)
-        || (stored.equals(seen) && now - seenNanos >= LASTS.toNanos());
+        || (stored.holder().startsWith(STANDBY) && !self.startsWith(STANDBY))
+        || (stored.equals(seen) && now - seenNanos >= timing.duration().toNanos());
   }
 
-  /// Lets another server take it at once.
-  synchronized void release() {
+  /// Lets another server take over immediately.
+  public synchronized void release() {
     if (seen != null && seen.holder().equals(self)) {
-      seen = replace(seen, "", seen.status());
+      byte[] free = RowJson.write(new Stored<>("", seen.turn() + 1, seen.status()));
+      updater.update(json -> json == null || parse(json).holder().equals(self) ? free : json);
+      seen = null;
     }
   }
 
-  private Stored replace(@Nullable Stored was, String holder, FeedStatus status) {
-    byte[] next = RowJson.write(new Stored(holder, was == null ? 0 : was.turn() + 1, status));
-    return RowJson.read(
-        notes.update(KIND, json -> json == null || Objects.equals(parse(json), was) ? next : json),
-        Stored.class);
+  private Stored<S> replace(@Nullable Stored<S> old, S status) {
+    byte[] next = RowJson.write(new Stored<>(self, old == null ? 0 : old.turn() + 1, status));
+    return parse(updater.update(json -> json == null || parse(json).equals(old) ? next : json));
   }
 
-  private static @Nullable Stored parse(byte @Nullable [] json) {
-    return json == null ? null : RowJson.read(json, Stored.class);
+  private Stored<S> parse(byte[] json) {
+    JsonNode stored = RowJson.read(json, JsonNode.class);
+    return new Stored<>(
+        stored.path("holder").asText(),
+        stored.path("turn").asLong(),
+        RowJson.MAPPER.convertValue(stored.path("status"), statusType));
   }
 }

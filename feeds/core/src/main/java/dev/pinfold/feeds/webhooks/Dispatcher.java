@@ -3,6 +3,7 @@ package dev.pinfold.feeds.webhooks;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
+import dev.pinfold.feeds.carrier.Lease;
 import dev.pinfold.feeds.webhooks.MessageQueue.Health;
 import dev.pinfold.feeds.webhooks.Subscriptions.Owned;
 import dev.pinfold.pins.MovablePinStore;
@@ -32,6 +33,8 @@ public final class Dispatcher implements AutoCloseable {
   private static final Duration RELOAD = Duration.ofMinutes(10);
   private static final Duration FAILING_AFTER = Duration.ofHours(1);
   private static final Duration STALLED_AFTER = Duration.ofMinutes(1);
+  private static final Duration LEASE = Duration.ofSeconds(20);
+  private static final String LEASE_ID = "lease";
   private static final int DELETE_SEGMENTS = 16;
 
   private final Services services;
@@ -39,7 +42,7 @@ public final class Dispatcher implements AutoCloseable {
   private final Subscriptions subscriptions;
   private final Supplier<MovablePinStore> stores;
   private final BooleanSupplier isShared;
-  private final DispatcherLease lease;
+  private final Lease<DispatcherStatus> lease;
   private final Clock clock;
   private final PeriodicTask task;
   private volatile DispatcherStatus status = DispatcherStatus.IDLE;
@@ -68,6 +71,17 @@ public final class Dispatcher implements AutoCloseable {
       BooleanSupplier isShared,
       Transport transport,
       DeliveryPolicy policy) {
+    this(services, stores, isShared, transport, policy, Lease.Timing.of(LEASE));
+  }
+
+  /// Creates a dispatcher whose lease has the given timing.
+  public Dispatcher(
+      Services services,
+      Supplier<MovablePinStore> stores,
+      BooleanSupplier isShared,
+      Transport transport,
+      DeliveryPolicy policy,
+      Lease.Timing timing) {
     Registry registry = services.registry();
     this.services = services;
     this.clock = services.clock();
@@ -84,7 +98,17 @@ public final class Dispatcher implements AutoCloseable {
             clock);
     this.stores = stores;
     this.isShared = isShared;
-    this.lease = new DispatcherLease(registry, services.pins().health().isEnabled());
+    this.lease =
+        new Lease<>(
+            () -> registry.get("webhook-lease", LEASE_ID),
+            change ->
+                Objects.requireNonNull(registry.update("webhook-lease", LEASE_ID, change::apply)),
+            DispatcherStatus.class,
+            timing);
+    if (!services.pins().health().isEnabled()) {
+      // This server cannot send availability events.
+      lease.standBy();
+    }
     this.workedAt = clock.millis();
     this.task =
         new PeriodicTask(Thread.ofPlatform().name("webhooks").daemon(), this::step, this::failed);

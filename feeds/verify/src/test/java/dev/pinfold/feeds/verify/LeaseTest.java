@@ -1,0 +1,67 @@
+package dev.pinfold.feeds.verify;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.pinfold.feeds.carrier.Lease;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+
+class LeaseTest {
+  private final AtomicReference<byte[]> stored = new AtomicReference<>();
+  private final Lease<String> first = lease();
+  private final Lease<String> second = lease();
+  private long seconds;
+
+  private Lease<String> lease() {
+    return new Lease<>(
+        stored::get,
+        change -> stored.updateAndGet(change::apply),
+        String.class,
+        new Lease.Timing(Duration.ofSeconds(30), () -> Duration.ofSeconds(seconds).toNanos()));
+  }
+
+  @Test
+  void claim_holderRenews_returnsItsStatus() {
+    for (; seconds < 100; seconds += 10) {
+      assertNull(first.claim("first"));
+      assertEquals("first", second.claim("second"));
+    }
+  }
+
+  @Test
+  void claim_holderStops_succeedsAfterTheDuration() {
+    assertNull(first.claim("first"));
+    for (; seconds < 30; seconds++) {
+      assertEquals("first", second.claim("second"));
+    }
+    assertNull(second.claim("second"));
+    assertEquals("second", first.claim("first"));
+  }
+
+  @Test
+  void claim_afterRelease_succeedsImmediately() {
+    assertNull(first.claim("first"));
+    first.release();
+    assertNull(second.claim("second"));
+  }
+
+  @Test
+  void claim_holderIsStandby_succeedsUnlessBothAre() {
+    first.standBy();
+    second.standBy();
+    assertNull(first.claim("first"));
+    assertEquals("first", second.claim("second"));
+    assertNull(lease().claim("third"));
+  }
+
+  @Test
+  void release_afterPreemption_keepsTheNewHolder() {
+    assertNull(first.claim("first"));
+    second.preempt();
+    assertNull(second.claim("second"));
+    first.release();
+    assertEquals("second", lease().claim("third"));
+  }
+}
