@@ -53,14 +53,16 @@ record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, @Nullabl
             now,
             now);
     String version = ipfs.text("version", "", Integer.MAX_VALUE);
+    Swarm swarm = swarm(body.object());
     return new Heartbeat(
         peer,
         new HostReport(
             body.required("session", NAME_CHARS_MAX),
             version.substring(0, Math.min(VERSION_CHARS_MAX, version.length())),
+            swarm != null,
             confirmation(body.object())),
         collection(body.object()),
-        swarm(body.object()));
+        swarm);
   }
 
   private static HostReport.@Nullable Progress confirmation(JsonObject body) {

@@ -89,13 +89,7 @@ final class PeersResource {
       throw notFound(id);
     }
     PinStore.Tally tally = health.lastReplicas(id);
-    exchange.json(
-        Json.document(
-            json ->
-                json.beginObject()
-                    .number("count", tally.count())
-                    .bool("exact", tally.exact())
-                    .endObject()));
+    exchange.json(PinJson.tally(tally));
   }
 
   private boolean hasPlacements(String id) {

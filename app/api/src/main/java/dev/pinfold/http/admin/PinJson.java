@@ -2,6 +2,7 @@ package dev.pinfold.http.admin;
 
 import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.fields.ExtensionFields;
+import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -13,6 +14,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.PinStore.Tally;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Owners;
@@ -217,5 +219,15 @@ final class PinJson {
         .text("peer", event.peer().isEmpty() ? null : event.peer())
         .text("details", event.details())
         .endObject();
+  }
+
+  /// Returns the response to a request for a count.
+  static byte[] tally(Tally tally) {
+    return Json.document(
+        json ->
+            json.beginObject()
+                .number("count", tally.count())
+                .bool("exact", tally.exact())
+                .endObject());
   }
 }

@@ -149,13 +149,7 @@ final class PinsResource {
     Parameters parameters = Parameters.of(exchange, RequestFilter.parameters());
     Tally tally =
         search.count(RequestFilter.read(Scope.of(exchange, owners), parameters), COUNT_MAX);
-    exchange.json(
-        Json.document(
-            json ->
-                json.beginObject()
-                    .number("count", tally.count())
-                    .bool("exact", tally.exact())
-                    .endObject()));
+    exchange.json(PinJson.tally(tally));
   }
 
   void get(Exchange exchange) {

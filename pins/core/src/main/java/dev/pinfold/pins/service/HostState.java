@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Tracks whether a peer has confirmed its replicas. It is stored in the [PeerRecord].
 ///
 /// @param generation see [HostReport.Progress]
+/// @param measures see [HostReport]
 /// @param since the end of the last outage or restart; it identifies the confirmation that is due
 /// @param counted false from an outage until the agent has confirmed its replicas
 /// @param confirmed since when the peer's replicas can justify a release; null if they cannot
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 record HostState(
     String session,
     long generation,
+    boolean measures,
     Daemon daemon,
     Instant since,
     boolean counted,
@@ -37,12 +39,20 @@ record HostState(
   /// The last daemon that the agent has reached.
   ///
   /// @param claimed when the peer first reported this id
-  record Daemon(String id, String version, Instant claimed) {
+  /// @param shared whether another live peer has an earlier claim
+  record Daemon(String id, String version, Instant claimed, boolean shared) {
 
-    Daemon next(String reportedId, String reportedVersion, Instant now) {
-      return reportedId.isEmpty()
-          ? this
-          : new Daemon(reportedId, reportedVersion, reportedId.equals(id) ? claimed : now);
+    Daemon next(Peer peer, HostReport report) {
+      if (peer.ipfsId().isEmpty()) {
+        return new Daemon(id, version, claimed, false);
+      }
+      Instant first =
+          peer.ipfsId().equals(id) ? claimed : peer.seen().truncatedTo(ChronoUnit.MILLIS);
+      return new Daemon(peer.ipfsId(), report.daemonVersion(), first, false);
+    }
+
+    Daemon asShared() {
+      return new Daemon(id, version, claimed, true);
     }
   }
 
@@ -51,26 +61,42 @@ record HostState(
     Instant time = now.truncatedTo(ChronoUnit.MILLIS);
     // A removed peer can rejoin while it still has placements, whose blocks may be unsynced.
     return new HostState(
-        "", LEGACY, new Daemon("", "", time), time, true, null, time.minus(WRITEBACK));
+        "",
+        LEGACY,
+        false,
+        new Daemon("", "", time, false),
+        time,
+        true,
+        null,
+        time.minus(WRITEBACK));
   }
 
   /// Returns the state after a heartbeat.
   ///
   /// @param peer the peer as of this heartbeat
+  /// @param current the daemon as of this heartbeat
   /// @param interrupted whether the peer was unavailable before this heartbeat
   /// @param silence the time without heartbeats after which a peer is unavailable
-  HostState next(Peer peer, HostReport report, boolean interrupted, Duration silence) {
+  HostState next(
+      Peer peer, HostReport report, Daemon current, boolean interrupted, Duration silence) {
     Instant now = peer.seen().truncatedTo(ChronoUnit.MILLIS);
-    Daemon current = daemon.next(peer.ipfsId(), report.daemonVersion(), now);
     if (!peer.error().isEmpty()) {
       return new HostState(
-          report.session(), report.generation(), current, since, false, null, synced);
+          report.session(),
+          report.generation(),
+          report.measures(),
+          current,
+          since,
+          false,
+          null,
+          synced);
     }
     boolean outage = interrupted || (!daemon.id().isEmpty() && !daemon.id().equals(current.id()));
     boolean restart =
         outage
             || !session.equals(report.session())
             || generation != report.generation()
+            || measures != report.measures()
             || since.isAfter(now.plus(Placement.AHEAD_MAX));
     HostReport.Progress progress = report.confirmation();
     boolean complete = progress == null || (!restart && progress.id() == since.toEpochMilli());
@@ -87,6 +113,7 @@ record HostState(
     return new HostState(
         report.session(),
         report.generation(),
+        report.measures(),
         current,
         restart ? now : since,
         complete || (counted && !outage),
@@ -94,10 +121,17 @@ record HostState(
         onDisk);
   }
 
+  /// Returns whether the agent uses protocol version 2: it measures pins, but hashes none on
+  /// request.
+  boolean onlyMeasures() {
+    return measures && generation == LEGACY;
+  }
+
   /// Returns whether the states differ at most in [#synced], which need not be stored at once.
   boolean isEquivalent(HostState other) {
     return other.equals(
-        new HostState(session, generation, daemon, since, counted, confirmed, other.synced));
+        new HostState(
+            session, generation, measures, daemon, since, counted, confirmed, other.synced));
   }
 
   /// @param heard false if the peer is only presumed to be alive, because the server has just

@@ -1,13 +1,16 @@
 package dev.pinfold.pins.service;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.pins.Confirmations;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -21,13 +24,16 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 final class HostStates {
 
-  private record Claim(Peer peer, HostState state) {}
+  private record Claim(Peer peer, HostState.Daemon daemon) {}
 
   private static final Comparator<Claim> EARLIEST =
-      Comparator.<Claim, Instant>comparing(claim -> claim.state().daemon().claimed())
+      Comparator.<Claim, Instant>comparing(claim -> claim.daemon().claimed())
           .thenComparing(claim -> claim.peer().id());
 
   private final Map<String, HostState> states = new ConcurrentHashMap<>();
+
+  @GuardedBy("this")
+  private final Map<String, Set<String>> peersByDaemon = new HashMap<>();
 
   /// Returns a peer's state, or that of a new peer if it has none.
   HostState of(Peer peer) {
@@ -35,22 +41,47 @@ final class HostStates {
     return state == null ? HostState.joining(peer.seen()) : state;
   }
 
-  void put(String peer, HostState state) {
-    states.put(peer, state);
+  synchronized void put(String peer, HostState state) {
+    unlink(peer, states.put(peer, state));
+    if (!state.daemon().id().isEmpty()) {
+      peersByDaemon.computeIfAbsent(state.daemon().id(), _ -> new TreeSet<>()).add(peer);
+    }
   }
 
-  void remove(String peer) {
-    states.remove(peer);
+  synchronized void remove(String peer) {
+    unlink(peer, states.remove(peer));
   }
 
-  /// Returns the live peer that has an earlier claim to a peer's daemon, or null.
-  @Nullable Peer rival(Peer peer, HostState state, Stream<Peer> live) {
-    Claim own = new Claim(peer, state);
-    return live.filter(other -> !other.ipfsId().isEmpty() && other.ipfsId().equals(peer.ipfsId()))
-        .filter(other -> !other.id().equals(peer.id()))
-        .filter(other -> EARLIEST.compare(new Claim(other, of(other)), own) < 0)
+  @GuardedBy("this")
+  private void unlink(String peer, @Nullable HostState old) {
+    if (old != null) {
+      peersByDaemon.computeIfPresent(
+          old.daemon().id(),
+          (_, peers) -> {
+            peers.remove(peer);
+            return peers.isEmpty() ? null : peers;
+          });
+    }
+  }
+
+  /// Returns the ids of the peers whose agents last reached a daemon, in order.
+  synchronized List<String> peersOf(String daemon) {
+    return List.copyOf(peersByDaemon.getOrDefault(daemon, Set.of()));
+  }
+
+  /// Returns the peer that has an earlier claim to a peer's daemon, or null.
+  ///
+  /// @param live the live peers that report the same daemon
+  @Nullable Peer rival(Peer peer, HostState.Daemon daemon, Stream<Peer> live) {
+    Claim own = new Claim(peer, daemon);
+    return live.filter(other -> !other.id().equals(peer.id()))
+        .filter(other -> EARLIEST.compare(claim(other), own) < 0)
         .findFirst()
         .orElse(null);
+  }
+
+  private Claim claim(Peer peer) {
+    return new Claim(peer, of(peer).daemon());
   }
 
   /// Returns the confirmations of the live peers, with one peer per daemon.
@@ -59,11 +90,10 @@ final class HostStates {
   Confirmations snapshot(Collection<Peer> live, Predicate<Peer> heard) {
     Map<String, Confirmations.Host> hosts = new HashMap<>();
     Set<String> daemons = new HashSet<>();
-    for (Claim claim :
-        live.stream().map(peer -> new Claim(peer, of(peer))).sorted(EARLIEST).toList()) {
+    for (Claim claim : live.stream().map(this::claim).sorted(EARLIEST).toList()) {
       Peer peer = claim.peer();
       if (peer.ipfsId().isEmpty() || daemons.add(peer.ipfsId())) {
-        hosts.put(peer.id(), claim.state().snapshot(heard.test(peer)));
+        hosts.put(peer.id(), of(peer).snapshot(heard.test(peer)));
       }
     }
     return new Confirmations(hosts);

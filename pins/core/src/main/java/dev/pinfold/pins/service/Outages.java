@@ -34,6 +34,10 @@ public record Outages(Map<String, String> reasons) {
   }
 
   /// Returns the number of live daemons that hold a pin.
+  ///
+  /// @deprecated The count includes replicas that their peers have not confirmed since an outage.
+  ///     Use [#isUnavailable] or [#placement].
+  @Deprecated
   public int liveCopies(Pin pin) {
     return (int) available(pin).filter(PlacementStatus.PINNED::equals).count();
   }

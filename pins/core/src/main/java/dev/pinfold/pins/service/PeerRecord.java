@@ -42,9 +42,11 @@ final class PeerRecord {
     ObjectNode state =
         json.putObject(HOST)
             .put("generation", host.generation())
+            .put("measures", host.measures())
             .put("daemon_id", host.daemon().id())
             .put("daemon_version", host.daemon().version())
             .put("daemon_claimed", host.daemon().claimed().toEpochMilli())
+            .put("daemon_shared", host.daemon().shared())
             .put("since", host.since().toEpochMilli())
             .put("counted", host.counted())
             .put("synced", host.synced().toEpochMilli());
@@ -69,10 +71,12 @@ final class PeerRecord {
     return new HostState(
         record.path(SESSION).asText(),
         host.path("generation").asLong(HostState.LEGACY),
+        host.path("measures").asBoolean(),
         new HostState.Daemon(
             host.path("daemon_id").asText(peer.ipfsId()),
             host.path("daemon_version").asText(),
-            time(host, "daemon_claimed", peer.joined())),
+            time(host, "daemon_claimed", peer.joined()),
+            host.path("daemon_shared").asBoolean()),
         time(host, "since", peer.seen()),
         host.path("counted").asBoolean(true),
         host.has("confirmed") ? Instant.ofEpochMilli(host.path("confirmed").asLong()) : null,

@@ -73,7 +73,7 @@ public final class PeerWork {
     this.sweeps = sweeps;
     this.mark = mark;
     this.clock = clock;
-    this.filter = new ReportFilter(service.store(), this::mayHaveLeftovers, this::usesVersion2);
+    this.filter = new ReportFilter(service.store(), this::mayHaveLeftovers, this::onlyMeasures);
   }
 
   /// Returns the marker that suspends unpins after a restore.
@@ -87,7 +87,7 @@ public final class PeerWork {
   /// @return the heartbeat interval
   /// @throws ProblemException see [Peers#heartbeat(Peer, String)]
   public Duration heartbeat(Peer told, String session) {
-    return heartbeat(told, new HostReport(session, "", null));
+    return heartbeat(told, HostReport.ofSession(session));
   }
 
   /// Records a heartbeat with the agent's progress in confirming its replicas.
@@ -352,9 +352,9 @@ public final class PeerWork {
         .toList();
   }
 
-  /// Only agents of protocol version 2 and later use a [FairQueue].
-  private boolean usesVersion2(String peer) {
-    return queues.containsKey(peer) && peers.confirmations().isLegacy(peer);
+  private boolean onlyMeasures(String peer) {
+    Peer known = peers.find(peer);
+    return known != null && peers.host(known).onlyMeasures();
   }
 
   private List<Outcome> record(List<Command.Verify> found) {

@@ -40,7 +40,6 @@ public final class Peers {
   private static final String REMOVED = "removed-peers";
   private static final String AWAY = "awaited-peers";
   private static final String FULL = "awaited-room";
-  private static final String SHARED_DAEMON = "the daemon is already used by the peer ";
   private static final byte[] NOTHING = "{}".getBytes(StandardCharsets.UTF_8);
   private static final Duration KEEP_EVERY_MOST = Duration.ofMinutes(1);
 
@@ -219,17 +218,19 @@ public final class Peers {
   /// @throws ProblemException `too_many_peers`, `invalid_peer`, and `peer_removed` if the peer was
   ///     removed and its agent has not been started again since
   public boolean heartbeat(Peer told, String session) {
-    return heartbeat(told, new HostReport(session, "", null));
+    return heartbeat(told, HostReport.ofSession(session));
   }
 
   synchronized boolean heartbeat(Peer told, HostReport report) {
     requireId(told.id());
     Instant now = clock.instant();
-    if (!nextState(told.seen(now), report).isEquivalent(hosts.of(told))) {
+    Transition next = transition(told.seen(now), report);
+    if (!next.state().isEquivalent(hosts.of(told))) {
       // Another server may have recorded this change, and started a confirmation for it.
       byte[] record = registry.get(PEERS, told.id());
       if (record != null) {
         learn(told.id(), record);
+        next = transition(told.seen(now), report);
       }
     }
     Peer before = peers.get(told.id());
@@ -245,9 +246,9 @@ public final class Peers {
         before == null
             ? firstSeen(told.ipfsId(), comeBack(told.id(), report.session(), now))
             : before.joined();
-    Peer peer = checkDaemon(told.with(told.error(), now, joined), report);
+    Peer peer = told.with(next.error(), now, joined);
     HostState previous = hosts.of(peer);
-    HostState state = nextState(peer, report);
+    HostState state = next.state();
     if (peer.error().isEmpty()) {
       downSince.remove(peer.id());
     } else {
@@ -282,10 +283,7 @@ public final class Peers {
       return joined;
     }
     Stream.Builder<Instant> times = Stream.<Instant>builder().add(joined);
-    peers.values().stream()
-        .filter(other -> other.ipfsId().equals(daemon))
-        .map(Peer::joined)
-        .forEach(times);
+    peersOf(daemon).map(Peer::joined).forEach(times);
     registry.forEach(
         REMOVED,
         (_, record) -> {
@@ -297,34 +295,41 @@ public final class Peers {
     return times.build().min(Instant::compareTo).orElseThrow();
   }
 
-  private HostState nextState(Peer peer, HostReport report) {
-    Peer before = peers.get(peer.id());
-    return hosts
-        .of(peer)
-        .next(peer, report, before != null && !isWell(before, peer.seen()), silence());
+  private Stream<Peer> peersOf(String daemon) {
+    return hosts.peersOf(daemon).stream()
+        .flatMap(id -> Stream.ofNullable(peers.get(id)))
+        .filter(peer -> peer.ipfsId().equals(daemon));
   }
 
-  /// Marks a peer as down if its daemon belongs to another peer, because both have the same copies.
-  private Peer checkDaemon(Peer peer, HostReport report) {
+  /// A peer's error and state after a heartbeat.
+  private record Transition(String error, HostState state) {}
+
+  /// A peer is down if its daemon belongs to another peer, because both have the same copies.
+  private Transition transition(Peer reported, HostReport report) {
+    Instant now = reported.seen();
+    HostState state = hosts.of(reported);
+    HostState.Daemon daemon = state.daemon().next(reported, report);
     Peer rival =
         hosts.rival(
-            peer,
-            nextState(peer, report),
-            peers.values().stream().filter(other -> isWell(other, peer.seen())));
-    return rival == null
-        ? peer
-        : peer.with(
-            SHARED_DAEMON
-                + rival.id()
-                + "; correct this agent's --ipfs option, or stop it and remove its peer",
-            peer.seen(),
-            peer.joined());
+            reported, daemon, peersOf(reported.ipfsId()).filter(other -> isWell(other, now)));
+    Peer peer = reported;
+    if (rival != null) {
+      daemon = daemon.asShared();
+      String error =
+          "the daemon is already used by the peer "
+              + rival.id()
+              + "; correct this agent's --ipfs option, or stop it and remove its peer";
+      peer = reported.with(error, now, reported.joined());
+    }
+    Peer before = peers.get(peer.id());
+    boolean interrupted = before != null && !isWell(before, now);
+    return new Transition(peer.error(), state.next(peer, report, daemon, interrupted, silence()));
   }
 
   /// Returns whether a peer is down because its daemon belongs to another peer.
   public boolean sharesDaemon(String id) {
     Peer peer = peers.get(id);
-    return peer != null && peer.error().startsWith(SHARED_DAEMON);
+    return peer != null && hosts.of(peer).daemon().shared();
   }
 
   /// Returns the version of a peer's daemon, or an empty string if it is unknown.

@@ -37,6 +37,9 @@ final class UnpinGate {
     if (peers.sharesDaemon(peer)) {
       return false;
     }
+    if (!SurplusRule.isLeaving(pin, peer)) {
+      return true;
+    }
     Confirmations confirmations = peers.confirmations();
     SurplusRule.Verdict verdict = SurplusRule.judge(pin, peer, confirmations, now);
     if (confirmations.isLive(peer)) {

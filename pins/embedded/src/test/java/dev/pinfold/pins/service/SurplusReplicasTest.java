@@ -12,7 +12,9 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.ReadCache;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +66,10 @@ class SurplusReplicasTest {
 
   private HostReport report(long generation, long id) {
     return new HostReport(
-        "session", "kubo/0.40.1", new HostReport.Progress(generation, id, stage.clock.millis()));
+        "session",
+        "kubo/0.40.1",
+        true,
+        new HostReport.Progress(generation, id, stage.clock.millis()));
   }
 
   /// Advances the clock while these peers confirm and sync their replicas.
@@ -187,7 +192,7 @@ class SurplusReplicasTest {
     run(10, "a", "b");
     for (String peer : List.of("c", "d")) {
       stage.work.heartbeat(
-          Stage.peer(peer, 100), new HostReport("new", "", new HostReport.Progress(0, 0, 0)));
+          Stage.peer(peer, 100), new HostReport("new", "", true, new HostReport.Progress(0, 0, 0)));
       stage.work.verify(List.of(new Command.Verify(CID, peer, true)));
     }
     stage.sweep();
@@ -210,6 +215,10 @@ class SurplusReplicasTest {
     stage.work.heartbeat(onDaemon("b", "ipfs-a"), report(0, 0));
     assertEquals(Set.of("b"), stage.peers.outages().reasons().keySet());
     assertTrue(stage.peers.sharesDaemon("b"));
+    assertTrue(otherServer().peers().sharesDaemon("b"));
+    stage.peers.remove("a");
+    stage.work.heartbeat(onDaemon("b", "ipfs-a"), report(0, 0));
+    assertFalse(stage.peers.sharesDaemon("b"));
   }
 
   @Test
@@ -238,13 +247,59 @@ class SurplusReplicasTest {
   @Test
   void move_agentOfVersion2_keepsTheSourceUntilTheCopyIsMeasured() throws InterruptedException {
     measure("a");
-    stage.elapse(Duration.ofSeconds(10), "b");
-    assertFalse(unpins("b"));
+    heartbeatOfVersion2("b");
     moveToB();
     stage.work.verify(List.of(new Command.Verify(CID, "b", true)));
     assertFalse(unpins("a"));
     measure("b");
     assertTrue(unpins("a"));
+  }
+
+  @Test
+  void move_agentOfVersion2ReportsToAnotherServer_keepsTheSourceUntilTheCopyIsMeasured()
+      throws InterruptedException {
+    measure("a");
+    Services running = otherServer();
+    heartbeatOfVersion2("b");
+    running.peers().refresh();
+    prefer("b");
+    long epoch = stage.pin(CID).placements().get("b").epoch();
+    for (Services server : List.of(running, otherServer())) {
+      server
+          .work()
+          .acknowledge(
+              List.of(new Command.Acknowledge(CID, "b", epoch, Observation.PINNED, "", 0)));
+      server.work().verify(List.of(new Command.Verify(CID, "b", true)));
+      assertEquals(PlacementStatus.PINNING, status("b"));
+      assertFalse(unpins("a"));
+    }
+    measure("b");
+    assertTrue(unpins("a"));
+  }
+
+  @Test
+  void heartbeat_recordLackedTheProtocol_withdrawsTheUnmeasuredCopy() throws InterruptedException {
+    measure("a");
+    stage.elapse(Duration.ofSeconds(10), "b");
+    moveToB();
+    heartbeatOfVersion2("b");
+    assertFalse(unpins("a"));
+  }
+
+  private void heartbeatOfVersion2(String peer) {
+    stage.clock.advance(Duration.ofSeconds(10));
+    stage.work.heartbeat(Stage.peer(peer, 100), new HostReport("session", "", true, null));
+  }
+
+  private Services otherServer() {
+    return Services.over(
+        stage.store,
+        stage.registry,
+        ReadCache.NONE,
+        stage.settings,
+        Duration.ofDays(1),
+        stage.clock,
+        new SecureRandom());
   }
 
   private void measure(String peer) {

@@ -124,7 +124,7 @@ final class SimulatedPeer {
 
   private HostReport report(Instant now) {
     return new HostReport(
-        "start " + starts, "", new HostReport.Progress(0, confirmed, now.toEpochMilli()));
+        "start " + starts, "", true, new HostReport.Progress(0, confirmed, now.toEpochMilli()));
   }
 
   private Observation pin(Cid cid) {
