@@ -41,6 +41,10 @@
         <directory>${project.basedir}/../../etc/kubo</directory>
         <targetPath>dev/pinfold/systems</targetPath>
       </resource>
+      <resource>
+        <directory>${project.basedir}/../../etc/locks</directory>
+        <targetPath>dev/pinfold/systems/locks</targetPath>
+      </resource>
     </resources>
   </build>
 </project>

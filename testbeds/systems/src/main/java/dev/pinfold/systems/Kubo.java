@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
@@ -27,7 +26,6 @@ import org.opentest4j.TestAbortedException;
 /// creating a daemon skips the calling test.
 public final class Kubo implements Closeable {
 
-  private static final String VERSION = "0.40.1";
   private static final String EMPTY_DIRECTORY = "QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn";
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int COMMAND_TIMEOUT_MINUTES = 5;
@@ -53,26 +51,7 @@ public final class Kubo implements Closeable {
   ///
   /// @throws TestAbortedException if Kubo is not available
   public static Path program() throws IOException {
-    Optional<Path> found = onPath("ipfs");
-    if (found.isPresent()) {
-      return found.get();
-    }
-    Path cached = Installed.CACHE.resolve("kubo/bin/ipfs");
-    if (Files.isExecutable(cached)) {
-      return cached;
-    }
-    if ("no".equals(System.getenv("PINFOLD_INSTALL")) || onPath("micromamba").isEmpty()) {
-      throw new TestAbortedException(
-          "This test needs Kubo. Put `ipfs` on the PATH, or provide micromamba to install it.");
-    }
-    return Installed.conda("kubo", VERSION).resolve("bin/ipfs");
-  }
-
-  private static Optional<Path> onPath(String name) {
-    return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-        .map(directory -> Path.of(directory, name).toAbsolutePath())
-        .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
-        .findFirst();
+    return Installed.program("kubo", "ipfs");
   }
 
   private void createRepository() throws IOException {

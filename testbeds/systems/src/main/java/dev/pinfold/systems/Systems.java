@@ -1,5 +1,7 @@
 package dev.pinfold.systems;
 
+import static dev.pinfold.systems.Installed.words;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -17,14 +19,6 @@ public final class Systems {
   private static final String JAVA_HOME = System.getProperty("java.home");
 
   private Systems() {}
-
-  /// Returns a command line. A list contributes its elements.
-  private static List<String> words(Object... words) {
-    return Stream.of(words)
-        .<Object>flatMap(word -> word instanceof List<?> list ? list.stream() : Stream.of(word))
-        .map(String::valueOf)
-        .toList();
-  }
 
   /// A command as a user without rights, who gets the system's directory.
   private static List<String> unprivileged(SystemProcess system, Object... command)
@@ -46,7 +40,7 @@ public final class Systems {
   }
 
   public static SystemProcess openSearch(boolean fillable) throws IOException {
-    Path installed = Installed.conda("opensearch", "3.5").resolve("libexec/opensearch");
+    Path installed = Installed.conda("opensearch").resolve("libexec/opensearch");
     SystemProcess system = new SystemProcess(fillable);
     Path home = system.home().resolve("opensearch");
     Installed.run(words("cp", "-rL", installed, home));
@@ -129,7 +123,7 @@ public final class Systems {
 
   /// The engine of ClickHouse behind an HTTP front of the tests.
   public static SystemProcess clickHouse(boolean fillable) throws IOException {
-    Path modules = Installed.npm("chdb@3.4.0");
+    Path modules = Installed.npm("chdb");
     SystemProcess system = new SystemProcess(fillable);
     return system.run(
         "ready",
@@ -189,17 +183,7 @@ public final class Systems {
     Path home = system.home().resolve("postgres");
     Path cluster = system.data().resolve("cluster");
     // It finds its files only where it was installed, and its user cannot read the cache.
-    Installed.run(
-        words(
-            "micromamba",
-            "create",
-            "-y",
-            "--always-copy",
-            "-p",
-            home,
-            "-c",
-            "conda-forge",
-            "postgresql=18"));
+    Installed.condaInto("postgresql", home);
     Path password = Files.writeString(system.home().resolve("password"), SECRET);
     Installed.run(
         unprivileged(
@@ -260,7 +244,7 @@ public final class Systems {
 
   /// Starts a MongoDB router for the replica set `config`.
   public static SystemProcess mongos(SystemProcess config) throws IOException {
-    Path program = Installed.conda("mongodb", "8").resolve("bin/mongos");
+    Path program = Installed.conda("mongodb").resolve("bin/mongos");
     SystemProcess system = new SystemProcess(false);
     return system.run(
         "Waiting for connections",
@@ -280,7 +264,7 @@ public final class Systems {
   }
 
   public static SystemProcess mongo(boolean fillable, List<String> options) throws IOException {
-    Path program = Installed.conda("mongodb", "8").resolve("bin/mongod");
+    Path program = Installed.conda("mongodb").resolve("bin/mongod");
     SystemProcess system = new SystemProcess(fillable);
     return system.run(
         "Waiting for connections",
@@ -300,7 +284,12 @@ public final class Systems {
 
   /// Returns the path of one of MongoDB's database tools, such as `mongodump`.
   public static String mongoTool(String name) throws IOException {
-    return Installed.conda("mongo-tools", "100").resolve("bin").resolve(name).toString();
+    return Installed.conda("mongo-tools").resolve("bin").resolve(name).toString();
+  }
+
+  /// Returns the `minio` program, or skips the calling test if it is not available.
+  public static Path minioProgram() throws IOException {
+    return Installed.program("minio", "minio");
   }
 
   public static SystemProcess neo4j(boolean fillable) throws IOException {
@@ -323,7 +312,7 @@ public final class Systems {
 
   /// One that keeps nothing on disk.
   public static SystemProcess redis(String... options) throws IOException {
-    Path program = Installed.conda("redis-server", "8").resolve("bin/redis-server");
+    Path program = Installed.conda("redis").resolve("bin/redis-server");
     SystemProcess system = new SystemProcess(false);
     return system.run(
         "Ready to accept",
@@ -344,7 +333,7 @@ public final class Systems {
 
   /// Starts a Sentinel without a password, which alone decides on failovers of the service `main`.
   public static SystemProcess redisSentinel(SystemProcess primary) throws IOException {
-    Path program = Installed.conda("redis-server", "8").resolve("bin/redis-server");
+    Path program = Installed.conda("redis").resolve("bin/redis-server");
     SystemProcess system = new SystemProcess(false);
     Path settings =
         Files.writeString(

@@ -1,8 +1,6 @@
 package dev.pinfold.acceptance;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import java.io.File;
+import dev.pinfold.systems.Systems;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -11,7 +9,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /// MinIO as a process of its own, with the bucket `pins`, behind a line that can be slow or break.
 final class ObjectStore implements AutoCloseable {
@@ -24,18 +21,16 @@ final class ObjectStore implements AutoCloseable {
   /// Each read of the line that has more bytes passes so many, and ends its connection.
   volatile int cutAt = Integer.MAX_VALUE;
 
+  private final Path program = Systems.minioProgram();
   private final Path directory;
   private final ServerSocket line = listen();
   private final int port;
   private String secret = SECRET;
   private Process process;
 
-  /// Starts it; the test is left out where there is no `minio` on the `PATH`.
+  /// Starts MinIO, or skips the test if it is not available.
   ObjectStore(Path directory) throws Exception {
-    assumeTrue(
-        Stream.of(System.getenv("PATH").split(File.pathSeparator))
-            .anyMatch(folder -> Files.isExecutable(Path.of(folder, "minio"))),
-        "there is no minio");
+
     this.directory = directory;
     try (ServerSocket free = listen()) {
       this.port = free.getLocalPort();
@@ -75,7 +70,7 @@ final class ObjectStore implements AutoCloseable {
   void start() throws Exception {
     ProcessBuilder minio =
         new ProcessBuilder(
-                "minio",
+                program.toString(),
                 "server",
                 "--address",
                 "127.0.0.1:" + port,
