@@ -66,6 +66,7 @@
     <module>app/node</module>
     <module>app/cli</module>
     <module>trials/lint</module>
+    <module>trials/runner</module>
     <module>trials/compatibility</module>
     <module>trials/fleet</module>
     <module>trials/bench</module>
@@ -129,23 +130,14 @@
     <postgresql.version>42.7.15</postgresql.version>
     <postgres-binaries.version>18.6.0</postgres-binaries.version>
 
-    <!-- Native access: RocksDB. Dynamic agents: the fuzzing library attaches one to the running JVM. Most test processes end
-         before the optimizing compiler has paid for itself. -->
-    <tests.compiler>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.compiler>
-    <tests.jvm>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --sun-misc-unsafe-memory-access=allow -Xmx2g ${tests.compiler}</tests.jvm>
+    <!-- Further options for the test JVM. A module that has a jvm.options file names it here. -->
+    <tests.jvm />
 
     <!-- A tag names the part of the tests that a class or method belongs to; those without one run in every build:
          docs/design/testing.md. -->
     <tests.groups />
     <tests.excludedGroups>backups,console,contracts,daemons,drivers,feeds,histories,imports,kills,long,members,models,nodes,packages,shards</tests.excludedGroups>
     <surefire.excludeJUnit5Engines>zfs-guest</surefire.excludeJUnit5Engines>
-
-    <!-- A fuzz test replays its stored inputs in the build. Without hooks it leaves the classes of other tests alone. -->
-    <fuzz.hooks>false</fuzz.hooks>
-
-    <!-- ./dev check runs tests in two lanes side by side. A module that needs Cassandra, or one that does, sets skipTests to false. -->
-    <tests.cassandraLane>false</tests.cassandraLane>
-    <skipTests>${tests.cassandraLane}</skipTests>
   </properties>
 
   <dependencyManagement>
@@ -628,10 +620,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${tests.jvm}</argLine>
-            <systemPropertyVariables>
-              <jazzer.hooks>${fuzz.hooks}</jazzer.hooks>
-            </systemPropertyVariables>
+            <argLine>"@${maven.multiModuleProjectDirectory}/etc/test-jvm.options" ${tests.jvm}</argLine>
             <groups>${tests.groups}</groups>
             <!-- Jupiter leaves tests with ZFS to the engine that runs them where it is: see zfs-bed. -->
             <excludedGroups>zfs,${tests.excludedGroups}</excludedGroups>
@@ -751,7 +740,7 @@
 
   <profiles>
     <profile>
-      <!-- For who waits: no check of the format. -->
+      <!-- Skips the format check. -->
       <id>fast</id>
       <properties>
         <spotless.check.skip>true</spotless.check.skip>

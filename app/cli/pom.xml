@@ -15,7 +15,6 @@
   <description>The pinfold command-line tool.</description>
 
   <properties>
-    <skipTests>false</skipTests>
     <!-- For packages: -Dpinfold.commit=$(git rev-parse HEAD). In a checkout the program reads it from .git. -->
     <pinfold.commit />
   </properties>

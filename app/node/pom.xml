@@ -14,10 +14,6 @@
   <name>Pinfold node</name>
   <description>The server: configuration, wiring, metrics, health, shutdown.</description>
 
-  <properties>
-    <skipTests>false</skipTests>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.pinfold</groupId>

@@ -20,6 +20,7 @@
     <jbpt.version>0.3.1</jbpt.version>
     <lincheck.version>3.7</lincheck.version>
     <jcstress.version>0.16</jcstress.version>
+    <tests.jvm>@jvm.options</tests.jvm>
   </properties>
 
   <dependencies>
@@ -141,14 +142,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Besides what all modules need: Lincheck changes classes of the JDK as they are loaded. -->
-          <argLine>${tests.jvm} --add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED --add-exports java.base/jdk.internal.util=ALL-UNNAMED</argLine>
-        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -14,10 +14,6 @@
   <name>Pinfold store-cql</name>
   <description>The PinStore on ScyllaDB and Apache Cassandra.</description>
 
-  <properties>
-    <skipTests>false</skipTests>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.pinfold</groupId>

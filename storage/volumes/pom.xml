@@ -15,8 +15,7 @@
   <description>ZFS datasets for databases: provisioning, checkpoints, replication and encryption.</description>
 
   <properties>
-    <!-- Deriving keys from passphrases takes ten times as long without the optimizing compiler. -->
-    <tests.compiler>-XX:+UseSerialGC</tests.compiler>
+    <tests.jvm>@jvm.options</tests.jvm>
   </properties>
 
   <dependencies>

@@ -14,10 +14,6 @@
   <name>Pinfold cassandra-ring</name>
   <description>Real Cassandra nodes as processes, for tests and benchmarks.</description>
 
-  <properties>
-    <skipTests>false</skipTests>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.pinfold</groupId>

@@ -15,7 +15,6 @@
   <description>The command as a process, and the clients that users have. It has tests only.</description>
 
   <properties>
-    <skipTests>false</skipTests>
     <!-- The tests spend half of their time waiting for other processes. -->
     <tests.forks>4</tests.forks>
   </properties>

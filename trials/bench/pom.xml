@@ -15,7 +15,6 @@
   <description>Benchmarks of the engine, the server and the stores, compared with other systems. The build does not run them.</description>
 
   <properties>
-    <skipTests>false</skipTests>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
   </properties>
 

@@ -15,7 +15,7 @@
   <description>Runs the server and its agents deterministically against a model of Kubo.</description>
 
   <properties>
-    <tests.jvm>@${project.basedir}/jvm.options</tests.jvm>
+    <tests.jvm>@jvm.options</tests.jvm>
   </properties>
 
   <dependencies>

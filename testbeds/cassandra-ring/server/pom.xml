@@ -15,7 +15,6 @@
   <description>Where the jars of a Cassandra node lie: one resource, and nothing that reaches a class path of Pinfold.</description>
 
   <properties>
-    <skipTests>false</skipTests>
     <cassandra.version>5.0.9</cassandra.version>
     <!-- A node runs with the libraries that it was released with, not with those of Pinfold. -->
     <jackson.version>2.19.2</jackson.version>

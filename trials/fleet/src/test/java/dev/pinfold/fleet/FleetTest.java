@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import dev.pinfold.fleet.scenario.Generator;
 import dev.pinfold.fleet.scenario.Scenario;
 import dev.pinfold.fleet.scenario.Violation;
+import dev.pinfold.systems.Scale;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,10 +20,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("lengths")
+@Tag("soak")
 class FleetTest {
   static final Path SEQUENCES = Path.of("src/test/sequences");
 
-  private static final int SEEDS = Boolean.getBoolean("tests.atLength") ? 10_000 : 300;
+  private static final int SEEDS =
+      Scale.of(Boolean.getBoolean("tests.atLength") ? 1_500 : 300, 10_000);
   private static final Simulator SIMULATOR = new Simulator();
 
   @Test

@@ -1,0 +1,59 @@
+name: check
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  suite:
+    name: ${{ matrix.suite }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: [quick, lengths, contracts, nodes, members, shards, kills, imports, daemons, backups, feeds, drivers, console,
+          models, histories, packages, zfs]
+    # The tests install Debian packages, create network namespaces and mount small file systems.
+    container:
+      image: buildpack-deps:trixie
+      options: --privileged --init --tmpfs /dev/shm:rw,exec,size=8g
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The compatibility tests build earlier releases.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - uses: actions/setup-go@v6
+        if: matrix.suite == 'daemons'
+        with:
+          go-version: stable
+          cache: false
+      # Cassandra needs this version, which Debian 13 lacks. .ci/run installs the JDK for Pinfold.
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - name: Run the suite
+        env:
+          SUITE: ${{ matrix.suite }}
+        run: |
+          export HOME=/root
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          .ci/run --all "$SUITE"
+      - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() }}
+        with:
+          name: reports-${{ matrix.suite }}
+          path: target/test-reports

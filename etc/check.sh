@@ -1,0 +1,151 @@
+# shellcheck shell=bash
+# Sourced by ./dev: builds once, runs test suites and lint, and records the results. docs/design/testing.md describes the suites.
+#
+# check [ARGUMENTS]         implements ./dev check
+# build_all [ARGUMENTS]     compiles and packages all modules and writes their class paths; arguments are passed to Maven
+# lint [JVM OPTIONS]        lints the code, scripts and workflow, and checks the format; requires build_all
+
+readonly REPORTS=${root:?}/target/test-reports
+
+modules() { sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$root/pom.xml"; }
+
+# Builds and starts ./pinfold as a user does. The product build has its own Maven profile and module list, so the test build
+# does not cover it. Removing the jar forces that build, even if the test build has run before.
+check_launcher() (
+  echo './dev: building and starting ./pinfold' >&2
+  rm -rf "$root"/app/cli/target/{pinfold.jar,lib}
+  unset "${!PINFOLD_@}"
+  directory=$(mktemp -d)
+  trap 'rm -rf "$directory"' EXIT
+  cd "$directory" || exit
+  any=127.0.0.1:0
+  if ! "$root/pinfold" demo --simulated --exit --cluster-listen $any --pinning-listen $any --admin-listen $any </dev/null >output 2>&1; then
+    cat output >&2
+    echo './dev: FAILED: ./pinfold did not build or start' >&2
+    exit 1
+  fi
+)
+
+build_all() {
+  echo './dev: compiling' >&2
+  maven -q -T 2 -Pfast -DskipTests package dependency:build-classpath -Dmdep.outputFile=target/classpath "$@"
+}
+
+lint() (
+  cd "$root" || exit
+  status=0
+  # shellcheck disable=SC2046,SC2086
+  "$JAVA_HOME/bin/java" @.mvn/jvm.config $TOOL_JVM "$@" \
+    -cp "trials/lint/target/classes:$(cat trials/lint/target/classpath)" dev.pinfold.lint.Lint $(modules) || status=1
+  maven -q spotless:check || status=1
+  exit $status
+)
+
+# The functions below share the local variables of check.
+is_selected() { [[ " ${suites[*]-} " = *" $1 "* ]]; }
+
+result_file() { echo "$RESULTS/$1-$(sed -n "s/^$1 //p" <<<"$hashes")"; }
+
+# Runs a step that the suite $1 needs, if that suite is selected. A failure fails the suite, and the other suites still run.
+step() {
+  if is_selected "$1" && ! "${@:3}" </dev/null; then echo "FAILED $1 $2; see the output above" >>"$REPORTS/steps.txt"; fi
+}
+
+# Records the suites that have finished, unless their inputs have changed during the run.
+record_results() {
+  local suite status figures now
+  [ -f "$REPORTS/suites.tsv" ] || return 0
+  now=$(hash_inputs)
+  while read -r suite status figures; do
+    [ "$(result_file "$suite")" = "$(hashes=$now result_file "$suite")" ] || continue
+    if grep -q "^FAILED $suite " "$REPORTS/steps.txt"; then status=failed; fi
+    if [ "$suite" != quick ] || [ -f "$REPORTS/lint-finished" ]; then
+      echo "$status $figures $(date '+%F %R')" >"$(result_file "$suite")"
+    fi
+  done < <(tail -n +2 "$REPORTS/suites.tsv")
+}
+
+build_for_suites() {
+  if $whole; then step quick 'starting ./pinfold' check_launcher; fi
+  step packages 'building the packages' "$root/dev" package "$(uname -m)"
+  step packages 'publishing the libraries' "$root/dev" publish "$root/target/repository"
+  if [ -z "${PINFOLD_ZFS:-}" ]; then step zfs 'building the guest' "$root/etc/zfs-guest" build; fi
+  if is_selected feeds || is_selected soak; then build_all -Pdrivers; else build_all; fi
+}
+
+run_suites() {
+  local status=0 runner=$root/trials/runner/target
+  rm -rf "$REPORTS"
+  mkdir -p "$REPORTS" "$RESULTS"
+  : >"$REPORTS/steps.txt"
+  build_for_suites
+  if $whole && is_selected quick; then
+    # Lint every file, because a change can cause findings in unchanged files.
+    rm -f "$root"/{*,*/*}/target/lint-{main,test}
+    # In its own process group, lint can be stopped with all of its processes.
+    set -m
+    { step quick 'lint and format' lint -XX:TieredStopAtLevel=1 && touch "$REPORTS/lint-finished"; } &
+    set +m
+    trap 'kill -- -$! 2>/dev/null || true' INT TERM
+  else
+    trap : INT TERM
+  fi
+  # The tests start the server several hundred times.
+  archive_server "$JAVA_HOME" "$root/app/cli/target"
+  "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions \
+    -cp "$runner/classes:$(cat "$runner/classpath")" dev.pinfold.runner.Runner \
+    "$root" "$RESULTS/durations.properties" "$(modules | paste -sd, -)" "$(IFS=, && echo "${suites[*]}")" \
+    -Dpinfold.classes="$(classes_of "$JAVA_HOME" "$root/app/cli/target" classes-server)" "${options[@]}" </dev/null || status=1
+  wait || status=1
+  trap - INT TERM
+  if $whole; then record_results; fi
+  if [ -s "$REPORTS/steps.txt" ]; then status=1; fi
+  echo "./dev: finished in $SECONDS s; the reports are in $REPORTS"
+  if [ -f "$REPORTS/summary.txt" ]; then cat "$REPORTS/summary.txt"; fi
+  cat "$REPORTS/steps.txt"
+  return $status
+}
+
+check() {
+  local suites=() options=() all=false resume=false dry_run=false whole=true hashes suite affected wanted
+  while [ $# -gt 0 ]; do
+    case "$1" in
+      --status) print_status; return ;;
+      --all) all=true ;;
+      --resume) resume=true ;;
+      --dry-run) dry_run=true ;;
+      --allow-skips) options+=("$1") ;;
+      # A property can select classes or change their sizes, so the run says nothing about whole suites.
+      -D*) options+=("$1") whole=false ;;
+      --since)
+        [ $# -ge 2 ] || { usage >&2 && return 2; }
+        shift
+        affected=$(suites_since "$1")
+        # The quick suite also checks the documentation, which is no suite's input.
+        for suite in quick $affected; do is_selected "$suite" || suites+=("$suite"); done
+        ;;
+      soak | long) suites+=(soak) ;;
+      *)
+        if [[ " ${SUITES[*]} " != *" $1 "* ]]; then
+          echo "./dev: unknown option or suite \"$1\"; the suites are: ${SUITES[*]}" >&2
+          return 2
+        fi
+        suites+=("$1")
+        ;;
+    esac
+    shift
+  done
+  if [ ${#suites[@]} = 0 ]; then
+    if $all; then suites=("${SUITES[@]}"); else suites=(quick); fi
+  fi
+  hashes=$(hash_inputs)
+  if $resume; then
+    wanted=("${suites[@]}") suites=()
+    for suite in "${wanted[@]}"; do grep -qs ^passed "$(result_file "$suite")" || suites+=("$suite"); done
+  fi
+  echo "./dev: suites to run: ${suites[*]:-none}"
+  if $dry_run || [ ${#suites[@]} = 0 ]; then return; fi
+  require_tools jdk maven
+  has_kubo || { can_install_kubo && install_kubo; } || true
+  run_suites
+}

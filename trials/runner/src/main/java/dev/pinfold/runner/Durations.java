@@ -1,0 +1,46 @@
+package dev.pinfold.runner;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.Properties;
+
+/// The wall time of each class in its latest run, which determines the order of the next run.
+final class Durations {
+  private final Path file;
+  private final Properties seconds = new Properties();
+
+  Durations(Path file) throws IOException {
+    this.file = file;
+    if (Files.exists(file)) {
+      try (InputStream in = Files.newInputStream(file)) {
+        seconds.load(in);
+      }
+    }
+  }
+
+  /// Returns the recorded time, or a guess from the number of test methods.
+  long expectedSeconds(Job job) {
+    String recorded = seconds.getProperty(job.toString());
+    if (recorded != null) {
+      return Long.parseLong(recorded);
+    }
+    return job.suite() == Suite.QUICK ? job.methods() / 2 : 30 + job.methods() * 5;
+  }
+
+  void record(Job job, Duration wall) {
+    seconds.setProperty(job.toString(), Long.toString(wall.toSeconds()));
+  }
+
+  void save() throws IOException {
+    Path next = Path.of(file + "." + ProcessHandle.current().pid());
+    try (OutputStream out = Files.newOutputStream(next)) {
+      seconds.store(out, null);
+    }
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+}

@@ -1,0 +1,78 @@
+package dev.pinfold.runner;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Runs suites on a built checkout, and writes the reports to `target/test-reports`.
+public final class Runner {
+  private Runner() {}
+
+  /// Takes the arguments `ROOT DURATIONS_FILE MODULE,... SUITE,... [OPTION...]`. An option is
+  /// `--allow-skips`, `-Dtest=CLASS,...` or an option for the test JVMs.
+  public static void main(String[] arguments)
+      throws IOException, InterruptedException, ExecutionException {
+    System.exit(run(List.of(arguments)) ? 0 : 1);
+  }
+
+  static boolean run(List<String> arguments)
+      throws IOException, InterruptedException, ExecutionException {
+    Path root = Path.of(arguments.get(0));
+    Durations durations = new Durations(Path.of(arguments.get(1)));
+    List<Suite> suites = split(arguments.get(3)).map(Suite::named).distinct().toList();
+    List<String> options = new ArrayList<>(arguments.subList(4, arguments.size()));
+    boolean allowSkips = options.removeIf("--allow-skips"::equals);
+    List<String> names =
+        options.stream()
+            .filter(option -> option.startsWith("-Dtest="))
+            .flatMap(option -> split(option.substring("-Dtest=".length())))
+            .toList();
+
+    List<Job> jobs = new ArrayList<>();
+    for (String module : split(arguments.get(2)).toList()) {
+      jobs.addAll(
+          new TestModule(root, module)
+              .discover(
+                  suites,
+                  type -> names.isEmpty() || names.stream().anyMatch(name -> hasName(type, name))));
+    }
+    for (String name : names) {
+      if (jobs.stream().noneMatch(job -> hasName(job.className(), name))) {
+        System.err.println("./dev: no class \"" + name + "\" has tests in " + suites);
+        return false;
+      }
+    }
+    Report report =
+        new Report(
+            root.resolve("target/test-reports"), expectedSkips(root), allowSkips, System.out);
+    jobs.forEach(report::expect);
+    if (names.isEmpty()) {
+      for (Suite suite : suites) {
+        report.requireTests(suite);
+      }
+    }
+    new Scheduler(jobs, options, durations, report).run();
+    durations.save();
+    return report.summarize();
+  }
+
+  private static boolean hasName(String className, String name) {
+    return ("." + className).endsWith("." + name);
+  }
+
+  private static Stream<String> split(String list) {
+    return Stream.of(list.split(",", -1));
+  }
+
+  private static List<Pattern> expectedSkips(Path root) throws IOException {
+    return Files.readAllLines(root.resolve("etc/expected-skips.txt")).stream()
+        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .map(Pattern::compile)
+        .toList();
+  }
+}

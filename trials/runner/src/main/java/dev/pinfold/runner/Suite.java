@@ -1,0 +1,87 @@
+package dev.pinfold.runner;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.junit.platform.engine.TestTag;
+
+/// A set of tests, selected by the JUnit tag of the same name.
+///
+/// Each test belongs to the first of these whose tag it has, and otherwise to [#QUICK]. [#LENGTHS]
+/// and [#SOAK] also repeat tests of other suites with larger sizes.
+enum Suite {
+  ZFS,
+  PACKAGES,
+  CONSOLE,
+  DRIVERS,
+  SHARDS,
+  MEMBERS,
+  NODES,
+  KILLS,
+  BACKUPS,
+  FEEDS,
+  IMPORTS,
+  DAEMONS,
+  CONTRACTS,
+  MODELS,
+  HISTORIES,
+  QUICK,
+  LENGTHS,
+  SOAK;
+
+  private static final String OPTIMIZING_COMPILER = "-XX:TieredStopAtLevel=4";
+
+  static Suite named(String name) {
+    return valueOf(name.toUpperCase(Locale.ROOT));
+  }
+
+  boolean includes(Set<TestTag> tags) {
+    Suite home = homeOf(tags);
+    return switch (this) {
+      case LENGTHS -> home == QUICK && isIn(tags);
+      case SOAK -> home == SOAK || isIn(tags);
+      default -> home == this;
+    };
+  }
+
+  private static Suite homeOf(Set<TestTag> tags) {
+    if (tags.contains(TestTag.create("long"))) {
+      return SOAK;
+    }
+    return Arrays.stream(values())
+        .filter(suite -> suite == QUICK || suite.isIn(tags))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private boolean isIn(Set<TestTag> tags) {
+    return tags.contains(TestTag.create(toString()));
+  }
+
+  List<String> jvmOptions() {
+    return switch (this) {
+      case MODELS, HISTORIES -> List.of(OPTIMIZING_COMPILER);
+      case LENGTHS ->
+          List.of(OPTIMIZING_COMPILER, "-Dtests.atLength=true", "-Djqwik.tries.default=20000");
+      case SOAK ->
+          List.of(
+              OPTIMIZING_COMPILER,
+              "-Dtests.soak=true",
+              "-Djunit.jupiter.execution.timeout.default=12h");
+      default -> List.of();
+    };
+  }
+
+  /// Returns the time after which a class's JVM is killed. JUnit's own timeout is shorter, but it
+  /// only interrupts, and does not cover jqwik or tests in a ZFS guest.
+  Duration classTimeout() {
+    return this == SOAK ? Duration.ofHours(24) : Duration.ofMinutes(20);
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

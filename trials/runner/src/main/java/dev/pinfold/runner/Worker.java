@@ -1,0 +1,145 @@
+package dev.pinfold.runner;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import java.io.DataOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.ObjectInputStream;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/// A child JVM that runs classes of one module and suite, one at a time.
+final class Worker {
+  private static final Path JDK_BIN = Path.of(System.getProperty("java.home"), "bin");
+
+  /// Linux shares the processors evenly between sessions. In its own session, a class with many
+  /// busy threads cannot starve another class's servers.
+  private static final Path SETSID = Path.of("/usr/bin/setsid");
+
+  private final Job first;
+  private final Path directory = Files.createTempDirectory("pinfold-worker");
+  private final Path address = directory.resolve("socket");
+  private final Path outputFile = directory.resolve("output");
+  private final ProcessBuilder.Redirect toOutput =
+      ProcessBuilder.Redirect.appendTo(outputFile.toFile());
+  private final ServerSocketChannel listener =
+      ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+  private final Process process;
+  private final InputStream output;
+  private volatile @Nullable SocketChannel socket;
+
+  /// Starts a JVM for `job`. The `options` override all other JVM options.
+  Worker(Job job, List<String> options) throws IOException {
+    first = job;
+    listener.bind(UnixDomainSocketAddress.of(address));
+    List<String> command = new ArrayList<>();
+    if (Files.isExecutable(SETSID)) {
+      command.add(SETSID.toString());
+    }
+    command.add(JDK_BIN.resolve("java").toString());
+    command.addAll(job.module().jvmOptions());
+    command.addAll(job.suite().jvmOptions());
+    command.addAll(options);
+    List<String> classPath = new ArrayList<>(job.module().classPath());
+    classPath.add(System.getProperty("java.class.path"));
+    command.addAll(List.of("-cp", String.join(File.pathSeparator, classPath)));
+    command.addAll(List.of(WorkerMain.class.getName(), job.suite().toString(), address.toString()));
+    ProcessBuilder builder =
+        new ProcessBuilder(command).directory(job.module().directory().toFile());
+    // Test JVMs find their shared Cassandra node through this variable, as they do under Maven.
+    builder.environment().put("MAVEN_PROJECTBASEDIR", job.module().root().toString());
+    process = builder.redirectErrorStream(true).redirectOutput(toOutput).start();
+    process.getOutputStream().close();
+    output = Files.newInputStream(outputFile);
+  }
+
+  boolean canRun(Job job) {
+    return first.sharesJvmWith(job) && process.isAlive();
+  }
+
+  /// Runs a class and writes its output to `log`. A timeout or an exit of the JVM is a failure.
+  Result run(String className, Duration timeout, Path log)
+      throws IOException, InterruptedException {
+    FutureTask<Result> reply = new FutureTask<>(() -> exchange(className));
+    Thread reader = Thread.ofVirtual().start(reply);
+    var _ = process.onExit().thenRun(reader::interrupt);
+    try {
+      return reply.get(timeout.toMillis(), MILLISECONDS);
+    } catch (TimeoutException _) {
+      dumpThreads();
+      kill();
+      return Result.failure(
+          className, "timed out after " + timeout.toSeconds() + " s; the log has a thread dump");
+    } catch (ExecutionException e) {
+      awaitExit();
+      return Result.failure(
+          className,
+          "the JVM exited with status " + process.exitValue() + " (" + e.getCause() + ")");
+    } finally {
+      Files.createDirectories(log.resolve("..").normalize());
+      Files.copy(output, log, StandardCopyOption.REPLACE_EXISTING);
+    }
+  }
+
+  private Result exchange(String className) throws IOException, ClassNotFoundException {
+    SocketChannel connection = socket;
+    if (connection == null) {
+      connection = listener.accept();
+      socket = connection;
+    }
+    new DataOutputStream(Channels.newOutputStream(connection)).writeUTF(className);
+    return (Result) new ObjectInputStream(Channels.newInputStream(connection)).readObject();
+  }
+
+  private void dumpThreads() throws IOException, InterruptedException {
+    Process dump =
+        new ProcessBuilder(JDK_BIN.resolve("jstack").toString(), Long.toString(process.pid()))
+            .redirectErrorStream(true)
+            .redirectOutput(toOutput)
+            .start();
+    if (!dump.waitFor(30, SECONDS)) {
+      dump.destroyForcibly();
+    }
+  }
+
+  private void awaitExit() throws InterruptedException {
+    if (!process.waitFor(60, SECONDS)) {
+      kill();
+    }
+  }
+
+  private void kill() throws InterruptedException {
+    process.descendants().forEach(ProcessHandle::destroyForcibly);
+    process.destroyForcibly().waitFor();
+  }
+
+  /// Lets the JVM run its shutdown hooks and exit.
+  void stop() throws IOException, InterruptedException {
+    listener.close();
+    SocketChannel connection = socket;
+    if (connection != null) {
+      connection.close();
+    }
+    awaitExit();
+    output.close();
+    for (Path file : List.of(address, outputFile, directory)) {
+      Files.delete(file);
+    }
+  }
+}
