@@ -6,6 +6,7 @@
 # lint [JVM OPTIONS]        lints the code, scripts and workflow, and checks the format; requires build_all
 
 readonly REPORTS=${root:?}/target/test-reports
+readonly CHECKED_SCRIPTS=(dev .ci/run etc/{check,suites,find-tools}.sh)
 
 modules() { sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$root/pom.xml"; }
 
@@ -38,6 +39,13 @@ lint() (
   "$JAVA_HOME/bin/java" @.mvn/jvm.config $TOOL_JVM "$@" \
     -cp "trials/lint/target/classes:$(cat trials/lint/target/classpath)" dev.pinfold.lint.Lint $(modules) || status=1
   maven -q spotless:check || status=1
+  if use_locked_tool linters || { command -v shellcheck && command -v actionlint; } >/dev/null; then
+    shellcheck --external-sources "${CHECKED_SCRIPTS[@]}" || status=1
+    actionlint || status=1
+  else
+    echo './dev: skipped the scripts and the workflow: they need shellcheck and actionlint, or micromamba to install them' >&2
+    [[ " ${options[*]-} " = *' --allow-skips '* ]] || status=1
+  fi
   exit $status
 )
 
