@@ -50,6 +50,7 @@
     <module>pins/embedded</module>
     <module>pins/testkit</module>
     <module>pins/cql</module>
+    <module>content/core</module>
     <module>feeds/core</module>
     <module>feeds/search</module>
     <module>feeds/analytics</module>
@@ -334,6 +335,11 @@
       <dependency>
         <groupId>dev.pinfold</groupId>
         <artifactId>pinfold-agent</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-content</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

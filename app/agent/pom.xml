@@ -24,14 +24,12 @@
       <artifactId>pinfold-model</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-content</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <!-- The hash functions that Kubo accepts and the JDK lacks. -->
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcprov-jdk18on</artifactId>
-      <version>${bouncycastle.version}</version>
     </dependency>
     <dependency>
       <groupId>dev.pinfold</groupId>

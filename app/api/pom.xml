@@ -35,10 +35,9 @@
       <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-http-kernel</artifactId>
     </dependency>
-    <!-- For its Kubo client. -->
     <dependency>
       <groupId>dev.pinfold</groupId>
-      <artifactId>pinfold-agent</artifactId>
+      <artifactId>pinfold-content</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

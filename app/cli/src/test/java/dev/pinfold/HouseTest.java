@@ -28,7 +28,7 @@ class HouseTest {
 
   /// The top-level directories, from the lowest layer to the highest.
   private static final List<String> WINGS =
-      List.of("base", "testbeds", "engine", "storage", "pins", "feeds", "app", "trials");
+      List.of("base", "testbeds", "engine", "storage", "pins", "content", "feeds", "app", "trials");
 
   @Test
   @DisplayName("a module depends on its own wing and on those below")

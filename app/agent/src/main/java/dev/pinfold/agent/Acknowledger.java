@@ -1,5 +1,13 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.agent.protocol.Acknowledgement;
+import dev.pinfold.agent.protocol.Coordinator;
+import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.agent.session.AgentOptions;
+import dev.pinfold.agent.session.Counter;
+import dev.pinfold.agent.session.Outbox;
+import dev.pinfold.agent.session.ServerOutageLog;
+import dev.pinfold.agent.verify.ConfirmationState;
 import dev.pinfold.base.Backoff;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Priority;

@@ -1,7 +1,10 @@
 package dev.pinfold.agent;
 
-import dev.pinfold.agent.GarbageCollection.State;
+import dev.pinfold.agent.protocol.GarbageCollection;
+import dev.pinfold.agent.protocol.GarbageCollection.State;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboClient;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;

@@ -1,7 +1,14 @@
 package dev.pinfold.agent;
 
-import dev.pinfold.agent.Acknowledgement.State;
+import dev.pinfold.agent.protocol.Acknowledgement;
+import dev.pinfold.agent.protocol.Acknowledgement.State;
+import dev.pinfold.agent.protocol.Coordinator;
+import dev.pinfold.agent.protocol.GarbageCollection;
+import dev.pinfold.agent.protocol.Heartbeat;
+import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.base.Backoff;
+import dev.pinfold.base.LogText;
 import dev.pinfold.base.Threads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.agent.protocol.WorkItem;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,6 +1,9 @@
 package dev.pinfold.agent;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.BlockChecker;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.model.Cid;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,6 +1,7 @@
 package dev.pinfold.agent;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.kubo.KuboClient;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;

@@ -1,8 +1,12 @@
 package dev.pinfold.agent;
 
-import dev.pinfold.agent.BlockChecker.Damage;
+import dev.pinfold.agent.verify.DamageLedger;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.BlockChecker;
+import dev.pinfold.content.blocks.BlockChecker.Damage;
+import dev.pinfold.content.blocks.BlockReplacer;
+import dev.pinfold.content.kubo.KuboBlocks;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;

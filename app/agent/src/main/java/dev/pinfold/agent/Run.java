@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.agent.protocol.WorkItem;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

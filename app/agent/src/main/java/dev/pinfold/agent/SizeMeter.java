@@ -1,7 +1,16 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.agent.protocol.Acknowledgement;
+import dev.pinfold.agent.protocol.Coordinator;
+import dev.pinfold.agent.protocol.Placement;
+import dev.pinfold.agent.session.AgentOptions;
+import dev.pinfold.agent.session.DaemonMonitor;
+import dev.pinfold.agent.session.Outbox;
+import dev.pinfold.agent.verify.VerifiedBuckets;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboClient;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.agent.protocol.WorkItem;
+
 /// A step of a work item. Each stage has its own [Lane], so a slow stage cannot delay another.
 enum Stage {
   /// Pins content that the daemon already has, without using the network.

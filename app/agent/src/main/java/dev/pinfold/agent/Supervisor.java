@@ -1,8 +1,12 @@
 package dev.pinfold.agent;
 
-import dev.pinfold.agent.Acknowledgement.State;
+import dev.pinfold.agent.protocol.Acknowledgement;
+import dev.pinfold.agent.protocol.Acknowledgement.State;
+import dev.pinfold.agent.session.AgentOptions;
+import dev.pinfold.agent.session.Outbox;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
+import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.model.Cid;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,7 +1,12 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.agent.protocol.Heartbeat;
+import dev.pinfold.agent.session.DaemonMonitor;
+import dev.pinfold.agent.session.Signal;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboClient;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.agent.protocol.WorkItem;
 import org.jspecify.annotations.Nullable;
 
 /// The agent's work on one CID. Guarded by the lock of the [WorkTable].

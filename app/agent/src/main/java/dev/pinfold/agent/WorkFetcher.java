@@ -1,5 +1,12 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.agent.protocol.Coordinator;
+import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.agent.session.AgentOptions;
+import dev.pinfold.agent.session.Counter;
+import dev.pinfold.agent.session.Heartbeats;
+import dev.pinfold.agent.session.Outbox;
+import dev.pinfold.agent.session.ServerOutageLog;
 import dev.pinfold.base.Backoff;
 import java.util.List;
 

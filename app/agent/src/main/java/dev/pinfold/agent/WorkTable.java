@@ -1,7 +1,10 @@
 package dev.pinfold.agent;
 
-import dev.pinfold.agent.WorkItem.Action;
-import dev.pinfold.agent.http.Deadline;
+import dev.pinfold.agent.protocol.Heartbeat;
+import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.agent.protocol.WorkItem.Action;
+import dev.pinfold.agent.session.AgentOptions;
+import dev.pinfold.content.http.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,9 +1,19 @@
 package dev.pinfold.agent;
 
-import dev.pinfold.agent.Acknowledgement.State;
+import dev.pinfold.agent.protocol.Acknowledgement;
+import dev.pinfold.agent.protocol.Acknowledgement.State;
+import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.agent.session.Counter;
+import dev.pinfold.agent.session.DaemonMonitor;
+import dev.pinfold.agent.session.Outbox;
+import dev.pinfold.agent.verify.Canaries;
+import dev.pinfold.agent.verify.DamageLedger;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.RpcCall;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;

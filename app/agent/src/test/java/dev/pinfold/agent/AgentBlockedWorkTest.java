@@ -3,7 +3,10 @@ package dev.pinfold.agent;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.agent.Placement.Status;
+import dev.pinfold.agent.protocol.Placement.Status;
+import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.KuboTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.agent.Placement.Status;
+import dev.pinfold.agent.protocol.Placement.Status;
+import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.agent.session.DaemonMonitor;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;

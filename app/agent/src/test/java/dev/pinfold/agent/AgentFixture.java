@@ -3,8 +3,13 @@ package dev.pinfold.agent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.pinfold.agent.AgentOptions.Limits;
-import dev.pinfold.agent.KuboClient.PinKind;
+import dev.pinfold.agent.protocol.Placement;
+import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.agent.session.AgentOptions;
+import dev.pinfold.agent.session.AgentOptions.Limits;
+import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.KuboClient.PinKind;
+import dev.pinfold.content.kubo.KuboTimeouts;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.systems.Kubo;

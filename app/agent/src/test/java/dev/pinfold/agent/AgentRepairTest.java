@@ -5,7 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.agent.Placement.Status;
+import dev.pinfold.agent.protocol.Placement.Status;
+import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.agent.verify.Canaries;
+import dev.pinfold.agent.verify.DamageLedger;
+import dev.pinfold.content.blocks.BlockReplacer;
+import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.KuboTimeouts;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Priority;

@@ -3,8 +3,10 @@ package dev.pinfold.agent;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.agent.AgentOptions.Limits;
-import dev.pinfold.agent.Placement.Status;
+import dev.pinfold.agent.protocol.Heartbeat;
+import dev.pinfold.agent.protocol.Placement.Status;
+import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.agent.session.AgentOptions.Limits;
 import dev.pinfold.model.Priority;
 import java.io.IOException;
 import java.time.Duration;

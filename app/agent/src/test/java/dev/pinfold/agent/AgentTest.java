@@ -5,8 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.agent.AgentOptions.Limits;
-import dev.pinfold.agent.Placement.Status;
+import dev.pinfold.agent.protocol.Drift;
+import dev.pinfold.agent.protocol.GarbageCollection;
+import dev.pinfold.agent.protocol.Heartbeat;
+import dev.pinfold.agent.protocol.Placement.Status;
+import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.agent.session.AgentOptions;
+import dev.pinfold.agent.session.AgentOptions.Limits;
+import dev.pinfold.agent.session.ServerOutageLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.agent.AgentOptions.Limits;
-import dev.pinfold.agent.Placement.Status;
+import dev.pinfold.agent.protocol.Drift;
+import dev.pinfold.agent.protocol.Placement.Status;
+import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.agent.session.AgentOptions.Limits;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.util.List;

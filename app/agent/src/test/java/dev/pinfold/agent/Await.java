@@ -1,6 +1,6 @@
 package dev.pinfold.agent;
 
-import dev.pinfold.agent.http.Deadline;
+import dev.pinfold.content.http.Deadline;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 

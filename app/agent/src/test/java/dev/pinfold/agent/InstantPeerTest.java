@@ -4,9 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.agent.Acknowledgement.State;
 import dev.pinfold.agent.InstantPeer.Behaviour;
-import dev.pinfold.agent.Placement.Status;
+import dev.pinfold.agent.protocol.Acknowledgement.State;
+import dev.pinfold.agent.protocol.Placement.Status;
+import dev.pinfold.agent.protocol.WorkItem;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.agent.KuboClient.PinKind;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.kubo.ApiSecret;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.KuboClient.PinKind;
+import dev.pinfold.content.kubo.KuboTimeouts;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.net.URI;

@@ -1,7 +1,14 @@
 package dev.pinfold.agent;
 
-import dev.pinfold.agent.Acknowledgement.State;
-import dev.pinfold.agent.Placement.Status;
+import dev.pinfold.agent.protocol.Acknowledgement;
+import dev.pinfold.agent.protocol.Acknowledgement.State;
+import dev.pinfold.agent.protocol.Coordinator;
+import dev.pinfold.agent.protocol.Digests;
+import dev.pinfold.agent.protocol.Drift;
+import dev.pinfold.agent.protocol.Heartbeat;
+import dev.pinfold.agent.protocol.Placement;
+import dev.pinfold.agent.protocol.Placement.Status;
+import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.PinDigests;

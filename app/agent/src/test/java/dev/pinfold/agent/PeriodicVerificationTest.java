@@ -3,7 +3,11 @@ package dev.pinfold.agent;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.agent.Placement.Status;
+import dev.pinfold.agent.protocol.Drift;
+import dev.pinfold.agent.protocol.Placement.Status;
+import dev.pinfold.agent.session.AgentOptions;
+import dev.pinfold.agent.verify.Verification;
+import dev.pinfold.agent.verify.VerifiedBuckets;
 import dev.pinfold.model.PinDigests;
 import java.time.Duration;
 import java.util.BitSet;

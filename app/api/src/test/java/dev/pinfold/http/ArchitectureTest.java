@@ -49,7 +49,11 @@ class ArchitectureTest {
         .resideInAnyPackage("dev.pinfold.http.json..", "dev.pinfold.http.auth..")
         .should()
         .dependOnClassesThat()
-        .resideInAPackage("dev.pinfold.http")
+        .resideInAnyPackage(
+            "dev.pinfold.http",
+            "dev.pinfold.http.error",
+            "dev.pinfold.http.limit",
+            "dev.pinfold.http.transport")
         .check(PRODUCTION);
   }
 

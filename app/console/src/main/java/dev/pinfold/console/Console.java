@@ -1,8 +1,8 @@
 package dev.pinfold.console;
 
 import dev.pinfold.http.Exchange;
-import dev.pinfold.http.Failure;
 import dev.pinfold.http.Handler;
+import dev.pinfold.http.error.Failure;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.http.Api;
-import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.error.ErrorShape;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package dev.pinfold.http;
 
+import dev.pinfold.http.transport.Transport;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package dev.pinfold.http;
 
+import dev.pinfold.http.transport.Transport;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;

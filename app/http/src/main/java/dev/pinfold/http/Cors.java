@@ -1,5 +1,6 @@
 package dev.pinfold.http;
 
+import dev.pinfold.http.transport.Transport;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

@@ -1,8 +1,18 @@
 package dev.pinfold.http;
 
 import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.error.ErrorText;
+import dev.pinfold.http.error.Failure;
+import dev.pinfold.http.error.FailureException;
+import dev.pinfold.http.error.Failures;
 import dev.pinfold.http.json.JsonLimits;
 import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.http.limit.BodyLimit;
+import dev.pinfold.http.limit.RequestPermit;
+import dev.pinfold.http.limit.TimeLimit;
+import dev.pinfold.http.transport.Header;
+import dev.pinfold.http.transport.PassedAnswer;
+import dev.pinfold.http.transport.Transport;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

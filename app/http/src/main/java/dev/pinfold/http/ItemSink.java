@@ -6,6 +6,6 @@ package dev.pinfold.http;
 public interface ItemSink {
 
   /// Sends one item, including its line break. Blocks while the client is reading slowly.
-  /// @throws dev.pinfold.base.ProblemException [Transport#CLIENT_GONE] if the producer should stop
+  /// @throws dev.pinfold.base.ProblemException `Transport.CLIENT_GONE` if the producer should stop
   void item(byte[] bytes);
 }

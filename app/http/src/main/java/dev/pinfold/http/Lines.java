@@ -1,5 +1,8 @@
 package dev.pinfold.http;
 
+import dev.pinfold.http.error.Failure;
+import dev.pinfold.http.limit.RequestPermit;
+import dev.pinfold.http.transport.Transport;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,6 +1,8 @@
 package dev.pinfold.http;
 
 import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.http.limit.RequestPermit;
+import dev.pinfold.http.transport.Transport;
 import java.util.function.Consumer;
 
 /// A 200 response that is sent in chunks while it is written. A short document is sent whole, with

@@ -1,5 +1,7 @@
 package dev.pinfold.http;
 
+import dev.pinfold.http.error.Failure;
+import dev.pinfold.http.transport.Transport;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;

@@ -1,5 +1,6 @@
 package dev.pinfold.http;
 
+import dev.pinfold.http.error.Failure;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

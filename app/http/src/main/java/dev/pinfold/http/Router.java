@@ -1,5 +1,6 @@
 package dev.pinfold.http;
 
+import dev.pinfold.http.transport.Transport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

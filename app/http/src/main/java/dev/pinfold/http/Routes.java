@@ -1,5 +1,6 @@
 package dev.pinfold.http;
 
+import dev.pinfold.http.limit.BodyLimit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package dev.pinfold.http;
 
 import dev.pinfold.http.auth.SignedTokens;
+import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.json.Json;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,9 @@ package dev.pinfold.http;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.error.Failure;
+import dev.pinfold.http.transport.Header;
+import dev.pinfold.http.transport.Transport;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

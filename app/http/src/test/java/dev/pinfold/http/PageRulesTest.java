@@ -2,6 +2,7 @@ package dev.pinfold.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.pinfold.http.error.Failure;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,5 +1,7 @@
 package dev.pinfold.http;
 
+import dev.pinfold.http.limit.BodyLimit;
+
 /// Collects the routes of a test for which permissions and forwarding do not matter.
 public final class TestRoutes {
 

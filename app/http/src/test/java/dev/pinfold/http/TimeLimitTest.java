@@ -8,6 +8,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.error.ErrorShape;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 

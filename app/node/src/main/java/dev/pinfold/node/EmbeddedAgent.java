@@ -1,13 +1,13 @@
 package dev.pinfold.node;
 
 import dev.pinfold.agent.Agent;
-import dev.pinfold.agent.AgentOptions;
-import dev.pinfold.agent.DaemonProblem;
-import dev.pinfold.agent.HttpCoordinator;
-import dev.pinfold.agent.KuboClient;
-import dev.pinfold.agent.KuboTimeouts;
+import dev.pinfold.agent.protocol.HttpCoordinator;
+import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.KuboTimeouts;
 import dev.pinfold.node.doctor.AgentTokenCheck;
 import java.net.URI;
 import java.security.SecureRandom;

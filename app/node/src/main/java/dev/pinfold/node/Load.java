@@ -5,7 +5,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.load.LoadOptions;
 import dev.pinfold.documents.Loader;
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.pins.BulkLoad;

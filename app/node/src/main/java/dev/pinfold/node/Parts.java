@@ -1,6 +1,6 @@
 package dev.pinfold.node;
 
-import dev.pinfold.http.admin.Membership;
+import dev.pinfold.http.admin.parts.Membership;
 import dev.pinfold.node.backup.BackupPart;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.denylist.DenylistPart;

@@ -10,7 +10,7 @@ import dev.pinfold.node.backup.BackupRestore;
 import dev.pinfold.node.backup.DocumentRestore;
 import dev.pinfold.node.backup.ExportRestore;
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.member.StandaloneConversion;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.store.Backends;

@@ -1,14 +1,14 @@
 package dev.pinfold.node;
 
-import dev.pinfold.agent.HttpCoordinator;
 import dev.pinfold.agent.InstantPeer;
+import dev.pinfold.agent.protocol.HttpCoordinator;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.PrivateFiles;
-import dev.pinfold.node.config.Secret;
 import dev.pinfold.node.config.TlsConfig;
+import dev.pinfold.node.config.value.Secret;
 import dev.pinfold.node.documents.DocumentsListener;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.listen.Listener;

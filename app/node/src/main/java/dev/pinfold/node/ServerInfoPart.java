@@ -4,7 +4,7 @@ import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.ServerResource;
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.doctor.Finding;
 import dev.pinfold.node.doctor.RunningServer;
 import dev.pinfold.node.lifecycle.Closing;

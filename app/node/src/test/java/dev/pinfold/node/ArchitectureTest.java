@@ -26,6 +26,7 @@ class ArchitectureTest {
   /// The packages from the bottom up. Those in one layer do not use each other.
   private static final List<List<String>> LAYERS =
       List.of(
+          List.of(".config.value"),
           List.of(".config", ".lifecycle"),
           List.of(".log", ".metrics", ".doctor", ".listen", ".relay", ".documents"),
           List.of(".store"),

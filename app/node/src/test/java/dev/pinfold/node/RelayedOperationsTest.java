@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.pinfold.http.Api;
-import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.Router;
-import dev.pinfold.http.Transport;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.error.ErrorShape;
 import dev.pinfold.http.server.Exposure;
 import dev.pinfold.http.server.HttpListener;
 import dev.pinfold.http.server.ListenerConfig;
+import dev.pinfold.http.transport.Transport;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.pins.PinStore;
 import java.io.IOException;

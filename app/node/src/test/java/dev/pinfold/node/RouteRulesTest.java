@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.pinfold.http.Access;
-import dev.pinfold.http.BodyLimit;
 import dev.pinfold.http.ForwardingPolicy;
 import dev.pinfold.http.Handler;
 import dev.pinfold.http.Route;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.auth.Right;
+import dev.pinfold.http.limit.BodyLimit;
 import dev.pinfold.node.role.RoleApis;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.pinfold.fleet;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pinfold.agent.http.Response;
+import dev.pinfold.content.http.Response;
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
 import dev.pinfold.fleet.kubo.DaemonCall;

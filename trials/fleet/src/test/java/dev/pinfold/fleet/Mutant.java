@@ -13,13 +13,13 @@ enum Mutant {
       Patch.returning("pins.Confirmations", "isFresh", true),
       Patch.returning("pins.Confirmations", "isDurable", true)),
   /// The agent confirms replicas without looking at them.
-  BLIND_CONFIRMATION(Patch.returning("agent.Confirmer", "isPresent", true)),
+  BLIND_CONFIRMATION(Patch.returning("agent.verify.Confirmer", "isPresent", true)),
   /// The server releases a source without waiting for the sync of the new copy.
   UNSYNCED_COPY(Patch.returning("pins.Confirmations", "isDurable", true)),
   /// The remaining replicas are not hashed before an unpin.
   UNHASHED_KEEPER(Patch.assuming("pins.rules.SurplusRule", "toHash", "isFresh", 1)),
   /// The agent reports a sync without running it.
-  NO_SYNC(Patch.skip("agent.DiskSync", "await")),
+  NO_SYNC(Patch.skip("agent.verify.DiskSync", "await")),
   /// The latest pins are not hashed after a reboot.
   NO_CHECK_AFTER_REBOOT(Patch.returning("pins.service.HostState", "needsCheck", false)),
   /// An unpin is not checked again when it is handed out.
@@ -35,11 +35,12 @@ enum Mutant {
       Patch.assuming("pins.service.HostStates", "snapshot", "add", 1)),
 
   /// A repair runs `repo verify --drop`, and then fetches the block.
-  DROPPING_SCRUB(Patch.delegate("agent.BlockReplacer", "alias", RevertedCode.class)),
+  DROPPING_SCRUB(Patch.delegate("content.blocks.BlockReplacer", "alias", RevertedCode.class)),
   /// A repair uses an alias of which the daemon has a damaged file.
-  DAMAGED_ALIAS(Patch.assuming("agent.BlockReplacer", "alias", "check", ConstantDescs.NULL)),
+  DAMAGED_ALIAS(
+      Patch.assuming("content.blocks.BlockReplacer", "alias", "check", ConstantDescs.NULL)),
   /// A block that fails under `HashOnRead` is not repaired.
-  NO_REPAIR_UNDER_HASH_ON_READ(Patch.skip("agent.KuboBlocks", "fetchUnreadable")),
+  NO_REPAIR_UNDER_HASH_ON_READ(Patch.skip("content.kubo.KuboBlocks", "fetchUnreadable")),
 
   /// The last reported size becomes the bill.
   LAST_SIZE_WINS(Patch.assuming("pins.rules.SizeRules", "measured", "size", 0L)),

@@ -2,10 +2,10 @@ package dev.pinfold.fleet;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.pinfold.agent.http.Deadline;
-import dev.pinfold.agent.http.HttpEndpoint;
-import dev.pinfold.agent.http.Request;
-import dev.pinfold.agent.http.Response;
+import dev.pinfold.content.http.Deadline;
+import dev.pinfold.content.http.HttpEndpoint;
+import dev.pinfold.content.http.Request;
+import dev.pinfold.content.http.Response;
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
 import dev.pinfold.model.Multihash;

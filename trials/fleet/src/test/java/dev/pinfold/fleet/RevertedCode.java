@@ -1,10 +1,10 @@
 package dev.pinfold.fleet;
 
-import dev.pinfold.agent.DaemonProblem;
-import dev.pinfold.agent.http.Deadline;
-import dev.pinfold.agent.http.Request;
-import dev.pinfold.agent.http.Response;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.http.Deadline;
+import dev.pinfold.content.http.Request;
+import dev.pinfold.content.http.Response;
+import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.fleet.world.AgentIo;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;

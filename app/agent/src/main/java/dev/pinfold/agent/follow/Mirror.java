@@ -1,10 +1,10 @@
 package dev.pinfold.agent.follow;
 
-import dev.pinfold.agent.DaemonProblem;
-import dev.pinfold.agent.KuboClient;
-import dev.pinfold.agent.NamedPins;
-import dev.pinfold.agent.http.Deadline;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.http.Deadline;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.NamedPins;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

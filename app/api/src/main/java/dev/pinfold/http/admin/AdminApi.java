@@ -8,17 +8,38 @@ import static dev.pinfold.http.Access.PEER_PIN;
 import static dev.pinfold.http.Access.PEER_READ;
 import static dev.pinfold.http.Access.PIN;
 import static dev.pinfold.http.Access.READ;
-import static dev.pinfold.http.BodyLimit.NONE;
-import static dev.pinfold.http.BodyLimit.STREAM;
-import static dev.pinfold.http.BodyLimit.kib;
-import static dev.pinfold.http.BodyLimit.lines;
 import static dev.pinfold.http.ForwardingPolicy.FOLLOWER;
 import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.OPERATION;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
+import static dev.pinfold.http.limit.BodyLimit.NONE;
+import static dev.pinfold.http.limit.BodyLimit.STREAM;
+import static dev.pinfold.http.limit.BodyLimit.kib;
+import static dev.pinfold.http.limit.BodyLimit.lines;
 
-import dev.pinfold.http.BodyLimit;
 import dev.pinfold.http.Routes;
+import dev.pinfold.http.admin.owners.OwnersResource;
+import dev.pinfold.http.admin.owners.TokensResource;
+import dev.pinfold.http.admin.owners.UsageResource;
+import dev.pinfold.http.admin.peers.AgentResource;
+import dev.pinfold.http.admin.peers.PeersResource;
+import dev.pinfold.http.admin.peers.ScrubResource;
+import dev.pinfold.http.admin.pins.BulkResource;
+import dev.pinfold.http.admin.pins.ChangesResource;
+import dev.pinfold.http.admin.pins.EditJson;
+import dev.pinfold.http.admin.pins.JobsResource;
+import dev.pinfold.http.admin.pins.OwnedPinsResource;
+import dev.pinfold.http.admin.pins.PinsResource;
+import dev.pinfold.http.admin.pins.PublicationsResource;
+import dev.pinfold.http.admin.pins.RequestsResource;
+import dev.pinfold.http.admin.pins.RetryingResource;
+import dev.pinfold.http.admin.pins.UploadsResource;
+import dev.pinfold.http.admin.support.Audit;
+import dev.pinfold.http.admin.transfer.ExportResource;
+import dev.pinfold.http.admin.transfer.ImportResource;
+import dev.pinfold.http.admin.transfer.MoveResource;
+import dev.pinfold.http.admin.transfer.StateResource;
+import dev.pinfold.http.limit.BodyLimit;
 import dev.pinfold.http.published.Publications;
 import dev.pinfold.model.Priority;
 import dev.pinfold.pins.PinStore;
@@ -33,7 +54,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The routes of the admin API. Errors are RFC 9457 problem details, see
-/// [dev.pinfold.http.ErrorShape#problemDetails].
+/// [dev.pinfold.http.error.ErrorShape#problemDetails].
 /// Thread-safe.
 public final class AdminApi {
 
@@ -41,7 +62,7 @@ public final class AdminApi {
   private static final BodyLimit REPORTS = new BodyLimit(BodyLimit.Form.LINES, 64 << 10, 1_000);
 
   /// All routes except those of optional parts, whose resources declare their own. The handlers of
-  /// `OWNER_` routes restrict an owner through [Scope].
+  /// `OWNER_` routes restrict an owner through `Scope`.
   public static final Routes<AdminApi> ROUTES =
       LocalResource.ROUTES
           .<AdminApi>within(a -> a.front)

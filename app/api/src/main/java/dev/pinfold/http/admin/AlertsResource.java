@@ -2,6 +2,7 @@ package dev.pinfold.http.admin;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.health.HealthMonitor;

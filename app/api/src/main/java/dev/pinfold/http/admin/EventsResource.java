@@ -1,6 +1,9 @@
 package dev.pinfold.http.admin;
 
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.admin.parts.DenylistResource;
+import dev.pinfold.http.admin.parts.WebhooksResource;
+import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Rfc3339;

@@ -1,6 +1,9 @@
 package dev.pinfold.http.admin;
 
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.admin.owners.OwnersResource;
+import dev.pinfold.http.admin.support.Parameters;
+import dev.pinfold.http.admin.support.PinJson;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.pins.health.HealthMonitor;

@@ -5,6 +5,7 @@ import static dev.pinfold.http.ForwardingPolicy.RETRY;
 
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Routes;
+import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.json.Json;
 import java.io.File;
 import java.lang.management.ManagementFactory;

@@ -1,10 +1,11 @@
 package dev.pinfold.http.admin;
 
 import dev.pinfold.http.Exchange;
-import dev.pinfold.http.Failure;
+import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.SessionCookie;
 import dev.pinfold.http.auth.TokenAuthenticator;
+import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.pins.service.Sessions;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.pinfold.http.cluster;
 
-import dev.pinfold.http.Failure;
 import dev.pinfold.http.Query;
+import dev.pinfold.http.error.Failure;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -35,7 +35,7 @@ record AddOptions(
 
   private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
 
-  /// @throws dev.pinfold.http.FailureException 400 if a parameter is invalid
+  /// @throws dev.pinfold.http.error.FailureException 400 if a parameter is invalid
   static AddOptions read(Query query) {
     oneOf("layout", query, Set.of("", "balanced", "trickle"));
     oneOf("format", query, Set.of("", "unixfs", "car"));

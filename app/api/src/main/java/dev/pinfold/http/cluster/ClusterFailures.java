@@ -3,8 +3,8 @@ package dev.pinfold.http.cluster;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
-import dev.pinfold.http.Failure;
 import dev.pinfold.http.Handler;
+import dev.pinfold.http.error.Failure;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PeerId;
 

@@ -2,8 +2,8 @@ package dev.pinfold.http.cluster;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
-import dev.pinfold.http.Failure;
 import dev.pinfold.http.WhenEmpty;
+import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonWriter;

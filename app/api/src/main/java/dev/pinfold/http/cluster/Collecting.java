@@ -3,7 +3,7 @@ package dev.pinfold.http.cluster;
 import dev.pinfold.base.Backoff;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.http.Failure;
+import dev.pinfold.http.error.Failure;
 import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.GarbageCollections.Outcome;
 import dev.pinfold.pins.service.Peer;
@@ -58,7 +58,7 @@ public final class Collecting {
   }
 
   /// Collects garbage on the server's own daemon.
-  /// @throws dev.pinfold.http.FailureException 501 if no daemon is configured
+  /// @throws dev.pinfold.http.error.FailureException 501 if no daemon is configured
   /// @throws ProblemException if the collection fails
   public Freed here() {
     IpfsDaemon known = daemon;
@@ -79,7 +79,8 @@ public final class Collecting {
 
   /// Collects garbage on all daemons and waits for them. Started collections continue if the caller
   /// is interrupted or the listener throws.
-  /// @throws dev.pinfold.http.FailureException 501 if the server has neither peers nor a daemon
+  /// @throws dev.pinfold.http.error.FailureException 501 if the server has neither peers nor a
+  /// daemon
   public void everywhere(Listener listener) {
     List<Peer> all = peers.all();
     if (daemon == null && all.isEmpty()) {

@@ -1,8 +1,8 @@
 package dev.pinfold.http.cluster;
 
-import dev.pinfold.agent.KuboClient;
-import dev.pinfold.agent.KuboContent;
-import dev.pinfold.agent.KuboTimeouts;
+import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.KuboContent;
+import dev.pinfold.content.kubo.KuboTimeouts;
 import dev.pinfold.model.Cid;
 import java.net.URI;
 import java.util.ArrayList;

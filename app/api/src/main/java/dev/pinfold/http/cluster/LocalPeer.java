@@ -2,7 +2,7 @@ package dev.pinfold.http.cluster;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
-import dev.pinfold.http.Failure;
+import dev.pinfold.http.error.Failure;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
 import java.util.Comparator;
@@ -42,7 +42,7 @@ final class LocalPeer {
   }
 
   /// Returns the local peer, or null if no peer qualifies and none is configured.
-  /// @throws dev.pinfold.http.FailureException 503 if the configured peer is unknown
+  /// @throws dev.pinfold.http.error.FailureException 503 if the configured peer is unknown
   @Nullable Peer require() {
     Peer peer = find();
     if (peer == null && configured != null) {

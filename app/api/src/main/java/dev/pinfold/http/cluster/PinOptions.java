@@ -1,8 +1,8 @@
 package dev.pinfold.http.cluster;
 
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.http.Failure;
 import dev.pinfold.http.Query;
+import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.fields.ExtensionFilter;
 import dev.pinfold.model.Cid;
@@ -35,7 +35,7 @@ final class PinOptions {
     this.clock = clock;
   }
 
-  /// @throws dev.pinfold.http.FailureException 400 with the cluster's message
+  /// @throws dev.pinfold.http.error.FailureException 400 with the cluster's message
   static PinSpec read(Query query, Clock clock) {
     return new PinOptions(query, clock).spec();
   }
@@ -172,7 +172,7 @@ final class PinOptions {
   }
 
   /// Parses the filter of a pin list.
-  /// @throws dev.pinfold.http.FailureException 400, naming the invalid parameter
+  /// @throws dev.pinfold.http.error.FailureException 400, naming the invalid parameter
   static ExtensionFilter filter(Query query) {
     return ExtensionFilter.read(new FilterParameters(query));
   }

@@ -1,12 +1,13 @@
 package dev.pinfold.http.cluster;
 
-import dev.pinfold.agent.DaemonProblem;
-import dev.pinfold.agent.KuboContent;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.car.CarScanner;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboContent;
 import dev.pinfold.http.Exchange;
-import dev.pinfold.http.Failure;
 import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.cluster.Uploads.Upload;
+import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
@@ -276,7 +277,7 @@ public final class UploadHandler {
   /// Sends CAR files to the daemon and returns their roots.
   private List<Added> importCars(
       Exchange exchange, InputStream body, AddOptions options, Upload upload) {
-    CarScanner cars = new CarScanner(body, contentType(exchange));
+    CarScanner cars = new CarScanner(body, contentType(exchange), PinStore.BATCH_MAX);
     List<String> errors = new ArrayList<>();
     Set<Cid> pinned = new LinkedHashSet<>();
     try {

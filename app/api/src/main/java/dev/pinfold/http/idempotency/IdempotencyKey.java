@@ -1,8 +1,8 @@
 package dev.pinfold.http.idempotency;
 
 import dev.pinfold.http.Exchange;
-import dev.pinfold.http.Failure;
-import dev.pinfold.http.FailureException;
+import dev.pinfold.http.error.Failure;
+import dev.pinfold.http.error.FailureException;
 import dev.pinfold.pins.Operation;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -35,7 +35,7 @@ record ListParameters(RequestQuery query, int limit, @Nullable RequestId behind)
 
   /// Parses a query. Unknown parameters are ignored unless they start with `meta`.
   /// @param owner the number of the calling owner
-  /// @throws dev.pinfold.http.FailureException 400, naming the invalid parameter
+  /// @throws dev.pinfold.http.error.FailureException 400, naming the invalid parameter
   static ListParameters read(Query parameters, int owner) {
     Reading reading = new Reading(parameters);
     RequestQuery query =

@@ -3,13 +3,13 @@ package dev.pinfold.http.pinning;
 import static dev.pinfold.http.Access.OPEN;
 import static dev.pinfold.http.Access.PIN;
 import static dev.pinfold.http.Access.READ;
-import static dev.pinfold.http.BodyLimit.NONE;
-import static dev.pinfold.http.BodyLimit.kib;
-import static dev.pinfold.http.BodyLimit.lines;
 import static dev.pinfold.http.ForwardingPolicy.FOLLOWER;
 import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.OPERATION;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
+import static dev.pinfold.http.limit.BodyLimit.NONE;
+import static dev.pinfold.http.limit.BodyLimit.kib;
+import static dev.pinfold.http.limit.BodyLimit.lines;
 import static dev.pinfold.http.pinning.Refusals.refusing;
 
 import dev.pinfold.base.ProblemException;
@@ -56,7 +56,7 @@ public final class PinningApi {
           "ipfs pin remote service add pinfold THIS-ADDRESS TOKEN",
           List.of("/openapi.yaml describes the API"));
 
-  /// The routes, for an API with [dev.pinfold.http.ErrorShape#pinningService].
+  /// The routes, for an API with [dev.pinfold.http.error.ErrorShape#pinningService].
   public static final Routes<PinningApi> ROUTES =
       new Routes<PinningApi>()
           .add("GET /", OPEN, RETRY, a -> GREETING.linking(a.console))

@@ -2,10 +2,10 @@ package dev.pinfold.http.pinning;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.http.ErrorShape;
-import dev.pinfold.http.Failure;
-import dev.pinfold.http.FailureException;
 import dev.pinfold.http.Handler;
+import dev.pinfold.http.error.ErrorShape;
+import dev.pinfold.http.error.Failure;
+import dev.pinfold.http.error.FailureException;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.model.Cid;
 import java.util.List;

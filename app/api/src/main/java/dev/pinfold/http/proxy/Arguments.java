@@ -1,8 +1,8 @@
 package dev.pinfold.http.proxy;
 
 import dev.pinfold.http.Exchange;
-import dev.pinfold.http.Failure;
 import dev.pinfold.http.Query;
+import dev.pinfold.http.error.Failure;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ final class Arguments {
     return otherwise;
   }
 
-  /// @throws dev.pinfold.http.FailureException 400 if the value is not a boolean
+  /// @throws dev.pinfold.http.error.FailureException 400 if the value is not a boolean
   static boolean flag(Query query, boolean otherwise, String... names) {
     String value = text(query, String.valueOf(otherwise), names);
     if (!TRUE.contains(value) && !FALSE.contains(value)) {

@@ -1,17 +1,17 @@
 package dev.pinfold.http.proxy;
 
 import dev.pinfold.http.Exchange;
-import dev.pinfold.http.Failure;
 import dev.pinfold.http.Handler;
 import dev.pinfold.http.ItemSink;
-import dev.pinfold.http.PassedAnswer;
 import dev.pinfold.http.Query;
 import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.cluster.ImportedRoot;
 import dev.pinfold.http.cluster.UploadHandler;
+import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.proxy.ProxiedDaemon.Answer;
+import dev.pinfold.http.transport.PassedAnswer;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.pins.service.Owner;

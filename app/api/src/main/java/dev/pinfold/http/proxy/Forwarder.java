@@ -1,10 +1,10 @@
 package dev.pinfold.http.proxy;
 
-import dev.pinfold.agent.http.Request;
+import dev.pinfold.content.http.Request;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Handler;
-import dev.pinfold.http.Header;
 import dev.pinfold.http.proxy.ProxiedDaemon.Answer;
+import dev.pinfold.http.transport.Header;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,12 +2,12 @@ package dev.pinfold.http.proxy;
 
 import static dev.pinfold.http.Access.ADMINISTER;
 import static dev.pinfold.http.Access.OPEN;
-import static dev.pinfold.http.BodyLimit.CONFIGURED;
-import static dev.pinfold.http.BodyLimit.NONE;
-import static dev.pinfold.http.BodyLimit.STREAM;
 import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.OPERATION;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
+import static dev.pinfold.http.limit.BodyLimit.CONFIGURED;
+import static dev.pinfold.http.limit.BodyLimit.NONE;
+import static dev.pinfold.http.limit.BodyLimit.STREAM;
 
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.ForwardingPolicy;

@@ -1,15 +1,15 @@
 package dev.pinfold.http.proxy;
 
-import dev.pinfold.agent.DaemonProblem;
-import dev.pinfold.agent.KuboTimeouts;
-import dev.pinfold.agent.http.Deadline;
-import dev.pinfold.agent.http.HttpEndpoint;
-import dev.pinfold.agent.http.Request;
-import dev.pinfold.agent.http.Response;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.http.Header;
-import dev.pinfold.http.PassedAnswer;
+import dev.pinfold.content.http.Deadline;
+import dev.pinfold.content.http.HttpEndpoint;
+import dev.pinfold.content.http.Request;
+import dev.pinfold.content.http.Response;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboTimeouts;
+import dev.pinfold.http.transport.Header;
+import dev.pinfold.http.transport.PassedAnswer;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

@@ -3,10 +3,10 @@ package dev.pinfold.http.proxy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.http.Exchange;
-import dev.pinfold.http.Failure;
 import dev.pinfold.http.ItemSink;
 import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.cluster.Collecting;
+import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonNumber;

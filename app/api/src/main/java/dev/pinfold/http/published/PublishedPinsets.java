@@ -1,7 +1,7 @@
 package dev.pinfold.http.published;
 
 import dev.pinfold.http.Exchange;
-import dev.pinfold.http.Failure;
+import dev.pinfold.http.error.Failure;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import java.time.Duration;

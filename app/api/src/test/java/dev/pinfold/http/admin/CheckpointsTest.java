@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.admin.parts.Checkpoints;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.http.Api;
-import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.http.Route;
 import dev.pinfold.http.auth.Authentication;
 import dev.pinfold.http.auth.Authenticator;
+import dev.pinfold.http.error.ErrorShape;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

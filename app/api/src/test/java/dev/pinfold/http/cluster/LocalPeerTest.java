@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.pinfold.http.FailureException;
+import dev.pinfold.http.error.FailureException;
 import dev.pinfold.pins.service.Peer;
 import java.nio.file.Path;
 import java.time.Instant;

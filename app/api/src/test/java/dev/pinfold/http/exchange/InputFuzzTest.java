@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.http.FailureException;
 import dev.pinfold.http.Query;
+import dev.pinfold.http.error.FailureException;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Rfc3339;

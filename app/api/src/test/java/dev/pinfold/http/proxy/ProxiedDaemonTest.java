@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.agent.http.Request;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.http.Request;
 import dev.pinfold.http.proxy.ProxiedDaemon.Answer;
 import dev.pinfold.systems.Kubo;
 import dev.pinfold.systems.Ports;

@@ -3,7 +3,6 @@ package dev.pinfold.http.proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinfold.http.Api;
-import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
@@ -12,6 +11,7 @@ import dev.pinfold.http.cluster.Multipart;
 import dev.pinfold.http.cluster.ServerIdentity;
 import dev.pinfold.http.cluster.TestCluster;
 import dev.pinfold.http.cluster.UploadHandler;
+import dev.pinfold.http.error.ErrorShape;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.model.Cid;

@@ -4,7 +4,7 @@ import dev.pinfold.backup.Moment;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.model.Rfc3339;
-import dev.pinfold.node.config.DurationText;
+import dev.pinfold.node.config.value.DurationText;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

@@ -13,7 +13,7 @@ import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.backup.DocumentArchive;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.DatabaseIdFile;

@@ -1,9 +1,9 @@
 package dev.pinfold.cli.client;
 
-import dev.pinfold.agent.http.Deadline;
-import dev.pinfold.agent.http.HttpEndpoint;
-import dev.pinfold.agent.http.Request;
-import dev.pinfold.agent.http.Response;
+import dev.pinfold.content.http.Deadline;
+import dev.pinfold.content.http.HttpEndpoint;
+import dev.pinfold.content.http.Request;
+import dev.pinfold.content.http.Response;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

@@ -3,13 +3,13 @@ package dev.pinfold.cli.client;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.agent.http.HttpEndpoint;
-import dev.pinfold.agent.http.Request;
-import dev.pinfold.agent.http.Response;
 import dev.pinfold.base.PathSegment;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Interruption;
 import dev.pinfold.cli.command.Json;
+import dev.pinfold.content.http.HttpEndpoint;
+import dev.pinfold.content.http.Request;
+import dev.pinfold.content.http.Response;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,12 +56,12 @@ public final class ApiClient {
   }
 
   /// Sends a request and streams the JSON documents of its response.
-  void lines(String method, String path, Consumer<JsonNode> each) {
+  public void lines(String method, String path, Consumer<JsonNode> each) {
     lines(method, path, Long.MAX_VALUE, each);
   }
 
   /// Streams at most `max` JSON documents of the response.
-  void lines(String method, String path, long max, Consumer<JsonNode> each) {
+  public void lines(String method, String path, long max, Consumer<JsonNode> each) {
     send(method, path, null, max, each);
   }
 
@@ -75,7 +75,7 @@ public final class ApiClient {
   }
 
   /// Sends a request and returns the body of a successful response.
-  InputStream open(String method, String path, @Nullable String body) {
+  public InputStream open(String method, String path, @Nullable String body) {
     HttpEndpoint endpoint = access.endpoint();
     try {
       Response response = call(endpoint, new Request(method, path).body(body == null ? "" : body));
@@ -137,7 +137,7 @@ public final class ApiClient {
   }
 
   /// Streams a request and its response, aborting on a shutdown request.
-  void exchange(
+  public void exchange(
       String method,
       String path,
       InputStream body,
@@ -160,7 +160,8 @@ public final class ApiClient {
   /// Streams a request body of the given type, and returns the JSON response.
   ///
   /// @throws IOException if the body cannot be read
-  JsonNode upload(String path, String contentType, InputStream body, Interruption interruption)
+  public JsonNode upload(
+      String path, String contentType, InputStream body, Interruption interruption)
       throws IOException {
     PartialBody partial = new PartialBody(body);
     Request request = new Request("POST", path).with("Content-Type", contentType).body(partial, -1);

@@ -1,10 +1,10 @@
 package dev.pinfold.cli.client;
 
-import dev.pinfold.agent.http.Response.TlsRequiredException;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.TlsFailure;
 import dev.pinfold.cli.command.NextStep;
+import dev.pinfold.content.http.Response.TlsRequiredException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;

@@ -2,14 +2,14 @@ package dev.pinfold.cli.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.agent.http.Deadline;
-import dev.pinfold.agent.http.HttpEndpoint;
-import dev.pinfold.agent.http.Request;
-import dev.pinfold.agent.http.Response;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.NextStep;
+import dev.pinfold.content.http.Deadline;
+import dev.pinfold.content.http.HttpEndpoint;
+import dev.pinfold.content.http.Request;
+import dev.pinfold.content.http.Response;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Mixin that limits the length of a list.
-final class ListOptions {
+public final class ListOptions {
 
   @Option(
       names = "--limit",
@@ -13,7 +13,7 @@ final class ListOptions {
       description = "Maximum number of results (default: all).")
   @Nullable Long limit;
 
-  long max(CommonOptions common) {
+  public long max(CommonOptions common) {
     Long given = limit;
     if (given != null && given < 1) {
       throw common.usage("--limit must be at least 1");

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Resolves a peer from its ID, its name, or a unique part of either.
 ///
 /// @param names the names of all peers, by their ids
-record PeerNames(Map<String, String> names) {
+public record PeerNames(Map<String, String> names) {
 
   /// The minimum length of a partial match. A shorter one could remove the wrong peer by accident.
   private static final int PART_MIN = 4;
@@ -24,7 +24,7 @@ record PeerNames(Map<String, String> names) {
   private static final int ID_MIN = 46;
 
   /// Loads the peers from the admin API.
-  static PeerNames of(ApiClient admin) {
+  public static PeerNames of(ApiClient admin) {
     Map<String, String> names = new LinkedHashMap<>();
     JsonNode found = admin.ask("GET", "/v1/peers", null);
     if (found != null) {
@@ -36,7 +36,7 @@ record PeerNames(Map<String, String> names) {
   }
 
   /// Loads the peers from the cluster API.
-  static PeerNames ofCluster(ApiClient cluster) {
+  public static PeerNames ofCluster(ApiClient cluster) {
     Map<String, String> names = new LinkedHashMap<>();
     cluster.lines(
         "GET",
@@ -46,7 +46,7 @@ record PeerNames(Map<String, String> names) {
   }
 
   /// Resolves a comma-separated list of peers to IDs. Returns null for a null list.
-  static @Nullable String ids(ApiClient cluster, @Nullable String list) {
+  public static @Nullable String ids(ApiClient cluster, @Nullable String list) {
     if (list == null) {
       return null;
     }
@@ -61,7 +61,7 @@ record PeerNames(Map<String, String> names) {
   /// Resolves a name, an ID or a part of either to the peer's ID.
   ///
   /// @throws ProblemException `peer_not_found`, `peer_ambiguous`
-  String id(String text) {
+  public String id(String text) {
     if (names.containsKey(text)) {
       return text;
     }
@@ -93,7 +93,7 @@ record PeerNames(Map<String, String> names) {
   }
 
   /// Formats a peer as its name, followed by its ID if that differs.
-  String shown(String id) {
+  public String shown(String id) {
     String name = names.getOrDefault(id, "");
     return name.isEmpty() || name.equals(id) ? id : name + " (" + id + ")";
   }

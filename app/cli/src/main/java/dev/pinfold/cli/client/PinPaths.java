@@ -9,12 +9,12 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /// Paths and queries of the cluster API.
-final class PinPaths {
+public final class PinPaths {
 
   private PinPaths() {}
 
   /// Returns the request path for a CID or for an IPFS path such as `/ipfs/CID/a`.
-  static String of(String cidOrPath) {
+  public static String of(String cidOrPath) {
     StringBuilder path = new StringBuilder("/pins");
     for (String segment : cidOrPath.split("/", -1)) {
       if (segment.equals(".") || segment.equals("..")) {
@@ -33,7 +33,7 @@ final class PinPaths {
   }
 
   /// Builds a query string from the non-null parameters. A collection repeats its parameter.
-  static String query(Map<String, @Nullable Object> parameters) {
+  public static String query(Map<String, @Nullable Object> parameters) {
     StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
     parameters.forEach(
         (name, value) -> {

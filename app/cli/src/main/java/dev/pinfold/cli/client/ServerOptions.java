@@ -11,8 +11,8 @@ import dev.pinfold.cli.command.RootCommand;
 import dev.pinfold.cli.command.TokenFile;
 import dev.pinfold.node.config.AdminConfig;
 import dev.pinfold.node.config.ClientProfile;
-import dev.pinfold.node.config.DurationText;
 import dev.pinfold.node.config.Endpoint;
+import dev.pinfold.node.config.value.DurationText;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -128,7 +128,7 @@ public final class ServerOptions {
   private record Choice(String address, @Nullable ClientProfile profile, String name) {}
 
   /// Returns a client for the cluster API.
-  ApiClient cluster() {
+  public ApiClient cluster() {
     Choice choice = choose(Api.CLUSTER, host, ClientProfile::host);
     String user = isGiven("--basic-auth") ? basicAuth : null;
     if (user == null && !isGiven("--credentials-file") && profile == null) {
@@ -184,7 +184,7 @@ public final class ServerOptions {
   }
 
   /// Returns the admin API address as the user wrote it.
-  String adminAddress() {
+  public String adminAddress() {
     return choose(Api.ADMIN, admin, ClientProfile::admin).address();
   }
 

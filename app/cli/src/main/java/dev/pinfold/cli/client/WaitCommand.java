@@ -1,12 +1,12 @@
 package dev.pinfold.cli.client;
 
-import dev.pinfold.agent.http.Response.TlsRequiredException;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.TlsFailure;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.NextStep;
+import dev.pinfold.content.http.Response.TlsRequiredException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

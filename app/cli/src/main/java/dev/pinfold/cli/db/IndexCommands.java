@@ -13,7 +13,7 @@ import dev.pinfold.documents.IndexOptions;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.query.IndexRule;
 import dev.pinfold.documents.value.Path;
-import dev.pinfold.node.config.DurationText;
+import dev.pinfold.node.config.value.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.TokenFile;
 import dev.pinfold.documents.Database;
 import dev.pinfold.mongo.MongoServer;
-import dev.pinfold.node.config.ListenAddress;
+import dev.pinfold.node.config.value.ListenAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

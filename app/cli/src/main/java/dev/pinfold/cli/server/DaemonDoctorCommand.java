@@ -1,11 +1,11 @@
 package dev.pinfold.cli.server;
 
-import dev.pinfold.agent.ApiSecret;
 import dev.pinfold.cli.command.Address;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.TokenFile;
+import dev.pinfold.content.kubo.ApiSecret;
 import dev.pinfold.node.doctor.Finding;
 import dev.pinfold.node.doctor.KuboCheck;
 import java.io.IOException;

@@ -1,7 +1,6 @@
 package dev.pinfold.cli.server;
 
-import dev.pinfold.agent.DaemonProblem;
-import dev.pinfold.agent.HttpCoordinator;
+import dev.pinfold.agent.protocol.HttpCoordinator;
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -10,6 +9,7 @@ import dev.pinfold.cli.command.Failures;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.PrivateFile;
 import dev.pinfold.cli.command.TokenFile;
+import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Tokens;
 import java.io.IOException;

@@ -1,9 +1,5 @@
 package dev.pinfold.cli.server;
 
-import dev.pinfold.agent.ApiSecret;
-import dev.pinfold.agent.DaemonProblem;
-import dev.pinfold.agent.KuboClient;
-import dev.pinfold.agent.KuboTimeouts;
 import dev.pinfold.agent.follow.Mirror;
 import dev.pinfold.agent.follow.RemotePinset;
 import dev.pinfold.base.Problem;
@@ -15,7 +11,11 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.TokenFile;
-import dev.pinfold.node.config.SizeText;
+import dev.pinfold.content.kubo.ApiSecret;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.KuboTimeouts;
+import dev.pinfold.node.config.value.SizeText;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

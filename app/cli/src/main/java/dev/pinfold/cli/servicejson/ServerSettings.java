@@ -1,8 +1,8 @@
 package dev.pinfold.cli.servicejson;
 
 import dev.pinfold.cli.command.Json;
-import dev.pinfold.node.config.DurationText;
-import dev.pinfold.node.config.ListenAddress;
+import dev.pinfold.node.config.value.DurationText;
+import dev.pinfold.node.config.value.ListenAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

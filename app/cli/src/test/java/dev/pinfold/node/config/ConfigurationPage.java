@@ -1,6 +1,7 @@
 package dev.pinfold.node.config;
 
 import dev.pinfold.cli.reference.Markdown;
+import dev.pinfold.node.config.value.Setting;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

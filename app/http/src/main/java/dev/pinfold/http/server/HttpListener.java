@@ -3,7 +3,7 @@ package dev.pinfold.http.server;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Api;
-import dev.pinfold.http.Failure;
+import dev.pinfold.http.error.Failure;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.Executors;

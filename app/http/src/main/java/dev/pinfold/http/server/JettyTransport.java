@@ -2,10 +2,10 @@ package dev.pinfold.http.server;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.http.Failure;
-import dev.pinfold.http.FailureException;
-import dev.pinfold.http.Header;
-import dev.pinfold.http.Transport;
+import dev.pinfold.http.error.Failure;
+import dev.pinfold.http.error.FailureException;
+import dev.pinfold.http.transport.Header;
+import dev.pinfold.http.transport.Transport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

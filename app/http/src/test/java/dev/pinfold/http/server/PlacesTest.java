@@ -3,13 +3,13 @@ package dev.pinfold.http.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinfold.http.Api;
-import dev.pinfold.http.ErrorShape;
-import dev.pinfold.http.RequestsInFlight;
 import dev.pinfold.http.Router;
 import dev.pinfold.http.TestRoutes;
 import dev.pinfold.http.auth.Authentication;
 import dev.pinfold.http.auth.Authenticator;
 import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.error.ErrorShape;
+import dev.pinfold.http.limit.RequestsInFlight;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;

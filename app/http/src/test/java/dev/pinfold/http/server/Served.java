@@ -1,11 +1,11 @@
 package dev.pinfold.http.server;
 
 import dev.pinfold.http.Api;
-import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.Handled;
 import dev.pinfold.http.TestRoutes;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.error.ErrorShape;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;

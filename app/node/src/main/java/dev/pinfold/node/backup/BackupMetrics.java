@@ -1,7 +1,7 @@
 package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
-import dev.pinfold.http.admin.Backups;
+import dev.pinfold.http.admin.parts.Backups;
 import dev.pinfold.node.metrics.ScrapeBuilder;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;

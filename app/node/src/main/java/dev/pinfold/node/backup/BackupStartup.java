@@ -7,7 +7,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.part.Part;

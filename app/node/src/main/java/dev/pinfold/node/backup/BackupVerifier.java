@@ -5,7 +5,7 @@ import dev.pinfold.backup.Archiver;
 import dev.pinfold.backup.Verification;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.http.admin.Backups;
+import dev.pinfold.http.admin.parts.Backups;
 import dev.pinfold.node.config.BackupConfig;
 import java.io.IOException;
 import java.time.Clock;

@@ -10,7 +10,7 @@ import dev.pinfold.cql.pins.Check;
 import dev.pinfold.cql.pins.CqlPinStore;
 import dev.pinfold.documents.Database;
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.UnfinishedRestore;

@@ -12,7 +12,7 @@ import dev.pinfold.documents.storage.StoreOptions;
 import dev.pinfold.documents.transaction.EngineOptions;
 import dev.pinfold.model.Pin;
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinImage;

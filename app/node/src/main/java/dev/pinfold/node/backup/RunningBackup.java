@@ -1,7 +1,7 @@
 package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
-import dev.pinfold.http.admin.Backups;
+import dev.pinfold.http.admin.parts.Backups;
 
 /// A backup that has started.
 interface RunningBackup extends Backups {

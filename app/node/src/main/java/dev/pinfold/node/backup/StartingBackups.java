@@ -1,6 +1,6 @@
 package dev.pinfold.node.backup;
 
-import dev.pinfold.http.admin.Backups;
+import dev.pinfold.http.admin.parts.Backups;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.part.Components.Component;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.node.config.value.Secret;
+import dev.pinfold.node.config.value.SecretFiles;
 import java.net.URI;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,9 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.node.config.value.Setting;
+import dev.pinfold.node.config.value.SettingGroup;
+import dev.pinfold.node.config.value.UnsuitableValueException;
+import dev.pinfold.node.config.value.ValueTypes;
 import dev.pinfold.volumes.spec.Grid;
 import java.net.URI;
 import java.nio.file.Path;

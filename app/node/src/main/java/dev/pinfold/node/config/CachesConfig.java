@@ -2,6 +2,13 @@ package dev.pinfold.node.config;
 
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.feeds.caches.RedisAddress;
+import dev.pinfold.node.config.value.SecretFile;
+import dev.pinfold.node.config.value.SecretFiles;
+import dev.pinfold.node.config.value.Setting;
+import dev.pinfold.node.config.value.StoreKind;
+import dev.pinfold.node.config.value.UnsuitableValueException;
+import dev.pinfold.node.config.value.ValueType;
+import dev.pinfold.node.config.value.ValueTypes;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,8 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.node.config.value.Secret;
+import dev.pinfold.node.config.value.SecretFiles;
+import dev.pinfold.node.config.value.Setting;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,11 @@
 package dev.pinfold.node.config;
 
 import dev.pinfold.base.ClosestName;
+import dev.pinfold.node.config.value.ConfigMistake;
+import dev.pinfold.node.config.value.ConfigValue;
+import dev.pinfold.node.config.value.Setting;
+import dev.pinfold.node.config.value.ValueType;
+import dev.pinfold.node.config.value.YamlText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,10 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.node.config.value.ConfigMistake;
+import dev.pinfold.node.config.value.ConfigValue;
+import dev.pinfold.node.config.value.Setting;
+import dev.pinfold.node.config.value.UnsuitableValueException;
+import dev.pinfold.node.config.value.YamlText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,7 +65,7 @@ final class ConfigReader {
     return set.contains(setting);
   }
 
-  /// Returns a value without secrets. Passwords are [Secret]s, which do not print their text.
+  /// Returns a value without secrets. Passwords are `Secret`s, which do not print their text.
   private static String shown(ConfigValue written, @Nullable Object value) {
     String text =
         written instanceof ConfigValue.Text(String plain, _) ? plain : String.valueOf(value);

@@ -1,5 +1,8 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.node.config.value.ConfigValue;
+import dev.pinfold.node.config.value.Setting;
+import dev.pinfold.node.config.value.YamlText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

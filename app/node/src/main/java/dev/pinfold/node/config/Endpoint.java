@@ -1,5 +1,6 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.node.config.value.ListenAddress;
 import org.jspecify.annotations.Nullable;
 
 /// The listener configuration of one API.

@@ -1,5 +1,7 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.node.config.value.ListenAddress;
+import dev.pinfold.node.config.value.Setting;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

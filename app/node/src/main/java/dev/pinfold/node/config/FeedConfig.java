@@ -1,6 +1,11 @@
 package dev.pinfold.node.config;
 
 import dev.pinfold.backup.targets.Bucket;
+import dev.pinfold.node.config.value.Secret;
+import dev.pinfold.node.config.value.SecretFile;
+import dev.pinfold.node.config.value.SecretFiles;
+import dev.pinfold.node.config.value.Setting;
+import dev.pinfold.node.config.value.ValueTypes;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,12 @@
 package dev.pinfold.node.config;
 
 import dev.pinfold.feeds.sources.OwnerChoice;
+import dev.pinfold.node.config.value.ConfigMistake;
+import dev.pinfold.node.config.value.Setting;
+import dev.pinfold.node.config.value.SettingGroup;
+import dev.pinfold.node.config.value.UnsuitableValueException;
+import dev.pinfold.node.config.value.ValueType;
+import dev.pinfold.node.config.value.ValueTypes;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

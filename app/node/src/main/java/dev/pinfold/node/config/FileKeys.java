@@ -1,6 +1,9 @@
 package dev.pinfold.node.config;
 
 import dev.pinfold.base.ClosestName;
+import dev.pinfold.node.config.value.ConfigMistake;
+import dev.pinfold.node.config.value.ConfigValue;
+import dev.pinfold.node.config.value.Setting;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,10 @@
 package dev.pinfold.node.config;
 
-import dev.pinfold.agent.ApiSecret;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.kubo.ApiSecret;
+import dev.pinfold.node.config.value.Secret;
+import dev.pinfold.node.config.value.SecretFiles;
+import dev.pinfold.node.config.value.UnsuitableValueException;
 import java.net.URI;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

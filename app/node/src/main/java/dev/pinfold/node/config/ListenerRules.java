@@ -1,5 +1,7 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.node.config.value.ListenAddress;
+import dev.pinfold.node.config.value.Setting;
 import java.util.List;
 
 /// Validates the listeners together: no unauthenticated API on the network, and no port used twice.

@@ -1,5 +1,7 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.node.config.value.LogFormat;
+import dev.pinfold.node.config.value.LogLevel;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,8 @@ package dev.pinfold.node.config;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.node.config.value.ListenAddress;
+import dev.pinfold.node.config.value.Setting;
 import dev.pinfold.replication.MemberOptions;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,6 +1,7 @@
 package dev.pinfold.node.config;
 
 import dev.pinfold.model.Priority;
+import dev.pinfold.node.config.value.Secret;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,7 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.node.config.value.ListenAddress;
+import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.replication.MemberOptions;
 import dev.pinfold.replication.link.MutualTls;
 import java.nio.file.Path;

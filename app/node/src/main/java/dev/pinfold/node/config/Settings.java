@@ -1,6 +1,14 @@
 package dev.pinfold.node.config;
 
 import dev.pinfold.model.Priority;
+import dev.pinfold.node.config.value.CredentialsType;
+import dev.pinfold.node.config.value.LogFormat;
+import dev.pinfold.node.config.value.LogLevel;
+import dev.pinfold.node.config.value.Secret;
+import dev.pinfold.node.config.value.Setting;
+import dev.pinfold.node.config.value.SettingGroup;
+import dev.pinfold.node.config.value.StoreKind;
+import dev.pinfold.node.config.value.ValueTypes;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

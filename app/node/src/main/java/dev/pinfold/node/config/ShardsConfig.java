@@ -3,6 +3,8 @@ package dev.pinfold.node.config;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.storage.StoreOptions;
 import dev.pinfold.documents.transaction.EngineOptions;
+import dev.pinfold.node.config.value.ListenAddress;
+import dev.pinfold.node.config.value.Setting;
 import dev.pinfold.replication.MemberOptions;
 import dev.pinfold.replication.link.MutualTls;
 import dev.pinfold.shards.NodeOptions;

@@ -1,5 +1,9 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.node.config.value.Setting;
+import dev.pinfold.node.config.value.SettingGroup;
+import dev.pinfold.node.config.value.ValueType;
+import dev.pinfold.node.config.value.ValueTypes;
 import dev.pinfold.replication.MemberOptions;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.node.config.value.Setting;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

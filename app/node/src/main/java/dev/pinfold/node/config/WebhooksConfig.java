@@ -1,6 +1,9 @@
 package dev.pinfold.node.config;
 
 import dev.pinfold.feeds.webhooks.DeliveryPolicy;
+import dev.pinfold.node.config.value.Network;
+import dev.pinfold.node.config.value.Setting;
+import dev.pinfold.node.config.value.ValueTypes;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

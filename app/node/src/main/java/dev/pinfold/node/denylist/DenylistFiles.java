@@ -2,7 +2,7 @@ package dev.pinfold.node.denylist;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.http.admin.Denylist;
+import dev.pinfold.http.admin.parts.Denylist;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.service.ContentFilter;
 import java.nio.file.Path;

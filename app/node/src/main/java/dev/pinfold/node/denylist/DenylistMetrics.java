@@ -1,6 +1,6 @@
 package dev.pinfold.node.denylist;
 
-import dev.pinfold.http.admin.Denylist;
+import dev.pinfold.http.admin.parts.Denylist;
 import dev.pinfold.node.metrics.ScrapeBuilder;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;

@@ -2,9 +2,9 @@ package dev.pinfold.node.doctor;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.node.config.ConfigMistake;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.PrivateFiles;
+import dev.pinfold.node.config.value.ConfigMistake;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -1,15 +1,15 @@
 package dev.pinfold.node.doctor;
 
-import dev.pinfold.agent.http.Deadline;
-import dev.pinfold.agent.http.HttpEndpoint;
-import dev.pinfold.agent.http.Request;
-import dev.pinfold.agent.http.Response;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.PemContext;
+import dev.pinfold.content.http.Deadline;
+import dev.pinfold.content.http.HttpEndpoint;
+import dev.pinfold.content.http.Request;
+import dev.pinfold.content.http.Response;
 import dev.pinfold.node.config.Endpoint;
-import dev.pinfold.node.config.ListenAddress;
-import dev.pinfold.node.config.Secret;
 import dev.pinfold.node.config.TlsConfig;
+import dev.pinfold.node.config.value.ListenAddress;
+import dev.pinfold.node.config.value.Secret;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;

@@ -1,9 +1,9 @@
 package dev.pinfold.node.doctor;
 
-import dev.pinfold.agent.DaemonProblem;
-import dev.pinfold.agent.KuboClient;
-import dev.pinfold.agent.KuboTimeouts;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.KuboTimeouts;
 import dev.pinfold.node.config.IpfsConfig;
 import java.io.IOException;
 import java.net.URI;

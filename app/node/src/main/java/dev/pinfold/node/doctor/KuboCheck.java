@@ -1,10 +1,10 @@
 package dev.pinfold.node.doctor;
 
-import dev.pinfold.agent.DaemonProblem;
-import dev.pinfold.agent.KuboClient;
-import dev.pinfold.agent.KuboSettings;
-import dev.pinfold.agent.KuboTimeouts;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.KuboSettings;
+import dev.pinfold.content.kubo.KuboTimeouts;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonLimits;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.node.config.AdminConfig;
-import dev.pinfold.node.config.Secret;
+import dev.pinfold.node.config.value.Secret;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.pinfold.node.feeds;
 
 import dev.pinfold.feeds.carrier.Feed;
 import dev.pinfold.feeds.carrier.FeedStatus;
-import dev.pinfold.http.admin.Feeds;
+import dev.pinfold.http.admin.parts.Feeds;
 import dev.pinfold.node.metrics.ScrapeBuilder;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;

@@ -3,7 +3,7 @@ package dev.pinfold.node.feeds;
 import dev.pinfold.feeds.carrier.Feed;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.Alert;
-import dev.pinfold.http.admin.FeedsResource;
+import dev.pinfold.http.admin.parts.FeedsResource;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.node.config.FeedConfig;
 import dev.pinfold.node.config.NodeConfig;

@@ -8,8 +8,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import dev.pinfold.node.config.LogConfig;
-import dev.pinfold.node.config.LogFormat;
-import dev.pinfold.node.config.LogLevel;
+import dev.pinfold.node.config.value.LogFormat;
+import dev.pinfold.node.config.value.LogLevel;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 

@@ -5,8 +5,8 @@ import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import dev.pinfold.node.config.LogConfig;
-import dev.pinfold.node.config.LogFormat;
-import dev.pinfold.node.config.LogLevel;
+import dev.pinfold.node.config.value.LogFormat;
+import dev.pinfold.node.config.value.LogLevel;
 
 /// Configures logging until the configuration has been read. Logback's default would write
 /// everything to standard output, which is reserved for command output.

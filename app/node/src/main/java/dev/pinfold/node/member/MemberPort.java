@@ -2,7 +2,7 @@ package dev.pinfold.node.member;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.http.admin.Membership;
+import dev.pinfold.http.admin.parts.Membership;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.node.config.MemberAddress;

@@ -2,8 +2,8 @@ package dev.pinfold.node.member;
 
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.Alert;
-import dev.pinfold.http.admin.ClusterResource;
-import dev.pinfold.http.admin.Membership;
+import dev.pinfold.http.admin.parts.ClusterResource;
+import dev.pinfold.http.admin.parts.Membership;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.ReplicatedConfig;

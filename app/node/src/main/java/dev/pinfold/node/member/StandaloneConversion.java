@@ -4,7 +4,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Replica;
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.replication.Survivor;

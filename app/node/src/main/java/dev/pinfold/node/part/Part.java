@@ -3,7 +3,7 @@ package dev.pinfold.node.part;
 import dev.pinfold.http.Router;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.Alert;
-import dev.pinfold.http.admin.Audit;
+import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.doctor.PartCheck;
 import dev.pinfold.node.documents.DocumentStore;

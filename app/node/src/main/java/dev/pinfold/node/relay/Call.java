@@ -1,7 +1,7 @@
 package dev.pinfold.node.relay;
 
 import dev.pinfold.http.Api;
-import dev.pinfold.http.Transport;
+import dev.pinfold.http.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
 /// A request that this member has received.

@@ -1,9 +1,9 @@
 package dev.pinfold.node.relay;
 
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.http.Failure;
-import dev.pinfold.http.Header;
-import dev.pinfold.http.Transport;
+import dev.pinfold.http.error.Failure;
+import dev.pinfold.http.transport.Header;
+import dev.pinfold.http.transport.Transport;
 import dev.pinfold.replication.link.Link;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package dev.pinfold.node.relay;
 
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.http.Failure;
-import dev.pinfold.http.FailureException;
-import dev.pinfold.http.Header;
-import dev.pinfold.http.Transport;
+import dev.pinfold.http.error.Failure;
+import dev.pinfold.http.error.FailureException;
+import dev.pinfold.http.transport.Header;
+import dev.pinfold.http.transport.Transport;
 import dev.pinfold.replication.Member;
 import dev.pinfold.replication.link.Link;
 import java.nio.ByteBuffer;

@@ -25,7 +25,7 @@ record Frame(byte[] bytes) {
 
   // In both directions.
 
-  /// A [dev.pinfold.http.Failure]: the body cannot be read or the request is rejected.
+  /// A [dev.pinfold.http.error.Failure]: the body cannot be read or the request is rejected.
   static final byte FAILED = 'F';
 
   /// A chunk of the request or response body.

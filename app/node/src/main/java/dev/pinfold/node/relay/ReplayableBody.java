@@ -1,6 +1,6 @@
 package dev.pinfold.node.relay;
 
-import dev.pinfold.http.Transport;
+import dev.pinfold.http.transport.Transport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,17 +1,17 @@
 package dev.pinfold.node.role;
 
 import dev.pinfold.http.Api;
-import dev.pinfold.http.OwnerRateLimit;
 import dev.pinfold.http.Route;
 import dev.pinfold.http.Router;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.AdminApi;
-import dev.pinfold.http.admin.UploadsResource;
+import dev.pinfold.http.admin.pins.UploadsResource;
 import dev.pinfold.http.cluster.ClusterApi;
 import dev.pinfold.http.cluster.Collecting;
 import dev.pinfold.http.cluster.ServerIdentity;
 import dev.pinfold.http.cluster.UploadHandler;
 import dev.pinfold.http.cluster.Uploads;
+import dev.pinfold.http.limit.OwnerRateLimit;
 import dev.pinfold.http.pinning.PinningApi;
 import dev.pinfold.http.proxy.IpfsProxy;
 import dev.pinfold.http.proxy.ProxiedDaemon;

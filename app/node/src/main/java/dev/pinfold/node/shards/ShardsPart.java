@@ -2,10 +2,10 @@ package dev.pinfold.node.shards;
 
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.Alert;
-import dev.pinfold.http.admin.ShardsResource;
+import dev.pinfold.http.admin.parts.ShardsResource;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.ShardsConfig;
-import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.doctor.CertificateCheck;
 import dev.pinfold.node.doctor.Finding;
 import dev.pinfold.node.doctor.RunningServer;

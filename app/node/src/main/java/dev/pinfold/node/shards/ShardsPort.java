@@ -1,6 +1,6 @@
 package dev.pinfold.node.shards;
 
-import dev.pinfold.http.admin.Shards;
+import dev.pinfold.http.admin.parts.Shards;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.shards.ShardNode;
 import dev.pinfold.shards.map.Copy;

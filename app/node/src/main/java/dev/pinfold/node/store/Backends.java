@@ -17,7 +17,7 @@ import dev.pinfold.documents.storage.LoadDirectory;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.CqlStoreConfig;
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.pins.documents.DocumentPinStore;

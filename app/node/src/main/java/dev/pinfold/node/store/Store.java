@@ -2,8 +2,8 @@ package dev.pinfold.node.store;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.documents.Database;
-import dev.pinfold.http.OwnerRateLimit;
 import dev.pinfold.http.admin.Alert;
+import dev.pinfold.http.limit.OwnerRateLimit;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.metrics.MeteredPinStore;

@@ -5,7 +5,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
 import dev.pinfold.documents.Database;
-import dev.pinfold.http.admin.Checkpoints;
+import dev.pinfold.http.admin.parts.Checkpoints;
 import dev.pinfold.volumes.checkpoint.Catalogue;
 import dev.pinfold.volumes.checkpoint.Checkpoint;
 import dev.pinfold.volumes.checkpoint.Pruning;

@@ -1,7 +1,7 @@
 package dev.pinfold.node.volume;
 
 import dev.pinfold.http.Routes;
-import dev.pinfold.http.admin.VolumesResource;
+import dev.pinfold.http.admin.parts.VolumesResource;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.doctor.Finding;
 import dev.pinfold.node.doctor.RunningServer;

@@ -1,9 +1,9 @@
 package dev.pinfold.node.webhooks;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.pinfold.agent.http.Response;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.http.Response;
 import dev.pinfold.feeds.webhooks.Transport;
 import java.io.IOException;
 import java.net.ConnectException;

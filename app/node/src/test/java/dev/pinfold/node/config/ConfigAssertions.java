@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.node.config.value.ConfigMistake;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -17,6 +17,8 @@ import dev.pinfold.cql.session.Patience;
 import dev.pinfold.cql.session.SerialConsistency;
 import dev.pinfold.cql.session.Slowness;
 import dev.pinfold.cql.session.TlsTrust;
+import dev.pinfold.node.config.value.LogLevel;
+import dev.pinfold.node.config.value.StoreKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,6 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.node.config.value.ListenAddress;
+import dev.pinfold.node.config.value.LogFormat;
+import dev.pinfold.node.config.value.LogLevel;
+import dev.pinfold.node.config.value.Secret;
+import dev.pinfold.node.config.value.Setting;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.http.admin.Denylist;
+import dev.pinfold.http.admin.parts.Denylist;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import java.io.IOException;

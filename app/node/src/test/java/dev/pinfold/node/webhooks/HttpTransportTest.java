@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpsServer;
 import dev.pinfold.base.tls.Authority;
 import dev.pinfold.base.tls.PemContext;
 import dev.pinfold.feeds.webhooks.Transport.Response;
-import dev.pinfold.node.config.Network;
+import dev.pinfold.node.config.value.Network;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

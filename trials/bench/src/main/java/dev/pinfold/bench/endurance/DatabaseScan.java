@@ -1,7 +1,7 @@
 package dev.pinfold.bench.endurance;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.bench.served.Client;
+import dev.pinfold.bench.served.harness.Client;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.IndexCursor;

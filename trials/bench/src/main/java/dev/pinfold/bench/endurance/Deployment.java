@@ -1,10 +1,10 @@
 package dev.pinfold.bench.endurance;
 
-import dev.pinfold.bench.served.PinSets;
-import dev.pinfold.bench.served.Plan;
-import dev.pinfold.bench.served.RawHttp;
-import dev.pinfold.bench.served.Scrape;
-import dev.pinfold.bench.served.ServerProcess;
+import dev.pinfold.bench.served.harness.PinSets;
+import dev.pinfold.bench.served.harness.Plan;
+import dev.pinfold.bench.served.harness.RawHttp;
+import dev.pinfold.bench.served.harness.Scrape;
+import dev.pinfold.bench.served.harness.ServerProcess;
 import dev.pinfold.feeds.carrier.Feed;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.pinfold.bench.endurance;
 
 import dev.pinfold.bench.Crew;
 import dev.pinfold.bench.endurance.Workload.Kind;
-import dev.pinfold.bench.served.Schedule;
+import dev.pinfold.bench.served.harness.Schedule;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;

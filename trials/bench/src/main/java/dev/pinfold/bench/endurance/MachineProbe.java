@@ -1,6 +1,6 @@
 package dev.pinfold.bench.endurance;
 
-import dev.pinfold.bench.served.Schedule;
+import dev.pinfold.bench.served.harness.Schedule;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package dev.pinfold.bench.endurance;
 
-import dev.pinfold.bench.served.Plan;
+import dev.pinfold.bench.served.harness.Plan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

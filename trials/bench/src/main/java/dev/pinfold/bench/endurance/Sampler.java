@@ -2,9 +2,9 @@ package dev.pinfold.bench.endurance;
 
 import dev.pinfold.bench.Conditions;
 import dev.pinfold.bench.endurance.Workload.Kind;
-import dev.pinfold.bench.served.PinSets;
-import dev.pinfold.bench.served.Scrape;
-import dev.pinfold.bench.served.ServerProcess;
+import dev.pinfold.bench.served.harness.PinSets;
+import dev.pinfold.bench.served.harness.Scrape;
+import dev.pinfold.bench.served.harness.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

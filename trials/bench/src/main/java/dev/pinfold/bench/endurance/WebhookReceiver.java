@@ -3,7 +3,7 @@ package dev.pinfold.bench.endurance;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.pinfold.bench.served.Client;
+import dev.pinfold.bench.served.harness.Client;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,7 +2,10 @@ package dev.pinfold.bench.served;
 
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
-import dev.pinfold.bench.served.Plan.Part;
+import dev.pinfold.bench.served.harness.PinSets;
+import dev.pinfold.bench.served.harness.Plan;
+import dev.pinfold.bench.served.harness.Plan.Part;
+import dev.pinfold.bench.served.harness.ServerProcess;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import java.io.IOException;

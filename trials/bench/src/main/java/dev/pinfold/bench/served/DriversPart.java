@@ -7,6 +7,8 @@ import de.bwaldvogel.mongo.MongoVersion;
 import de.bwaldvogel.mongo.backend.memory.MemoryBackend;
 import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
+import dev.pinfold.bench.served.harness.PinSets;
+import dev.pinfold.bench.served.harness.Plan;
 import dev.pinfold.documents.Database;
 import dev.pinfold.mongo.MongoServer;
 import dev.pinfold.systems.SystemProcess;

@@ -2,6 +2,8 @@ package dev.pinfold.bench.served;
 
 import dev.pinfold.bench.Crew;
 import dev.pinfold.bench.PinLines;
+import dev.pinfold.bench.served.harness.RawHttp;
+import dev.pinfold.bench.served.harness.ServerProcess;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

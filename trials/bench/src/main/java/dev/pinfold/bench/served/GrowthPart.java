@@ -2,7 +2,11 @@ package dev.pinfold.bench.served;
 
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
-import dev.pinfold.bench.served.Plan.Part;
+import dev.pinfold.bench.served.harness.PinSets;
+import dev.pinfold.bench.served.harness.Plan;
+import dev.pinfold.bench.served.harness.Plan.Part;
+import dev.pinfold.bench.served.harness.RawHttp;
+import dev.pinfold.bench.served.harness.ServerProcess;
 import dev.pinfold.systems.GrowingInput;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,6 +3,8 @@ package dev.pinfold.bench.served;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.bench.served.harness.RawHttp;
+import dev.pinfold.bench.served.harness.ServerProcess;
 import dev.pinfold.systems.Kubo;
 import java.io.File;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package dev.pinfold.bench.served;
 
 import dev.pinfold.bench.PinLines;
+import dev.pinfold.bench.served.harness.RawHttp;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

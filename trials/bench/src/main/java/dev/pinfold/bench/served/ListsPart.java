@@ -2,7 +2,12 @@ package dev.pinfold.bench.served;
 
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
-import dev.pinfold.bench.served.Plan.Part;
+import dev.pinfold.bench.served.harness.HeapWatch;
+import dev.pinfold.bench.served.harness.OpenLoop;
+import dev.pinfold.bench.served.harness.PinSets;
+import dev.pinfold.bench.served.harness.Plan;
+import dev.pinfold.bench.served.harness.Plan.Part;
+import dev.pinfold.bench.served.harness.ServerProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

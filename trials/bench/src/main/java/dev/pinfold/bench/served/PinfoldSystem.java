@@ -1,5 +1,7 @@
 package dev.pinfold.bench.served;
 
+import dev.pinfold.bench.served.harness.Plan;
+import dev.pinfold.bench.served.harness.ServerProcess;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,7 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
-import dev.pinfold.bench.served.Plan.Part;
+import dev.pinfold.bench.served.harness.LocalContent;
+import dev.pinfold.bench.served.harness.PinSets;
+import dev.pinfold.bench.served.harness.Plan;
+import dev.pinfold.bench.served.harness.Plan.Part;
+import dev.pinfold.bench.served.harness.RawHttp;
+import dev.pinfold.bench.served.harness.ServerProcess;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.systems.Kubo;

@@ -1,6 +1,12 @@
 package dev.pinfold.bench.served;
 
 import dev.pinfold.bench.Report;
+import dev.pinfold.bench.served.harness.OpenLoop;
+import dev.pinfold.bench.served.harness.PinSets;
+import dev.pinfold.bench.served.harness.Plan;
+import dev.pinfold.bench.served.harness.RawHttp;
+import dev.pinfold.bench.served.harness.ServerProcess;
+import dev.pinfold.bench.served.harness.SimulatedPeers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

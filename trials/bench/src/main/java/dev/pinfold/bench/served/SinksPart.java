@@ -3,6 +3,8 @@ package dev.pinfold.bench.served;
 import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
+import dev.pinfold.bench.served.harness.PinSets;
+import dev.pinfold.bench.served.harness.Plan;
 import dev.pinfold.documents.Database;
 import dev.pinfold.feeds.Batch;
 import dev.pinfold.feeds.Copy;

@@ -1,7 +1,13 @@
 package dev.pinfold.bench.served;
 
 import dev.pinfold.bench.Report;
-import dev.pinfold.bench.served.Plan.Part;
+import dev.pinfold.bench.served.harness.OpenLoop;
+import dev.pinfold.bench.served.harness.PinSets;
+import dev.pinfold.bench.served.harness.Plan;
+import dev.pinfold.bench.served.harness.Plan.Part;
+import dev.pinfold.bench.served.harness.Posts;
+import dev.pinfold.bench.served.harness.ServerProcess;
+import dev.pinfold.bench.served.harness.SimulatedPeers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

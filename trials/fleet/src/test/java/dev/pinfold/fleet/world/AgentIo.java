@@ -1,8 +1,8 @@
 package dev.pinfold.fleet.world;
 
-import dev.pinfold.agent.http.Deadline;
-import dev.pinfold.agent.http.Request;
-import dev.pinfold.agent.http.Response;
+import dev.pinfold.content.http.Deadline;
+import dev.pinfold.content.http.Request;
+import dev.pinfold.content.http.Response;
 import dev.pinfold.fleet.runtime.Patch;
 import dev.pinfold.fleet.runtime.Pipe;
 import dev.pinfold.fleet.runtime.SimulatedProcess;
@@ -20,10 +20,10 @@ import java.util.function.Consumer;
 public final class AgentIo {
   public static final List<Patch> PATCHES =
       List.of(
-          Patch.delegate("agent.http.HttpEndpoint", "send", AgentIo.class, "base"),
-          Patch.delegate("agent.DiskSync", "flush", AgentIo.class),
+          Patch.delegate("content.http.HttpEndpoint", "send", AgentIo.class, "base"),
+          Patch.delegate("agent.verify.DiskSync", "flush", AgentIo.class),
           // The model has no block cache.
-          Patch.skip("agent.KuboBlocks", "evictCachedKeys"));
+          Patch.skip("content.kubo.KuboBlocks", "evictCachedKeys"));
 
   private static final MethodHandle RESPONSE = responseConstructor();
 

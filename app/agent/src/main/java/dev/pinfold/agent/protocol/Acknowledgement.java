@@ -1,0 +1,56 @@
+package dev.pinfold.agent.protocol;
+
+import org.jspecify.annotations.Nullable;
+
+/// The reported state of a work item.
+///
+/// @param epoch the epoch of the work item
+/// @param error the reason for [State#FAILED], or the progress for [State#PINNING]; otherwise null
+/// @param sizeBytes the size of the pinned DAG, including linked blocks; null if unknown
+public record Acknowledgement(
+    String cid, long epoch, State state, @Nullable String error, @Nullable Long sizeBytes) {
+
+  public static Acknowledgement of(WorkItem item, State state, @Nullable String error) {
+    return new Acknowledgement(item.cid(), item.epoch(), state, error, null);
+  }
+
+  /// The state of the work.
+  public enum State {
+    /// The pin is in progress. Repeating this state extends the lease.
+    PINNING,
+    PINNED,
+    /// The pin or unpin failed. The server decides whether and when to retry it.
+    FAILED,
+    /// The unpin is in progress. Repeating this state extends the lease.
+    UNPINNING,
+    UNPINNED;
+
+    /// Returns whether this is a final state.
+    public boolean ended() {
+      return switch (this) {
+        case PINNING, UNPINNING -> false;
+        case PINNED, FAILED, UNPINNED -> true;
+      };
+    }
+  }
+
+  /// The action that the peer should take for a CID after a stale acknowledgement.
+  public enum Now {
+    NOTHING,
+    PIN,
+    UNPIN
+  }
+
+  /// The server's response to an acknowledgement.
+  public sealed interface Answer {
+    /// The state was recorded, now or earlier.
+    record Accepted(String cid) implements Answer {}
+
+    /// The epoch is out of date, so nothing was recorded. The required action is also in the peer's
+    /// queue, so ignoring this response only delays it.
+    ///
+    /// @param epoch the current epoch of the CID at this peer
+    /// @param recursive whether to pin recursively, if the action is a pin
+    record Stale(String cid, Now now, long epoch, boolean recursive) implements Answer {}
+  }
+}

@@ -1,0 +1,21 @@
+package dev.pinfold.agent.protocol;
+
+/// A difference between the daemon's pins and the placements.
+///
+/// @param held true if the daemon has a pin whose placement is missing or failed; false if the
+///     daemon lacks a pin whose placement is pinned
+public record Drift(String cid, boolean held) {
+
+  /// The action that the server took.
+  public enum Action {
+    /// The server queued a pin for a missing CID, or an unpin for an unwanted one.
+    QUEUED,
+    /// The placement now matches the daemon, or has changed since the page was read.
+    SETTLED,
+    /// The server does not manage this pin and leaves it in place.
+    IGNORED
+  }
+
+  /// The server's response to a reported difference.
+  public record Answer(String cid, Action action) {}
+}

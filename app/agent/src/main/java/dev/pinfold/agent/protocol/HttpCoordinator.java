@@ -1,0 +1,352 @@
+package dev.pinfold.agent.protocol;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.pinfold.base.PathSegment;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.Problem.Kind;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.tls.TlsFailure;
+import dev.pinfold.content.http.Deadline;
+import dev.pinfold.content.http.HttpEndpoint;
+import dev.pinfold.content.http.HttpStatus;
+import dev.pinfold.content.http.JsonLines;
+import dev.pinfold.content.http.Request;
+import dev.pinfold.content.http.Response;
+import dev.pinfold.model.PinDigests;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/// A [Coordinator] that calls the server's admin API as described in `PROTOCOL.md`. Thread-safe; an
+/// interrupt cancels a call.
+///
+/// Calls fail with `server_unreachable`, `server_timeout`, `server_refused` for a request that can
+/// never succeed, `server_failed` for any other error response, or `server_answer_invalid` for a
+/// response that violates the protocol.
+public final class HttpCoordinator implements Coordinator, AutoCloseable {
+
+  private static final int LINE_BYTES_MAX = 1 << 16;
+  private static final int HEARTBEAT_BYTES_MAX = 8 << 20;
+  private static final int ERROR_BYTES_MAX = 4096;
+
+  private interface Reader<T> {
+    T read(InputStream body) throws IOException;
+  }
+
+  private interface LineReader<T> {
+    T read(JsonNode line) throws IOException;
+  }
+
+  private final ServerFailover servers;
+  private final @Nullable String token;
+  private final Duration timeout;
+
+  /// Older servers reject the `per_group` parameter.
+  private volatile boolean fairQueues;
+
+  /// @param base the URL of the admin API, for example `https://pins.example.org/admin`
+  /// @param token the bearer token, if the server requires one
+  /// @param timeout the timeout of a call, in addition to any long-poll time
+  public HttpCoordinator(URI base, @Nullable String token, Duration timeout) {
+    this(base, token, timeout, null);
+  }
+
+  /// Creates a client for a server whose certificate is signed by a private CA.
+  ///
+  /// @param tls the TLS context; null to use the JVM's trust store
+  public HttpCoordinator(
+      URI base, @Nullable String token, Duration timeout, @Nullable SSLContext tls) {
+    this(List.of(base), token, timeout, tls);
+  }
+
+  /// Creates a client for several servers that share a store. It fails over when the current server
+  /// is not ready.
+  public HttpCoordinator(
+      List<URI> bases, @Nullable String token, Duration timeout, @Nullable SSLContext tls) {
+    this.token = token;
+    this.timeout = timeout;
+    this.servers =
+        new ServerFailover(
+            bases, base -> new HttpEndpoint(base, timeout, tls, HttpEndpoint.Option.SYSTEM_PROXY));
+  }
+
+  /// Registers a new peer's token. This client must have a join token.
+  public void enroll(String peer, String peerToken) {
+    send(
+        request("POST", peer, "/enrollment")
+            .with("Content-Type", "application/json")
+            .body(JsonNodeFactory.instance.objectNode().put("token", peerToken).toString()),
+        timeout,
+        _ -> true);
+  }
+
+  @Override
+  public Heartbeat.Answer heartbeat(Heartbeat heartbeat) {
+    Request request =
+        request("PUT", heartbeat.peer(), "")
+            .with("Content-Type", "application/json")
+            .body(Wire.encode(heartbeat).toString());
+    return send(
+        request,
+        timeout,
+        body -> {
+          JsonNode answer = JsonLines.object(body, HEARTBEAT_BYTES_MAX);
+          fairQueues = answer.path("protocol").asInt(1) >= 2;
+          return Wire.heartbeatAnswer(answer);
+        });
+  }
+
+  @Override
+  public List<WorkItem> work(String peer, int max, Duration wait) {
+    return work(peer, max, "", wait);
+  }
+
+  @Override
+  public List<WorkItem> work(String peer, int max, int perGroup, Duration wait) {
+    return work(peer, max, fairQueues ? "&per_group=" + perGroup : "", wait);
+  }
+
+  private List<WorkItem> work(String peer, int max, String options, Duration wait) {
+    String query = "/work?max=" + max + "&wait_ms=" + wait.toMillis() + options;
+    return send(
+        request("GET", peer, query), timeout.plus(wait), body -> lines(body, max, Wire::workItem));
+  }
+
+  @Override
+  public List<Acknowledgement.Answer> acknowledge(
+      String peer, List<Acknowledgement> acknowledgements) {
+    return send(
+        post(peer, "/acks", acknowledgements, Wire::encode),
+        timeout,
+        body -> answers(body, acknowledgements.size(), Wire::acknowledgementAnswer));
+  }
+
+  @Override
+  public @Nullable Digests digests(String peer) {
+    try {
+      Digests digests =
+          send(
+              request("GET", peer, "/digests"),
+              timeout,
+              body -> Wire.digests(JsonLines.object(body, LINE_BYTES_MAX)));
+      // A custom store may keep no digests.
+      return digests.sums().size() == PinDigests.BUCKETS ? digests : null;
+    } catch (ProblemException e) {
+      // Older servers lack the route.
+      if (e.problem().kind() == Kind.NOT_FOUND) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public Placement.Page placements(String peer, BitSet buckets, @Nullable String after, int max) {
+    if (buckets.cardinality() < PinDigests.BUCKETS) {
+      String list = buckets.stream().mapToObj(Integer::toString).collect(Collectors.joining(","));
+      try {
+        return placements(peer, "&buckets=" + list, after, max);
+      } catch (ProblemException e) {
+        // During a rolling upgrade, an older server may receive the request and reject the filter.
+        if (e.problem().kind() != Kind.INVALID) {
+          throw e;
+        }
+      }
+    }
+    return placements(peer, after, max);
+  }
+
+  @Override
+  public Placement.Page placements(String peer, @Nullable String after, int max) {
+    return placements(peer, "", after, max);
+  }
+
+  private Placement.Page placements(String peer, String filter, @Nullable String after, int max) {
+    String query =
+        "/placements?max="
+            + max
+            + filter
+            + (after == null ? "" : "&after=" + URLEncoder.encode(after, StandardCharsets.UTF_8));
+    return send(request("GET", peer, query), timeout, body -> page(body, max));
+  }
+
+  private static Placement.Page page(InputStream body, int max) throws IOException {
+    JsonLines lines = new JsonLines(body, LINE_BYTES_MAX);
+    List<Placement> placements = new ArrayList<>();
+    for (JsonNode line = lines.next(); line != null; line = lines.next()) {
+      if (line.has("next")) {
+        return new Placement.Page(placements, Wire.optionalText(line, "next"));
+      }
+      if (placements.size() == max) {
+        throw new JsonLines.BadAnswerException("the response has more placements than requested");
+      }
+      placements.add(Wire.placement(line));
+    }
+    throw new JsonLines.BadAnswerException("the response is truncated");
+  }
+
+  @Override
+  public List<Drift.Answer> drift(String peer, List<Drift> drift) {
+    return send(
+        post(peer, "/drift", drift, Wire::encode),
+        timeout,
+        body -> answers(body, drift.size(), Wire::driftAnswer));
+  }
+
+  @Override
+  public @Nullable ScrubState scrub(String peer, @Nullable ScrubState report) {
+    Request request =
+        report == null
+            ? request("GET", peer, "/scrub")
+            : request("PUT", peer, "/scrub")
+                .with("Content-Type", "application/json")
+                .body(Wire.encode(report).toString());
+    try {
+      return send(
+          request, timeout, body -> Wire.scrubState(JsonLines.object(body, HEARTBEAT_BYTES_MAX)));
+    } catch (ProblemException e) {
+      // Older servers lack the route.
+      if (report == null && e.problem().kind() == Kind.NOT_FOUND) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  private <T> Request post(String peer, String rest, List<T> items, Function<T, JsonNode> encode) {
+    StringBuilder body = new StringBuilder();
+    for (T item : items) {
+      body.append(encode.apply(item)).append('\n');
+    }
+    return request("POST", peer, rest)
+        .with("Content-Type", "application/x-ndjson")
+        .body(body.toString());
+  }
+
+  private static <T> List<T> lines(InputStream body, int max, LineReader<T> reader)
+      throws IOException {
+    JsonLines lines = new JsonLines(body, LINE_BYTES_MAX);
+    List<T> items = new ArrayList<>();
+    for (JsonNode line = lines.next(); line != null; line = lines.next()) {
+      if (items.size() == max) {
+        throw new JsonLines.BadAnswerException("the response has more lines than expected");
+      }
+      items.add(reader.read(line));
+    }
+    return items;
+  }
+
+  private static <T> List<T> answers(InputStream body, int count, LineReader<T> reader)
+      throws IOException {
+    List<T> answers = lines(body, count, reader);
+    if (answers.size() < count) {
+      throw new JsonLines.BadAnswerException("the response has fewer lines than the request");
+    }
+    return answers;
+  }
+
+  private Request request(String method, String peer, String rest) {
+    return new Request(method, "/v1/peers/" + PathSegment.of(peer) + rest)
+        .with("Authorization", token == null ? null : "Bearer " + token);
+  }
+
+  private <T> T send(Request request, Duration time, Reader<T> reader) {
+    try (Response answer = servers.send(request, Deadline.in(time))) {
+      if (answer.status() != HttpStatus.OK && answer.status() != HttpStatus.NO_CONTENT) {
+        throw failed(request, answer.status(), answer);
+      }
+      return reader.read(answer);
+    } catch (SocketTimeoutException e) {
+      throw problem(
+          request, Kind.UNAVAILABLE, "server_timeout", "The server did not respond in time.", e);
+    } catch (InterruptedIOException e) {
+      throw problem(request, Kind.CANCELLED, "server_call_cancelled", "The call was cancelled.", e);
+    } catch (JsonLines.BadAnswerException e) {
+      throw problem(
+          request,
+          Kind.UNAVAILABLE,
+          "server_answer_invalid",
+          "The server sent an invalid response.",
+          e);
+    } catch (IOException e) {
+      throw problem(
+          request,
+          Kind.UNAVAILABLE,
+          "server_unreachable",
+          "The connection to the server failed.",
+          e);
+    }
+  }
+
+  private static ProblemException failed(Request request, int status, InputStream body)
+      throws IOException {
+    Kind kind =
+        switch (status) {
+          case HttpStatus.BAD_REQUEST, HttpStatus.UNPROCESSABLE -> Kind.INVALID;
+          case HttpStatus.TOO_LARGE -> Kind.LIMIT;
+          case HttpStatus.NOT_FOUND -> Kind.NOT_FOUND;
+          case HttpStatus.CONFLICT -> Kind.CONFLICT;
+          case HttpStatus.TOO_MANY -> Kind.BUSY;
+          default -> Kind.UNAVAILABLE;
+        };
+    boolean never = kind == Kind.INVALID || kind == Kind.LIMIT;
+    Problem problem =
+        Problem.of(
+                kind,
+                never ? "server_refused" : "server_failed",
+                never ? "The server rejected the request." : "The server returned an error.")
+            .with("request", request.method() + " " + request.target().split("\\?", -1)[0])
+            .with("status", status)
+            .with("said", said(body.readNBytes(ERROR_BYTES_MAX)));
+    return new ProblemException(problem);
+  }
+
+  private static String said(byte[] bytes) throws IOException {
+    try {
+      JsonNode node = JsonLines.object(new ByteArrayInputStream(bytes), ERROR_BYTES_MAX);
+      return node.path("code").asText() + ": " + node.path("message").asText();
+    } catch (JsonLines.BadAnswerException e) {
+      return new String(bytes, StandardCharsets.UTF_8).strip();
+    }
+  }
+
+  private static ProblemException problem(
+      Request request, Kind kind, String code, String message, IOException cause) {
+    Problem problem =
+        Problem.of(kind, code, message)
+            .with("request", request.method() + " " + request.target().split("\\?", -1)[0])
+            .with("cause", words(cause));
+    return new ProblemException(problem, cause);
+  }
+
+  /// Describes a connection failure. The JDK's TLS messages contain class names.
+  private static String words(IOException cause) {
+    TlsFailure tls = TlsFailure.of(cause);
+    if (tls != null) {
+      return tls == TlsFailure.OTHER ? tls.words() + ": " + cause.getMessage() : tls.words();
+    }
+    String message = String.valueOf(cause.getMessage());
+    return cause instanceof ConnectException ? message.toLowerCase(Locale.ROOT) : message;
+  }
+
+  @Override
+  public void close() {
+    servers.close();
+  }
+}

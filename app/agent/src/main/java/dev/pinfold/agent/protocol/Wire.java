@@ -1,0 +1,269 @@
+package dev.pinfold.agent.protocol;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.content.http.JsonLines;
+import dev.pinfold.model.Priority;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Encodes and decodes the JSON objects of `PROTOCOL.md`.
+final class Wire {
+
+  private Wire() {}
+
+  static ObjectNode encode(Heartbeat heartbeat) {
+    ObjectNode node =
+        JsonLines.newObject()
+            .put("name", heartbeat.name())
+            .put("session", heartbeat.session())
+            .put("agent_version", heartbeat.agentVersion());
+    ObjectNode tags = node.putObject("tags");
+    heartbeat.tags().forEach(tags::put);
+    Heartbeat.Daemon daemon = heartbeat.daemon();
+    ObjectNode ipfs =
+        node.putObject("ipfs")
+            .put("up", daemon.up())
+            .put("error", daemon.error())
+            .put("peer_id", daemon.ipfsPeerId());
+    daemon.addresses().forEach(ipfs.putArray("addresses")::add);
+    ipfs.put("version", daemon.version())
+        .put("free_bytes", daemon.freeBytes())
+        .put("repo_bytes", daemon.repoBytes());
+    Heartbeat.InFlight inFlight = heartbeat.inFlight();
+    node.putObject("in_flight")
+        .put("queued", inFlight.queued())
+        .put("pinning", inFlight.pinning())
+        .put("unpinning", inFlight.unpinning())
+        .put("unacknowledged", inFlight.unacknowledged());
+    Heartbeat.Swarm swarm = heartbeat.swarm();
+    if (swarm != null) {
+      ObjectNode links = node.putObject("swarm").put("version", swarm.version());
+      swarm.connected().forEach(links.putArray("connected")::add);
+    }
+    Heartbeat.Confirmation confirmation = heartbeat.confirmation();
+    if (confirmation != null) {
+      node.putObject("confirmation")
+          .put("generation", confirmation.generation())
+          .put("id", confirmation.id())
+          .put("synced", confirmation.synced());
+    }
+    GarbageCollection collection = heartbeat.collection();
+    if (collection != null) {
+      ObjectNode gc =
+          node.putObject("gc")
+              .put("id", collection.id())
+              .put("state", collection.state().name().toLowerCase(Locale.ROOT))
+              .put("removed", collection.removed())
+              .put("error", collection.error());
+      if (!collection.freed().isEmpty()) {
+        collection.freed().forEach(gc.putArray("freed")::add);
+      }
+    }
+    return node;
+  }
+
+  static Heartbeat.Answer heartbeatAnswer(JsonNode node) throws JsonLines.BadAnswerException {
+    Map<String, Boolean> checks = new LinkedHashMap<>();
+    node.path("check")
+        .properties()
+        .forEach(check -> checks.put(check.getKey(), !check.getValue().asText().equals("direct")));
+    JsonNode confirmation = node.path("confirmation");
+    return new Heartbeat.Answer(
+        Duration.ofMillis(number(node, "interval_ms")),
+        optionalText(node, "gc"),
+        optionalText(node, "restore"),
+        node.has("swarm") ? neighbors(node.path("swarm")) : null,
+        node.path("verify").asBoolean(),
+        checks,
+        confirmation.isObject()
+            ? new Heartbeat.ConfirmationRequest(
+                number(confirmation, "id"), number(confirmation, "time"))
+            : null);
+  }
+
+  private static Heartbeat.Neighbors neighbors(JsonNode swarm) throws JsonLines.BadAnswerException {
+    List<Heartbeat.Neighbor> peers = new ArrayList<>();
+    for (JsonNode peer : swarm.path("neighbors")) {
+      peers.add(new Heartbeat.Neighbor(text(peer, "id"), texts(peer.path("addresses"))));
+    }
+    return new Heartbeat.Neighbors(text(swarm, "version"), peers);
+  }
+
+  private static List<String> texts(JsonNode array) {
+    return array.valueStream().map(JsonNode::asText).toList();
+  }
+
+  static WorkItem workItem(JsonNode node) throws JsonLines.BadAnswerException {
+    String action = text(node, "action");
+    return new WorkItem(
+        text(node, "cid"),
+        switch (action) {
+          case "pin" -> WorkItem.Action.PIN;
+          case "unpin" -> WorkItem.Action.UNPIN;
+          default -> throw unknown("action", action);
+        },
+        recursive(node),
+        number(node, "epoch"),
+        node.path("attempts").asInt(),
+        texts(node.path("origins")),
+        optionalText(node, "update_from"),
+        node.path("owner").asInt(),
+        Priority.of(node.path("priority").asText()).orElse(Priority.NORMAL),
+        node.path("bytes_max").asLong(WorkItem.UNLIMITED),
+        node.path("check").asBoolean());
+  }
+
+  static ObjectNode encode(Acknowledgement acknowledgement) {
+    ObjectNode node =
+        JsonLines.newObject()
+            .put("cid", acknowledgement.cid())
+            .put("epoch", acknowledgement.epoch())
+            .put("state", acknowledgement.state().name().toLowerCase(Locale.ROOT));
+    if (acknowledgement.error() != null) {
+      node.put(acknowledgement.state().ended() ? "error" : "waiting", acknowledgement.error());
+    }
+    if (acknowledgement.sizeBytes() != null) {
+      node.put("size_bytes", acknowledgement.sizeBytes());
+    }
+    return node;
+  }
+
+  static Acknowledgement.Answer acknowledgementAnswer(JsonNode node)
+      throws JsonLines.BadAnswerException {
+    String cid = text(node, "cid");
+    String result = text(node, "result");
+    return switch (result) {
+      case "accepted" -> new Acknowledgement.Answer.Accepted(cid);
+      case "stale" -> {
+        String now = text(node, "now");
+        yield new Acknowledgement.Answer.Stale(
+            cid,
+            switch (now) {
+              case "none" -> Acknowledgement.Now.NOTHING;
+              case "pin" -> Acknowledgement.Now.PIN;
+              case "unpin" -> Acknowledgement.Now.UNPIN;
+              default -> throw unknown("now", now);
+            },
+            number(node, "epoch"),
+            recursive(node));
+      }
+      default -> throw unknown("result", result);
+    };
+  }
+
+  static Placement placement(JsonNode node) throws JsonLines.BadAnswerException {
+    String status = text(node, "status");
+    for (Placement.Status each : Placement.Status.values()) {
+      if (each.name().toLowerCase(Locale.ROOT).equals(status)) {
+        Long measure = node.hasNonNull("measure") ? (Long) number(node, "measure") : null;
+        return new Placement(
+            text(node, "cid"), each, recursive(node), measure, node.path("check").asBoolean());
+      }
+    }
+    throw unknown("status", status);
+  }
+
+  static ObjectNode encode(Drift drift) {
+    return JsonLines.newObject().put("cid", drift.cid()).put("held", drift.held());
+  }
+
+  static Drift.Answer driftAnswer(JsonNode node) throws JsonLines.BadAnswerException {
+    String result = text(node, "result");
+    return new Drift.Answer(
+        text(node, "cid"),
+        switch (result) {
+          case "queued" -> Drift.Action.QUEUED;
+          case "settled" -> Drift.Action.SETTLED;
+          case "ignored" -> Drift.Action.IGNORED;
+          default -> throw unknown("result", result);
+        });
+  }
+
+  static ObjectNode encode(ScrubState scrub) {
+    ObjectNode node =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("running", scrub.running())
+            .put("cursor", scrub.cursor())
+            .put("pins", scrub.pins())
+            .put("bytes", scrub.bytes())
+            .put("repaired", scrub.repaired());
+    scrub.damaged().forEach(node.putArray("damaged_cids")::add);
+    scrub.corrupt().forEach(node.putArray("corrupt_blocks")::add);
+    return node;
+  }
+
+  static Digests digests(JsonNode node) throws JsonLines.BadAnswerException {
+    List<String> sums = node.path("digests").valueStream().map(JsonNode::asText).toList();
+    try {
+      return new Digests(
+          sums.stream().map(HexFormat::fromHexDigitsToLong).toList(), number(node, "queued"));
+    } catch (IllegalArgumentException _) {
+      throw new JsonLines.BadAnswerException("a digest is not a 64-bit hexadecimal number");
+    }
+  }
+
+  static ScrubState scrubState(JsonNode node) throws JsonLines.BadAnswerException {
+    String verified = optionalText(node, "verified");
+    try {
+      return new ScrubState(
+          node.path("requested").asBoolean(),
+          verified == null ? null : Instant.parse(verified),
+          node.path("running").asBoolean(),
+          optionalText(node, "cursor"),
+          number(node, "pins"),
+          number(node, "bytes"),
+          number(node, "repaired"),
+          texts(node.path("damaged_cids")),
+          texts(node.path("corrupt_blocks")),
+          texts(node.path("wanted_blocks")));
+    } catch (DateTimeParseException _) {
+      throw unknown("verified", String.valueOf(verified));
+    }
+  }
+
+  static @Nullable String optionalText(JsonNode node, String field) {
+    JsonNode value = node.path(field);
+    return value.isTextual() ? value.textValue() : null;
+  }
+
+  private static boolean recursive(JsonNode node) throws JsonLines.BadAnswerException {
+    String mode = node.path("mode").asText("recursive");
+    return switch (mode) {
+      case "recursive" -> true;
+      case "direct" -> false;
+      default -> throw unknown("mode", mode);
+    };
+  }
+
+  private static String text(JsonNode node, String field) throws JsonLines.BadAnswerException {
+    String value = optionalText(node, field);
+    if (value == null) {
+      throw new JsonLines.BadAnswerException("the field \"" + field + "\" is missing");
+    }
+    return value;
+  }
+
+  private static long number(JsonNode node, String field) throws JsonLines.BadAnswerException {
+    JsonNode value = node.path(field);
+    if (!value.canConvertToLong()) {
+      throw new JsonLines.BadAnswerException("the field \"" + field + "\" is not a number");
+    }
+    return value.longValue();
+  }
+
+  private static JsonLines.BadAnswerException unknown(String field, String value) {
+    return new JsonLines.BadAnswerException(
+        "the field \"" + field + "\" has an unknown value: " + value);
+  }
+}

@@ -1,0 +1,209 @@
+package dev.pinfold.agent.session;
+
+import dev.pinfold.agent.protocol.Heartbeat;
+import dev.pinfold.base.Backoff;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboClient;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
+
+/// Tracks the health and state of the IPFS daemon by probing it periodically. Other classes report
+/// failed calls immediately, and probes are more frequent during an outage.
+///
+/// Repository sizes are measured separately, because that takes minutes on a large repository and
+/// must not delay work.
+public final class DaemonMonitor {
+
+  private static final Logger LOG = System.getLogger(DaemonMonitor.class.getName());
+
+  /// The pause after a measurement, as a multiple of its duration. This keeps the load low.
+  private static final int REST = 10;
+
+  private static final int PROBES_PER_MEASUREMENT = 5;
+
+  private static final Heartbeat.Daemon UNKNOWN =
+      new Heartbeat.Daemon(false, "not probed yet", "", List.of(), "", -1, -1);
+
+  private final KuboClient daemon;
+  private final AgentOptions.Times times;
+  private final Backoff backoff;
+  private final Counter.Board counters;
+  private final Runnable onChange;
+  private final Runnable onRestart;
+  private final Signal look = new Signal();
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changes = lock.newCondition();
+
+  /// Written under the lock.
+  private volatile Heartbeat.Daemon state = UNKNOWN;
+
+  /// @param onChange runs when the daemon's state, error or peer id changes, and when its
+  ///     sizes become known
+  /// @param onRestart runs when the daemon returns from an outage or has a new peer id
+  public DaemonMonitor(
+      KuboClient daemon,
+      AgentOptions.Times times,
+      Backoff backoff,
+      Counter.Board counters,
+      Runnable onChange,
+      Runnable onRestart) {
+    this.daemon = daemon;
+    this.times = times;
+    this.backoff = backoff;
+    this.counters = counters;
+    this.onChange = onChange;
+    this.onRestart = onRestart;
+  }
+
+  public Heartbeat.Daemon state() {
+    return state;
+  }
+
+  /// Probes the daemon until the thread is interrupted.
+  public void run() throws InterruptedException {
+    while (true) {
+      try {
+        KuboClient.Id id = daemon.id();
+        set(
+            last ->
+                new Heartbeat.Daemon(
+                    true,
+                    null,
+                    id.peerId(),
+                    id.addresses(),
+                    id.agentVersion(),
+                    last.freeBytes(),
+                    last.repoBytes()));
+        backoff.reset();
+        look.await(times.probe());
+      } catch (ProblemException e) {
+        if (Thread.interrupted()) {
+          throw (InterruptedException) new InterruptedException().initCause(e);
+        }
+        lost(e);
+        look.await(Collections.min(List.of(backoff.next(), times.probe())));
+      }
+    }
+  }
+
+  /// Measures the repository until the thread is interrupted. A failure keeps the last known sizes.
+  public void measure() throws InterruptedException {
+    boolean failing = false;
+    while (true) {
+      awaitUp();
+      long begun = System.nanoTime();
+      try {
+        KuboClient.RepoStat repo = daemon.repoStat();
+        set(
+            last ->
+                new Heartbeat.Daemon(
+                    last.up(),
+                    last.error(),
+                    last.ipfsPeerId(),
+                    last.addresses(),
+                    last.version(),
+                    Math.max(0, repo.storageBytesMax() - repo.repoBytes()),
+                    repo.repoBytes()));
+        failing = false;
+      } catch (ProblemException e) {
+        if (!failing && !Thread.currentThread().isInterrupted()) {
+          LOG.log(
+              Level.WARNING,
+              "cannot read the daemon's repository size; continuing without it: "
+                  + DaemonProblem.text(e));
+        }
+        failing = true;
+      }
+      Duration rest = Duration.ofNanos(REST * (System.nanoTime() - begun));
+      Thread.sleep(
+          Collections.max(List.of(rest, times.probe().multipliedBy(PROBES_PER_MEASUREMENT))));
+    }
+  }
+
+  /// Waits until the daemon is up.
+  public void awaitUp() throws InterruptedException {
+    lock.lock();
+    try {
+      while (!state.up()) {
+        changes.await();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Waits until the daemon is known to be up or down, or until the timeout.
+  public void awaitFirstProbe(Duration timeout) throws InterruptedException {
+    long nanos = timeout.toNanos();
+    lock.lock();
+    try {
+      while (state.equals(UNKNOWN) && nanos > 0) {
+        nanos = changes.awaitNanos(nanos);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Marks the daemon as down after a call could not reach it.
+  public void lost(ProblemException failure) {
+    set(
+        last ->
+            new Heartbeat.Daemon(
+                false,
+                DaemonProblem.text(failure),
+                last.ipfsPeerId(),
+                last.addresses(),
+                last.version(),
+                last.freeBytes(),
+                last.repoBytes()));
+  }
+
+  private void set(UnaryOperator<Heartbeat.Daemon> change) {
+    Heartbeat.Daemon last;
+    Heartbeat.Daemon now;
+    lock.lock();
+    try {
+      last = state;
+      now = change.apply(last);
+      state = now;
+      boolean measured = last.repoBytes() < 0 && now.repoBytes() >= 0;
+      if (last.up() != now.up()
+          || measured
+          || !Objects.equals(last.error(), now.error())
+          || !last.ipfsPeerId().equals(now.ipfsPeerId())) {
+        onChange.run();
+        changes.signalAll();
+      }
+    } finally {
+      lock.unlock();
+    }
+    // The initial state is "down". A first failure does not change it, but must still be logged.
+    boolean begins = last.equals(UNKNOWN);
+    if (now.up() && !last.up()) {
+      LOG.log(Level.INFO, "daemon is up: version=" + now.version());
+    } else if (!now.up() && (last.up() || begins)) {
+      LOG.log(Level.WARNING, "daemon is down; work is paused: " + now.error());
+    }
+    boolean replaced = !last.ipfsPeerId().equals(now.ipfsPeerId());
+    if (now.up() && !last.ipfsPeerId().isEmpty() && (!last.up() || replaced)) {
+      if (replaced) {
+        LOG.log(
+            Level.WARNING, "daemon has a new peer id; verifying all pins: id=" + now.ipfsPeerId());
+      }
+      onRestart.run();
+    }
+    if (!now.up() && last.up()) {
+      counters.count(Counter.DAEMON_OUTAGES);
+      look.raise();
+    }
+  }
+}

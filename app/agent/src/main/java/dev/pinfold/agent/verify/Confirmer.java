@@ -1,0 +1,149 @@
+package dev.pinfold.agent.verify;
+
+import dev.pinfold.agent.protocol.Coordinator;
+import dev.pinfold.agent.protocol.Drift;
+import dev.pinfold.agent.protocol.Placement;
+import dev.pinfold.agent.session.AgentOptions;
+import dev.pinfold.agent.session.Heartbeats;
+import dev.pinfold.agent.session.Outbox;
+import dev.pinfold.base.Backoff;
+import dev.pinfold.base.LogText;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Seldom;
+import dev.pinfold.content.kubo.KuboClient;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Confirms the peer's replicas after an outage or a restart, and then keeps reporting up to which
+/// time they are on disk. The server relies on both before it lets another peer unpin.
+public final class Confirmer {
+
+  private static final Logger LOG = System.getLogger(Confirmer.class.getName());
+
+  private final AgentOptions options;
+  private final KuboClient daemon;
+  private final Coordinator coordinator;
+  private final ConfirmationState state;
+  private final Scrubber scrubber;
+  private final Outbox outbox;
+  private final Heartbeats heartbeats;
+  private final Backoff backoff;
+  private final Seldom throttle = new Seldom();
+
+  public Confirmer(
+      AgentOptions options,
+      KuboClient daemon,
+      Coordinator coordinator,
+      ConfirmationState state,
+      Scrubber scrubber,
+      Outbox outbox,
+      Heartbeats heartbeats,
+      Backoff backoff) {
+    this.options = options;
+    this.daemon = daemon;
+    this.coordinator = coordinator;
+    this.state = state;
+    this.scrubber = scrubber;
+    this.outbox = outbox;
+    this.heartbeats = heartbeats;
+    this.backoff = backoff;
+  }
+
+  /// Runs the requested confirmations until the thread is interrupted.
+  public void confirmRepeatedly() throws InterruptedException {
+    while (true) {
+      ConfirmationState.Round round = state.awaitRound();
+      scrubber.awaitLoaded();
+      // A pin that was completed before the outage must be listed, or it would escape the check.
+      outbox.awaitDelivery();
+      confirm(round);
+    }
+  }
+
+  private void confirm(ConfirmationState.Round round) throws InterruptedException {
+    String after = null;
+    while (state.isCurrent(round)) {
+      try {
+        after = confirmPage(after);
+        backoff.reset();
+        if (after == null) {
+          state.completed(round);
+          heartbeats.hurry();
+          return;
+        }
+      } catch (ProblemException e) {
+        if (!Thread.currentThread().isInterrupted()) {
+          throttle.say(
+              "confirm",
+              more ->
+                  LOG.log(
+                      Level.INFO,
+                      "the confirmation of replicas was interrupted and will resume: "
+                          + LogText.line(e)
+                          + more));
+        }
+        Thread.sleep(backoff.next());
+      }
+    }
+  }
+
+  /// Reports the lost replicas of one page, and returns the cursor of the next page.
+  private @Nullable String confirmPage(@Nullable String after) throws InterruptedException {
+    Placement.Page page = coordinator.placements(options.peer(), after, options.limits().page());
+    List<Drift> lost = new ArrayList<>();
+    for (Placement placement : page.placements()) {
+      if (placement.status() == Placement.Status.PINNED && !isPresent(placement)) {
+        lost.add(new Drift(placement.cid(), false));
+      }
+    }
+    if (!lost.isEmpty()) {
+      coordinator.drift(options.peer(), lost).stream()
+          .filter(answer -> answer.action() == Drift.Action.IGNORED)
+          .forEach(answer -> scrubber.forget(answer.cid()));
+      throttle.say(
+          "lost",
+          more ->
+              LOG.log(
+                  Level.WARNING, "replicas are missing or damaged: count=" + lost.size() + more));
+    }
+    return page.next();
+  }
+
+  /// Reads the root of a replica, or all blocks if they may be damaged.
+  private boolean isPresent(Placement placement) throws InterruptedException {
+    String cid = placement.cid();
+    boolean suspect = placement.check() || scrubber.isDamaged(cid);
+    return daemon.holds(cid, placement.recursive())
+        && scrubber.inspect(cid, suspect && placement.recursive());
+  }
+
+  /// Syncs the disk after each heartbeat that follows a new replica, until the thread is
+  /// interrupted.
+  public void syncRepeatedly() throws InterruptedException {
+    DiskSync disk = new DiskSync(daemon.isLocal());
+    while (true) {
+      ConfirmationState.Sync sync = state.awaitSync();
+      if (sync.dirty()) {
+        disk.await();
+      }
+      while (scrubber.isSearching()) {
+        Thread.sleep(options.times().probe());
+      }
+      try {
+        // The reported time also states that the daemon was still up.
+        KuboClient.Id _ = daemon.id();
+        if (state.synced(sync)) {
+          heartbeats.hurry();
+        }
+      } catch (ProblemException e) {
+        LOG.log(
+            Level.DEBUG,
+            "cannot reach the daemon after a sync; retrying after the next heartbeat",
+            e);
+      }
+    }
+  }
+}

@@ -1,0 +1,154 @@
+package dev.pinfold.http.admin.owners;
+
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.admin.support.Parameters;
+import dev.pinfold.http.admin.support.Scope;
+import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.pins.service.LedgerRecords;
+import dev.pinfold.pins.service.Owners;
+import dev.pinfold.pins.service.RequestSearch;
+import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.service.UsageDay;
+import dev.pinfold.pins.service.UsageLedger;
+import dev.pinfold.pins.usage.Usage;
+import dev.pinfold.pins.usage.UsageChange;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import java.time.LocalDate;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
+
+/// Serves the usage ledger.
+public final class UsageResource {
+
+  private static final int DAYS_MAX = 3_660;
+  private static final int PAGE = 100;
+  private static final int PAGE_MAX = 1_000;
+
+  /// A page ends early once this many owner-days have been examined.
+  private static final int PAGE_DAYS_MAX = 20_000;
+
+  private static final BigDecimal HOUR_SECONDS = BigDecimal.valueOf(3_600);
+
+  private final Services services;
+  private final Owners owners;
+  private final UsageLedger ledger;
+
+  public UsageResource(Services services) {
+    this.services = services;
+    this.owners = services.owners();
+    this.ledger = new UsageLedger(services);
+  }
+
+  public void list(Exchange exchange) {
+    Parameters parameters =
+        Parameters.of(exchange, "from", "to", "owner", "daily", "after", "limit");
+    LocalDate today = UsageChange.dayOf(services.clock().instant());
+    LocalDate asked = day(parameters, "to", today);
+    LocalDate to = asked.isAfter(today) ? today : asked;
+    LocalDate from = day(parameters, "from", to.withDayOfMonth(1));
+    long length = ChronoUnit.DAYS.between(from, to) + 1;
+    if (length < 1 || length > DAYS_MAX) {
+      throw Parameters.invalid(
+          "from",
+          from.toString(),
+          "a day that is neither after \"to\" nor in the future, and at most ten years before \"to\"");
+    }
+    boolean daily = parameters.flag("daily");
+    int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
+    int after = (int) parameters.number("after", 0, 0, Integer.MAX_VALUE - 1);
+    int only =
+        Scope.of(exchange, owners)
+            .number(Objects.requireNonNullElse(parameters.text("owner"), "*"));
+    boolean all = only == RequestSearch.EVERYBODY;
+    int first = all ? after + 1 : Math.max(after + 1, only);
+    int last = all ? owners.lastNumber() : only;
+    int end = (int) Math.min(last, first + Math.min(limit, PAGE_DAYS_MAX / length) - 1);
+
+    LedgerRecords.Progress progress = ledger.progress();
+    boolean complete = services.store().usage().isComplete();
+    exchange.json(
+        json -> {
+          json.beginObject()
+              .text("from", from.toString())
+              .text("to", to.toString())
+              .text("ledger_since", progress.since().toString())
+              .text(
+                  "closed_through",
+                  progress.firstOpen().isAfter(progress.since())
+                      ? progress.firstOpen().minusDays(1).toString()
+                      : null)
+              .bool("complete", complete)
+              .beginArray("owners");
+          for (int owner = first; owner <= end; owner++) {
+            List<UsageDay> days = ledger.days(owner, from, to, progress);
+            if (!days.isEmpty()) {
+              totals(owner, days, to, length, json.beginObject());
+              if (daily) {
+                days(days, json);
+              }
+              json.endObject();
+            }
+          }
+          json.endArray().name("next").value(end < last ? end : null).endObject();
+        });
+  }
+
+  private static LocalDate day(Parameters parameters, String name, LocalDate otherwise) {
+    String text = parameters.text(name);
+    try {
+      return text == null ? otherwise : LocalDate.parse(text);
+    } catch (DateTimeParseException _) {
+      throw Parameters.invalid(name, Objects.requireNonNull(text), "a day such as 2026-11-30");
+    }
+  }
+
+  private void totals(int owner, List<UsageDay> days, LocalDate to, long length, JsonWriter json) {
+    long peak = 0;
+    long pinDays = 0;
+    long pinSeconds = 0;
+    BigInteger byteDays = BigInteger.ZERO;
+    BigInteger byteSeconds = BigInteger.ZERO;
+    for (UsageDay day : days) {
+      peak = Math.max(peak, day.end().bytes());
+      pinDays += day.end().pins();
+      pinSeconds += day.pinSeconds();
+      byteDays = byteDays.add(BigInteger.valueOf(day.end().bytes()));
+      byteSeconds = byteSeconds.add(day.byteSeconds());
+    }
+    Usage end = days.getLast().day().equals(to) ? days.getLast().end() : Usage.ZERO;
+    String former = owners.formerName(owner);
+    json.text("owner", former == null ? owners.nameOf(owner) : former)
+        .number("owner_id", owner)
+        .bool("removed", former != null)
+        .number("pins", end.pins())
+        .number("bytes", end.bytes())
+        .number("peak_bytes", peak)
+        .number("mean_bytes", byteDays.divide(BigInteger.valueOf(length)).longValueExact())
+        .number("pin_days", pinDays);
+    hours(byteSeconds, pinSeconds, json);
+  }
+
+  private static void days(List<UsageDay> days, JsonWriter json) {
+    json.beginArray("days");
+    for (UsageDay day : days) {
+      json.beginObject()
+          .text("day", day.day().toString())
+          .number("pins", day.end().pins())
+          .number("bytes", day.end().bytes());
+      hours(day.byteSeconds(), day.pinSeconds(), json);
+      json.endObject();
+    }
+    json.endArray();
+  }
+
+  private static void hours(BigInteger byteSeconds, long pinSeconds, JsonWriter json) {
+    json.name("byte_hours")
+        .value(new BigDecimal(byteSeconds).divide(HOUR_SECONDS, 0, RoundingMode.HALF_UP))
+        .name("pin_hours")
+        .value(BigDecimal.valueOf(pinSeconds).divide(HOUR_SECONDS, 3, RoundingMode.HALF_UP));
+  }
+}

@@ -1,0 +1,184 @@
+package dev.pinfold.http.admin.parts;
+
+import static dev.pinfold.http.Access.ADMINISTER;
+import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.ForwardingPolicy.ONCE;
+import static dev.pinfold.http.ForwardingPolicy.RETRY;
+import static dev.pinfold.http.limit.BodyLimit.kib;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.Routes;
+import dev.pinfold.http.admin.support.Audit;
+import dev.pinfold.http.admin.support.Members;
+import dev.pinfold.http.admin.support.Parameters;
+import dev.pinfold.http.json.Json;
+import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.model.Rfc3339;
+import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.service.Services;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Serves the denylist routes. Removal has two stateless steps: a dry run lists the denied pins
+/// page by page, and a second request removes exactly the CIDs that the operator confirms.
+public record DenylistResource(Denylist denylist, Services services, Audit audit) {
+
+  public static final Routes<DenylistResource> ROUTES =
+      new Routes<DenylistResource>()
+          .add("GET /v1/denylist", READ, RETRY, api -> api::status)
+          .add("GET /v1/denylist/check", READ, RETRY, api -> api::check)
+          .add("GET /v1/denylist/matches", READ, RETRY, api -> api::matches)
+          .add("POST /v1/denylist/removals", ADMINISTER, ONCE, kib(128), api -> api::remove);
+
+  public static final String PIN_REMOVED = "denied_pin_removed";
+
+  private static final int PAGE = 500;
+  private static final int SCANNED_MAX = 20_000;
+  private static final int MATCHES_MAX = 1_000;
+  private static final int REMOVALS_MAX = 100;
+  private static final int OWNERS_SHOWN = 100;
+
+  void status(Exchange exchange) {
+    Parameters.of(exchange);
+    List<Denylist.FileStatus> files = denylist.files();
+    exchange.json(
+        Json.document(
+            json -> {
+              json.beginObject()
+                  .number("rules", files.stream().mapToLong(Denylist.FileStatus::rules).sum())
+                  .number("rejected", denylist.rejected())
+                  .beginArray("files");
+              for (Denylist.FileStatus file : files) {
+                json.beginObject()
+                    .text("path", file.path())
+                    .text("name", file.name())
+                    .number("rules", file.rules())
+                    .text("loaded", file.loaded() == null ? null : Rfc3339.format(file.loaded()))
+                    .text("error", file.error())
+                    .endObject();
+              }
+              json.endArray().endObject();
+            }));
+  }
+
+  void check(Exchange exchange) {
+    Denylist.Denial denial = denylist.find(Parameters.of(exchange, "path").required("path"));
+    exchange.json(
+        Json.document(
+            json -> {
+              json.beginObject().bool("denied", denial != null);
+              if (denial != null) {
+                print(denial, json);
+              }
+              json.endObject();
+            }));
+  }
+
+  private static JsonWriter print(Denylist.Denial denial, JsonWriter json) {
+    return json.text("list", denial.list())
+        .number("line", denial.line())
+        .text("reason", denial.reason());
+  }
+
+  /// Scans pins, because a double hash does not reveal its CID.
+  void matches(Exchange exchange) {
+    String after = Parameters.of(exchange, "after").text("after");
+    Cid from = after == null ? null : Cid.parse(after);
+    exchange.json(Json.document(json -> scan(from, json)));
+  }
+
+  private void scan(@Nullable Cid after, JsonWriter json) {
+    json.beginObject().beginArray("matches");
+    int scanned = 0;
+    int matches = 0;
+    Cid last = after;
+    do {
+      List<Pin> page = PinBatches.page(services.store(), last, PAGE);
+      for (Pin pin : page) {
+        Denylist.Denial denial = pin.isReleased() ? null : denylist.find(pin.cid());
+        if (denial != null) {
+          matches++;
+          print(denial, json.beginObject().text("cid", pin.cid().toString()))
+              .number("requests", pin.requests().size())
+              .texts("owners", owners(pin))
+              .endObject();
+        }
+      }
+      scanned += page.size();
+      last = page.isEmpty() ? null : page.getLast().cid();
+    } while (last != null && scanned < SCANNED_MAX && matches < MATCHES_MAX);
+    json.endArray()
+        .number("scanned", scanned)
+        .text("next", last == null ? null : last.toString())
+        .endObject();
+  }
+
+  private List<String> owners(Pin pin) {
+    return pin.requests().stream()
+        .map(RequestRef::owner)
+        .distinct()
+        .limit(OWNERS_SHOWN)
+        .map(services.owners()::nameOf)
+        .sorted()
+        .toList();
+  }
+
+  void remove(Exchange exchange) {
+    List<String> texts = Members.body(exchange).only("cids").object().required("cids").asTexts();
+    if (texts.size() > REMOVALS_MAX) {
+      throw Members.invalid("$.cids", texts.size() + " CIDs", "up to " + REMOVALS_MAX);
+    }
+    List<String> skipped = new ArrayList<>();
+    List<Integer> removed = new ArrayList<>();
+    for (Cid cid : texts.stream().map(Cid::parse).distinct().toList()) {
+      Denylist.Denial denial = denylist.find(cid);
+      Pin pin = denial == null ? null : services.store().pin(cid);
+      if (denial == null || pin == null || pin.isReleased()) {
+        skipped.add(cid.toString());
+      } else {
+        removed.add(remove(exchange, pin, denial));
+      }
+    }
+    exchange.json(
+        Json.document(
+            json ->
+                json.beginObject()
+                    .number("pins", removed.size())
+                    .number("requests", removed.stream().mapToLong(Integer::longValue).sum())
+                    .texts("skipped", skipped)
+                    .endObject()));
+  }
+
+  /// Writes the audit event first, so that no removal is unrecorded. Returns the number of removed
+  /// requests.
+  private int remove(Exchange exchange, Pin pin, Denylist.Denial denial) {
+    List<String> owners = owners(pin);
+    audit.note(
+        exchange,
+        PIN_REMOVED,
+        owners.size() == 1 ? owners.getFirst() : null,
+        "%s; list %s, line %s%s; requests: %s; owners: %s"
+            .formatted(
+                pin.cid(),
+                denial.list(),
+                denial.line(),
+                denial.reason().isEmpty() ? "" : ", reason " + denial.reason(),
+                pin.requests().size(),
+                String.join(", ", owners)));
+    int removed = 0;
+    for (Outcome outcome : services.pins().evict(pin)) {
+      if (!(outcome instanceof Outcome.Refused(Problem problem))
+          || !problem.code().equals("not_pinned")) {
+        outcome.orThrow();
+        removed++;
+      }
+    }
+    return removed;
+  }
+}

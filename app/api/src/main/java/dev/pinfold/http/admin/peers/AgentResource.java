@@ -1,0 +1,451 @@
+package dev.pinfold.http.admin.peers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.ItemSink;
+import dev.pinfold.http.WhenEmpty;
+import dev.pinfold.http.admin.support.Members;
+import dev.pinfold.http.admin.support.Ndjson;
+import dev.pinfold.http.admin.support.Parameters;
+import dev.pinfold.http.json.Json;
+import dev.pinfold.http.json.JsonValue.JsonObject;
+import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
+import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.service.Assignment;
+import dev.pinfold.pins.service.ByteQuotas;
+import dev.pinfold.pins.service.GarbageCollections;
+import dev.pinfold.pins.service.Peer;
+import dev.pinfold.pins.service.PeerWork;
+import dev.pinfold.pins.service.Peers;
+import dev.pinfold.pins.service.PinChecks;
+import dev.pinfold.pins.service.RestoreMark;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.EnumSet;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/// The server side of the agent protocol, which `app/agent/PROTOCOL.md` specifies.
+///
+/// All routes but the heartbeat return 404 for a peer that is not registered.
+public final class AgentResource {
+
+  private static final int PAGE_MAX = 1_000;
+  private static final int CID_CHARS_MAX = 2_048;
+  private static final int ERROR_CHARS_MAX = 1_000;
+  private static final int WORK = 64;
+  private static final int PER_GROUP_MAX = 5_000;
+  private static final int WAIT_MILLIS_MAX = 60_000;
+
+  /// Limits the origins of one item, because agents accept lines of up to 64 KiB.
+  private static final int ORIGINS_CHARS_MAX = 16_000;
+
+  private static final int NEIGHBOR_ADDRESSES_MAX = 32;
+  private static final Pattern BUCKET = Pattern.compile("[0-9]{1,3}");
+
+  private final PeerWork work;
+  private final GarbageCollections collections;
+  private final Peers peers;
+  private final PinStore store;
+  private final Clock clock;
+
+  public AgentResource(
+      PeerWork work, GarbageCollections collections, Peers peers, PinStore store, Clock clock) {
+    this.work = work;
+    this.collections = collections;
+    this.peers = peers;
+    this.store = store;
+    this.clock = clock;
+  }
+
+  public void heartbeat(Exchange exchange) {
+    String peer = PeersResource.id(exchange);
+    Members body = Members.body(exchange);
+    Heartbeat heartbeat = Heartbeat.read(peer, body, clock.instant());
+    Duration interval = work.heartbeat(heartbeat.peer(), heartbeat.host());
+    String collection = collections.heartbeat(peer, heartbeat.collection());
+    // Agents of protocol version 1 neither run checks nor connect their daemons.
+    Heartbeat.Swarm swarm = heartbeat.swarm();
+    PinChecks.Pending checks = swarm == null ? null : work.takeChecks(peer);
+    if (swarm != null) {
+      peers.mesh().report(peer, swarm.connected());
+    }
+    exchange.json(
+        Json.document(
+            json -> {
+              json.beginObject().number("interval_ms", interval.toMillis());
+              if (swarm != null) {
+                json.number("protocol", heartbeat.host().confirmation() == null ? 2 : 3);
+                neighbors(peers.mesh().neighbors(heartbeat.peer()), swarm.version(), json);
+              }
+              if (heartbeat.host().confirmation() != null) {
+                json.beginObject("confirmation")
+                    .number("id", work.confirmationId(peer))
+                    .number("time", clock.millis())
+                    .endObject();
+              }
+              if (checks != null) {
+                checks(checks, json);
+              }
+              if (collection != null) {
+                json.text("gc", collection);
+              }
+              RestoreMark.Restore restore = work.restoreMark().last();
+              if (restore != null) {
+                json.text("restore", restore.id());
+              }
+              json.endObject();
+            }));
+  }
+
+  /// Writes the neighbors, unless the agent already has this version of the list.
+  private static void neighbors(List<Peer> neighbors, String known, JsonWriter json) {
+    CRC32C checksum = new CRC32C();
+    neighbors.forEach(peer -> checksum.update((peer.ipfsId() + addresses(peer)).getBytes(UTF_8)));
+    String version = Long.toHexString(checksum.getValue());
+    if (!version.equals(known)) {
+      json.beginObject("swarm").text("version", version).beginArray("neighbors");
+      for (Peer peer : neighbors) {
+        json.beginObject()
+            .text("id", peer.ipfsId())
+            .texts("addresses", addresses(peer))
+            .endObject();
+      }
+      json.endArray().endObject();
+    }
+  }
+
+  private static List<String> addresses(Peer peer) {
+    return peer.ipfsAddresses().stream().sorted().limit(NEIGHBOR_ADDRESSES_MAX).toList();
+  }
+
+  private static void checks(PinChecks.Pending checks, JsonWriter json) {
+    json.bool("verify", checks.all()).beginObject("check");
+    checks.cids().forEach((cid, mode) -> json.text(cid.toString(), mode.word()));
+    json.endObject();
+  }
+
+  // ---- work
+
+  public void work(Exchange exchange) {
+    Parameters parameters = Parameters.of(exchange, "max", "wait_ms", "per_group");
+    int perGroup = (int) parameters.number("per_group", 0, 1, PER_GROUP_MAX);
+    int max = (int) parameters.number("max", WORK, 1, PeerWork.WORK_MAX);
+    Duration wait = Duration.ofMillis(parameters.number("wait_ms", 0, 0, WAIT_MILLIS_MAX));
+    String peer = PeersResource.known(exchange, peers);
+    List<Pin> pins;
+    exchange.waits();
+    try {
+      if (exchange.method().equals("HEAD")) {
+        // The response has no body, so nothing may be leased.
+        pins = List.of();
+      } else {
+        pins = perGroup == 0 ? work.work(peer, max, wait) : work.work(peer, max, perGroup, wait);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ProblemException(
+          Problem.of(Problem.Kind.CANCELLED, "interrupted", "The server is shutting down."), e);
+    }
+    exchange.stream(
+        Ndjson.CONTENT_TYPE,
+        WhenEmpty.EMPTY_BODY,
+        sink -> {
+          for (Pin pin : pins) {
+            Assignment assignment = work.assignment(peer, pin);
+            sink.item(Json.document(json -> item(peer, assignment, work.bytesMax(pin), json)));
+          }
+        });
+  }
+
+  private void item(String peer, Assignment assignment, long bytesMax, JsonWriter json) {
+    Pin pin = assignment.pin();
+    Placement placement = assignment.placement();
+    boolean held = placement.status().intent() == PinIntent.HELD;
+    json.beginObject()
+        .text("cid", pin.cid().toString())
+        .text("action", held ? "pin" : "unpin")
+        .number("epoch", placement.epoch())
+        .number("attempts", placement.attempts());
+    if (held) {
+      json.text("mode", pin.mode().word())
+          .number("owner", assignment.owner())
+          .text("priority", assignment.priority().word());
+      if (!assignment.origins().isEmpty()) {
+        json.beginArray("origins");
+        int chars = 0;
+        for (String origin : assignment.origins()) {
+          chars += origin.length() + 3;
+          if (chars <= ORIGINS_CHARS_MAX) {
+            json.text(origin);
+          }
+        }
+        json.endArray();
+      }
+      if (bytesMax != ByteQuotas.UNLIMITED) {
+        json.number("bytes_max", bytesMax);
+      }
+      if (work.needsCheck(peer, pin)) {
+        json.bool("check", true);
+      }
+      Cid from = pin.spec().pinUpdate();
+      if (from != null) {
+        json.text("update_from", from.toString());
+      }
+    }
+    json.endObject();
+  }
+
+  // ---- acknowledgements
+
+  public void acknowledge(Exchange exchange) {
+    String peer = PeersResource.known(exchange, peers);
+    List<Command.Acknowledge> told = Ndjson.all(exchange, line -> acknowledgement(peer, line));
+    List<Outcome> outcomes = work.acknowledge(told);
+    outcomes.forEach(AgentResource::check);
+    answer(
+        exchange,
+        sink -> {
+          for (int i = 0; i < outcomes.size(); i++) {
+            Cid cid = told.get(i).cid();
+            Outcome outcome = outcomes.get(i);
+            sink.item(Json.document(json -> acknowledged(cid, outcome, json)));
+          }
+        });
+  }
+
+  private static Command.Acknowledge acknowledgement(String peer, JsonObject line) {
+    Members members = Members.of(line);
+    String word = members.required("state", 64);
+    Observation state =
+        switch (word) {
+          case "pinning" -> Observation.PINNING;
+          case "pinned" -> Observation.PINNED;
+          case "failed" -> Observation.FAILED;
+          case "unpinning" -> Observation.UNPINNING;
+          case "unpinned" -> Observation.UNPINNED;
+          default ->
+              throw Members.invalid(
+                  "$.state", word, "pinning, pinned, failed, unpinning or unpinned");
+        };
+    String error =
+        members.text(state == Observation.PINNING ? "waiting" : "error", "", Integer.MAX_VALUE);
+    line.required("epoch");
+    return new Command.Acknowledge(
+        cid(members),
+        peer,
+        members.number("epoch", 0, 0, Long.MAX_VALUE),
+        state,
+        error.length() > ERROR_CHARS_MAX ? error.substring(0, ERROR_CHARS_MAX) : error,
+        Math.max(0, members.number("size_bytes", 0, -1, Long.MAX_VALUE)));
+  }
+
+  private static Cid cid(Members members) {
+    return Cid.parse(members.required("cid", CID_CHARS_MAX));
+  }
+
+  /// Any outcome other than accepted or stale fails the whole request. The agent retries it, which
+  /// is safe because reports are idempotent.
+  private static void check(Outcome outcome) {
+    if (!(outcome instanceof Outcome.Stale)) {
+      outcome.orThrow();
+    }
+  }
+
+  private void acknowledged(Cid cid, Outcome outcome, JsonWriter json) {
+    json.beginObject().text("cid", cid.toString());
+    if (outcome instanceof Outcome.Stale(PinIntent now, long epoch)) {
+      json.text("result", "stale");
+      if (epoch == 0) {
+        json.text("now", "none");
+      } else if (now == PinIntent.RELEASED) {
+        json.text("now", "unpin");
+      } else {
+        Pin pin = store.pin(cid);
+        PinMode mode = pin == null ? PinMode.RECURSIVE : pin.mode();
+        json.text("now", "pin").text("mode", mode.word());
+      }
+      json.number("epoch", epoch);
+    } else {
+      json.text("result", "accepted");
+    }
+    json.endObject();
+  }
+
+  // ---- verification
+
+  public void digests(Exchange exchange) {
+    Parameters _ = Parameters.of(exchange);
+    String peer = PeersResource.known(exchange, peers);
+    long queued = store.placementCounts(peer).getOrDefault(PlacementStatus.QUEUED, 0L);
+    List<String> digests = store.digests(peer).stream().map(HexFormat.of()::toHexDigits).toList();
+    exchange.json(
+        Json.document(
+            json ->
+                json.beginObject().number("queued", queued).texts("digests", digests).endObject()));
+  }
+
+  public void placements(Exchange exchange) {
+    Parameters parameters = Parameters.of(exchange, "max", "after", "status", "buckets");
+    BitSet buckets = buckets(parameters);
+    int max = (int) parameters.number("max", PAGE_MAX, 1, PAGE_MAX);
+    Set<PlacementStatus> statuses = statuses(parameters);
+    String after = parameters.text("after");
+    String peer = PeersResource.known(exchange, peers);
+    PinStore.PinPage page;
+    if (statuses.stream().noneMatch(PlacementStatus::isSettled)) {
+      page = store.unsettled(peer, statuses, max, after);
+    } else {
+      page = store.placed(peer, buckets, after == null ? null : token(after), max);
+    }
+    answer(
+        exchange,
+        sink -> {
+          for (Pin pin : page.pins()) {
+            Placement placement = pin.placements().get(peer);
+            if (placement != null
+                && statuses.contains(placement.status())
+                && buckets.get(PinDigests.bucket(pin.cid()))) {
+              sink.item(Json.document(json -> placement(peer, pin, placement, json)));
+            }
+          }
+          sink.item(
+              Json.document(json -> json.beginObject().text("next", page.next()).endObject()));
+        });
+  }
+
+  /// Parses the `buckets` parameter. Without it, all buckets are selected.
+  private static BitSet buckets(Parameters parameters) {
+    BitSet buckets = new BitSet();
+    for (String number : parameters.list("buckets", PinDigests.BUCKETS)) {
+      int bucket = BUCKET.matcher(number).matches() ? Integer.parseInt(number) : -1;
+      if (bucket < 0 || bucket >= PinDigests.BUCKETS) {
+        throw Parameters.invalid(
+            "buckets", number, "whole numbers from 0 to " + (PinDigests.BUCKETS - 1));
+      }
+      buckets.set(bucket);
+    }
+    return buckets.isEmpty() ? PinDigests.allBuckets() : buckets;
+  }
+
+  /// Parses the `status` parameter. Without it, all statuses are selected.
+  private static Set<PlacementStatus> statuses(Parameters parameters) {
+    List<String> words = parameters.list("status", PlacementStatus.values().length);
+    Set<PlacementStatus> statuses = EnumSet.noneOf(PlacementStatus.class);
+    Set<String> known = new LinkedHashSet<>();
+    for (PlacementStatus status : PlacementStatus.values()) {
+      known.add(word(status));
+      if (words.isEmpty() || words.contains(word(status))) {
+        statuses.add(status);
+      }
+    }
+    for (String word : words) {
+      if (!known.contains(word)) {
+        throw Parameters.invalid("status", word, String.join(", ", known));
+      }
+    }
+    return statuses;
+  }
+
+  private void placement(String peer, Pin pin, Placement placement, JsonWriter json) {
+    json.beginObject().text("cid", pin.cid().toString()).text("status", word(placement.status()));
+    if (pin.mode() == PinMode.DIRECT) {
+      json.text("mode", pin.mode().word());
+    }
+    if (placement.status() == PlacementStatus.PINNED
+        && work.sizeDisputes().needsMeasurement(pin, peer)) {
+      json.number("measure", placement.epoch());
+    }
+    if (work.needsCheck(peer, pin)) {
+      json.bool("check", true);
+    }
+    json.endObject();
+  }
+
+  private static @Nullable Cid token(String after) {
+    try {
+      return Cid.parse(after);
+    } catch (ProblemException _) {
+      throw Parameters.invalid("after", after, "the value of \"next\" in the previous page");
+    }
+  }
+
+  /// Returns the protocol's name for a status. A failed unpin is retried, so it counts as queued.
+  private static String word(PlacementStatus status) {
+    return switch (status) {
+      case QUEUED, PINNING, PINNED, FAILED, UNPIN_QUEUED, UNPINNING ->
+          status.name().toLowerCase(Locale.ROOT);
+      case UNPIN_FAILED -> "unpin_queued";
+    };
+  }
+
+  public void drift(Exchange exchange) {
+    String peer = PeersResource.known(exchange, peers);
+    List<Command.Verify> found =
+        Ndjson.all(
+            exchange,
+            line -> {
+              line.required("held");
+              Members members = Members.of(line);
+              return new Command.Verify(cid(members), peer, members.bool("held", false));
+            });
+    List<Outcome> outcomes = work.verify(found);
+    outcomes.forEach(AgentResource::check);
+    answer(
+        exchange,
+        sink -> {
+          for (int i = 0; i < outcomes.size(); i++) {
+            Command.Verify verify = found.get(i);
+            String result = result(verify, outcomes.get(i));
+            sink.item(
+                Json.document(
+                    json ->
+                        json.beginObject()
+                            .text("cid", verify.cid().toString())
+                            .text("result", result)
+                            .endObject()));
+          }
+        });
+  }
+
+  /// Derives the response to a drift report from the resulting placement.
+  private static String result(Command.Verify verify, Outcome outcome) {
+    Pin pin = outcome instanceof Outcome.Done done ? done.pin() : null;
+    Placement placement = pin == null ? null : pin.placements().get(verify.peer());
+    if (placement == null) {
+      return "ignored";
+    }
+    boolean isQueued =
+        switch (placement.status()) {
+          case QUEUED, PINNING -> !verify.held();
+          case UNPIN_QUEUED, UNPINNING, UNPIN_FAILED -> verify.held();
+          case PINNED, FAILED -> false;
+        };
+    return isQueued ? "queued" : "settled";
+  }
+
+  private static void answer(Exchange exchange, Consumer<ItemSink> lines) {
+    exchange.stream(Ndjson.CONTENT_TYPE, WhenEmpty.EMPTY_BODY, lines::accept);
+  }
+}

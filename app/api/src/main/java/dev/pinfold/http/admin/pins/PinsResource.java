@@ -1,0 +1,204 @@
+package dev.pinfold.http.admin.pins;
+
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.admin.support.Parameters;
+import dev.pinfold.http.admin.support.PinDetails;
+import dev.pinfold.http.admin.support.PinJson;
+import dev.pinfold.http.admin.support.RequestFilter;
+import dev.pinfold.http.admin.support.Scope;
+import dev.pinfold.http.exchange.PeerIdRule;
+import dev.pinfold.http.exchange.PinStreams;
+import dev.pinfold.http.json.Json;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.PinStore.RequestPage;
+import dev.pinfold.pins.PinStore.Tally;
+import dev.pinfold.pins.ReadCache;
+import dev.pinfold.pins.RequestQuery;
+import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.service.Owners;
+import dev.pinfold.pins.service.PinRecovery;
+import dev.pinfold.pins.service.RequestSearch;
+import dev.pinfold.pins.service.Scrubs;
+import dev.pinfold.pins.service.Services;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Serves the routes that list, show and recover pins.
+public final class PinsResource {
+
+  private static final int PAGE = 100;
+  private static final int PAGE_MAX = 1_000;
+  private static final int COUNT_MAX = 100_000;
+
+  /// The maximum number of requests shown with a pin.
+  private static final int REQUESTS_TOLD = 100;
+
+  private final PinRecovery recovery;
+  private final RequestSearch search;
+  private final PinStore store;
+  private final Owners owners;
+  private final PinJson pins;
+  private final Scrubs scrubs;
+  private final HealthMonitor health;
+
+  public PinsResource(Services services) {
+    this.recovery = new PinRecovery(services.pins(), services.peers());
+    this.search = services.search();
+    this.store = services.store();
+    this.owners = services.owners();
+    this.pins = new PinJson(services.pins(), owners);
+    this.scrubs = services.peers().scrubs();
+    this.health = services.pins().health();
+  }
+
+  static Cid cid(Exchange exchange) {
+    return Cid.parse(exchange.path("cid"));
+  }
+
+  public void list(Exchange exchange) {
+    Parameters parameters =
+        Parameters.of(
+            exchange, RequestFilter.parameters("limit", "cursor", "errors", "sizes", "health"));
+    exchange.hold(PinStreams.HELD_BYTES);
+    int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
+    RequestPage page = page(Scope.of(exchange, owners), parameters, limit);
+    Map<Cid, PinDetails> details =
+        PinDetails.read(
+            store, page.requests(), parameters.flag("errors"), parameters.flag("sizes"));
+    exchange.json(
+        json -> {
+          json.beginObject().beginArray("pins");
+          pins.requests(page.requests(), details, json);
+          json.endArray().text("next", page.next()).endObject();
+        });
+  }
+
+  private RequestPage page(Scope scope, Parameters parameters, int limit) {
+    String cursor = parameters.text("cursor");
+    String word = parameters.text("health");
+    if (word != null) {
+      // The cursors and the cost of this list depend on the pins of all owners.
+      scope.requireOperator("the filter by health");
+      int owner = scope.number(Objects.requireNonNullElse(parameters.text("owner"), "*"));
+      return new HealthFilter(store, health)
+          .page(HealthFilter.parse(word), RequestFilter.read(owner, parameters), limit, cursor);
+    }
+    RequestQuery query = RequestFilter.read(scope, parameters);
+    if (query.owner() != RequestSearch.EVERYBODY) {
+      return store.requests(query, limit, cursor);
+    }
+    RequestSearch.Page page = search.list(query, limit, RequestFilter.behind(cursor));
+    return new RequestPage(page.requests(), page.next() == null ? null : page.next().toString());
+  }
+
+  /// Lists the pins that have unfinished placements.
+  public void unsettled(Exchange exchange) {
+    Parameters parameters = Parameters.of(exchange, "status", "peer", "limit", "cursor");
+    Set<PlacementStatus> statuses = unsettled(parameters);
+    String peer = parameters.text("peer");
+    int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
+    exchange.hold(PinStreams.HELD_BYTES);
+    PinStore.PinPage page =
+        peer == null
+            ? store.unsettled(statuses, limit, parameters.text("cursor"))
+            : store.unsettled(
+                PeerIdRule.check("peer", peer), statuses, limit, parameters.text("cursor"));
+    Predicate<Map.Entry<String, Placement>> matches =
+        one ->
+            statuses.contains(one.getValue().status())
+                && (peer == null || peer.equals(one.getKey()));
+    exchange.json(
+        json -> {
+          json.beginObject().beginArray("pins");
+          for (Pin pin : page.pins()) {
+            pins.unsettled(
+                pin, pin.placements().entrySet().stream().filter(matches).toList(), json);
+          }
+          json.endArray().text("next", page.next()).endObject();
+        });
+  }
+
+  private static Set<PlacementStatus> unsettled(Parameters parameters) {
+    Map<String, PlacementStatus> known = new LinkedHashMap<>();
+    EnumSet.complementOf(EnumSet.of(PlacementStatus.PINNED))
+        .forEach(status -> known.put(status.word(), status));
+    List<String> words = parameters.list("status", known.size());
+    if (!known.keySet().containsAll(words)) {
+      throw Parameters.invalid(
+          "status", String.join(",", words), String.join(", ", known.keySet()));
+    }
+    known.keySet().removeIf(word -> !words.isEmpty() && !words.contains(word));
+    return Set.copyOf(known.values());
+  }
+
+  public void count(Exchange exchange) {
+    Parameters parameters = Parameters.of(exchange, RequestFilter.parameters());
+    Tally tally =
+        search.count(RequestFilter.read(Scope.of(exchange, owners), parameters), COUNT_MAX);
+    exchange.json(PinJson.tally(tally));
+  }
+
+  public void get(Exchange exchange) {
+    Parameters.of(exchange);
+    Cid cid = cid(exchange);
+    exchange.mayBeKept(ReadCache.ofPin(cid));
+    answer(exchange, cid, store.pin(cid));
+  }
+
+  private void answer(Exchange exchange, Cid cid, @Nullable Pin stored) {
+    Pin pin = Scope.of(exchange, owners).view(cid, stored);
+    PinHealth judged = health.of(Objects.requireNonNull(stored));
+    exchange.json(
+        json ->
+            pins.pin(
+                pin,
+                judged,
+                // Read one by one while they are written.
+                pin.requests().stream()
+                    .limit(REQUESTS_TOLD)
+                    .map(ref -> store.request(ref.id()))
+                    .filter(Objects::nonNull),
+                scrubs,
+                json));
+  }
+
+  public void events(Exchange exchange) {
+    Parameters parameters = Parameters.of(exchange, "limit");
+    int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
+    Cid cid = cid(exchange);
+    List<PinEvent> events =
+        Scope.of(exchange, owners).view(store.events(cid, limit), () -> store.pin(cid));
+    exchange.json(
+        Json.document(
+            json -> {
+              json.beginObject().beginArray("events");
+              events.forEach(event -> pins.event(event, json));
+              json.endArray().endObject();
+            }));
+  }
+
+  public void recover(Exchange exchange) {
+    Parameters parameters = Parameters.of(exchange, "peer");
+    String peer = parameters.text("peer");
+    Cid cid = cid(exchange);
+    Scope scope = Scope.of(exchange, owners);
+    if (scope.only() != null) {
+      scope.only().checkMayWrite();
+      scope.view(cid, store.pin(cid));
+    }
+    Pin recovered = recovery.recover(cid, peer == null ? null : PeerIdRule.check("peer", peer));
+    answer(exchange, cid, recovered);
+  }
+}

@@ -1,0 +1,6 @@
+/// The admin API's resources for pins, requests, uploads and bulk jobs. The pin service applies the
+/// rules.
+@NullMarked
+package dev.pinfold.http.admin.pins;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,63 @@
+package dev.pinfold.http.admin.support;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinStore;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The fields of a pin that a list can show with each of its requests.
+///
+/// @param error a failing peer's error; empty to omit it
+/// @param retrying whether the pin is still queued or pinning after a failed attempt
+/// @param size the size in bytes; 0 to omit it
+public record PinDetails(String error, boolean retrying, long size) {
+
+  static final PinDetails NONE = new PinDetails("", false, 0);
+
+  /// Reads the pins of some requests, as far as the selected fields need them.
+  public static Map<Cid, PinDetails> read(
+      PinStore store, List<PinRequest> requests, boolean errors, boolean sizes) {
+    List<Cid> cids =
+        requests.stream()
+            .filter(request -> sizes || (errors && request.status() != PinStatus.PINNED))
+            .map(PinRequest::cid)
+            .distinct()
+            .toList();
+    Map<Cid, PinDetails> details = new HashMap<>();
+    for (Pin pin : PinBatches.abridged(store, cids)) {
+      if (pin != null) {
+        boolean explained = errors && pin.status() != PinStatus.PINNED;
+        details.put(
+            pin.cid(),
+            new PinDetails(
+                explained ? failure(pin).map(Placement::error).orElse("") : "",
+                errors && isRetrying(pin),
+                sizes ? pin.size() : 0));
+      }
+    }
+    return details;
+  }
+
+  public static boolean isRetrying(Pin pin) {
+    return (pin.status() == PinStatus.QUEUED || pin.status() == PinStatus.PINNING)
+        && failure(pin).isPresent();
+  }
+
+  private static Optional<Placement> failure(Pin pin) {
+    return pin.placements().values().stream()
+        .filter(placement -> placement.status() == PlacementStatus.FAILED)
+        .findFirst();
+  }
+
+  PinDetails withError(String other) {
+    return new PinDetails(other, retrying, size);
+  }
+}

@@ -1,0 +1,238 @@
+package dev.pinfold.http.admin.support;
+
+import dev.pinfold.http.exchange.PinStreams;
+import dev.pinfold.http.fields.ExtensionFields;
+import dev.pinfold.http.json.Json;
+import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.Rfc3339;
+import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.PinStore.Tally;
+import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.service.Outages;
+import dev.pinfold.pins.service.Owners;
+import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.Scrubs;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Writes pins, requests and events in the admin API's JSON format.
+public final class PinJson {
+
+  private final PinService service;
+  private final Owners owners;
+
+  public PinJson(PinService service, Owners owners) {
+    this.service = service;
+    this.owners = owners;
+  }
+
+  /// Writes a request with all fields.
+  public void request(PinRequest request, JsonWriter json) {
+    requests(List.of(request), Map.of(), json);
+  }
+
+  /// Writes requests. During an outage, reads their pins to find those that no live daemon holds.
+  ///
+  /// @param details the additional fields to show, by CID
+  public void requests(List<PinRequest> requests, Map<Cid, PinDetails> details, JsonWriter json) {
+    Outages outages = service.outages();
+    for (int from = 0; from < requests.size(); from += PinStreams.PINS) {
+      List<PinRequest> some =
+          requests.subList(from, Math.min(requests.size(), from + PinStreams.PINS));
+      Map<Cid, Pin> unavailable = outages.isEmpty() ? Map.of() : unavailable(some, outages);
+      for (PinRequest request : some) {
+        Pin pin = unavailable.get(request.cid());
+        PinDetails more = details.getOrDefault(request.cid(), PinDetails.NONE);
+        if (pin == null) {
+          request(request, more, json);
+        } else {
+          request(
+              request.with(outages.status(pin)),
+              more.withError(outages.reasons(pin).findFirst().orElse("")),
+              json);
+        }
+      }
+    }
+  }
+
+  private Map<Cid, Pin> unavailable(List<PinRequest> requests, Outages outages) {
+    List<Cid> cids =
+        requests.stream()
+            .filter(request -> request.status() == PinStatus.PINNED)
+            .map(PinRequest::cid)
+            .distinct()
+            .toList();
+    return PinBatches.abridged(service.store(), cids).stream()
+        .filter(Objects::nonNull)
+        .filter(outages::isUnavailable)
+        .collect(Collectors.toMap(Pin::cid, pin -> pin));
+  }
+
+  private void request(PinRequest request, PinDetails details, JsonWriter json) {
+    json.beginObject()
+        .text("id", request.id().toString())
+        .text("owner", owners.nameOf(request.owner()))
+        .text("cid", request.cid().toString())
+        .text("status", request.status().word())
+        .text("created", Rfc3339.format(request.created()))
+        .number("version", request.version())
+        .bool("keyed", request.keyed());
+    spec(request.spec(), json);
+    if (!details.error().isEmpty()) {
+      json.text("error", details.error());
+    }
+    if (details.retrying()) {
+      json.bool("retrying", true);
+    }
+    if (details.size() > 0) {
+      json.number("size_bytes", details.size());
+    }
+    json.endObject();
+  }
+
+  private static void spec(PinSpec spec, JsonWriter json) {
+    Instant expireAt = spec.expireAt();
+    json.text("name", spec.name())
+        .text("type", spec.type().word())
+        .text("mode", spec.mode().word())
+        .number("max_depth", spec.maxDepth())
+        .number("replication_min", spec.replicationMin())
+        .number("replication_max", spec.replicationMax())
+        .text("expire_at", expireAt == null ? null : Rfc3339.format(expireAt))
+        .texts("metadata", spec.metadata())
+        .texts("origins", spec.origins())
+        .texts("user_allocations", spec.userAllocations())
+        .text("pin_update", text(spec.pinUpdate()))
+        .text("reference", text(spec.reference()))
+        .number("shard_size", spec.shardSize());
+    ExtensionFields.writeAll(spec, json);
+  }
+
+  private static @Nullable String text(@Nullable Cid cid) {
+    return cid == null ? null : cid.toString();
+  }
+
+  /// Writes a pin with its placements, and some of its requests.
+  public void pin(
+      Pin pin, PinHealth health, Stream<PinRequest> requests, Scrubs scrubs, JsonWriter json) {
+    Outages outages = service.outages();
+    PinStatus status = outages.status(pin);
+    json.beginObject()
+        .text("cid", pin.cid().toString())
+        .text("status", status.word())
+        .text("health", health.word())
+        .number("version", pin.version())
+        .text("created", Rfc3339.format(pin.created()))
+        .text("updated", Rfc3339.format(pin.updated()))
+        .number("size_bytes", pin.size())
+        .text("mode", pin.mode().word())
+        .bool("released", pin.isReleased())
+        .number("replication_min", pin.replicationMin())
+        .number("replication_max", pin.replicationMax())
+        .texts("allocations", pin.allocations());
+    placements(pin, outages, scrubs, json);
+    json.number("request_count", pin.requests().size()).beginArray("requests");
+    requests.forEach(request -> request(request.with(status), PinDetails.NONE, json));
+    json.endArray().endObject();
+  }
+
+  /// Writes a pin with its first matching placement and the number of matching placements.
+  public void unsettled(Pin pin, List<Map.Entry<String, Placement>> matching, JsonWriter json) {
+    json.beginObject()
+        .text("cid", pin.cid().toString())
+        .text("name", pin.spec().name())
+        .text("status", pin.status().word())
+        .number("matching", matching.size())
+        .text("peer", matching.getFirst().getKey())
+        .name("placement");
+    placement(
+        service.outages().placement(matching.getFirst().getKey(), matching.getFirst().getValue()),
+        null,
+        json);
+    json.endObject();
+  }
+
+  private static void placements(Pin pin, Outages outages, Scrubs scrubs, JsonWriter json) {
+    json.beginObject("placements");
+    pin.placements()
+        .forEach(
+            (peer, placement) ->
+                placement(
+                    outages.placement(peer, placement),
+                    scrubs.verified(peer, placement),
+                    json.name(peer)));
+    json.endObject();
+  }
+
+  private static void placement(Placement placement, @Nullable Instant verified, JsonWriter json) {
+    Instant due = placement.due();
+    json.beginObject()
+        .text("status", placement.status().word())
+        .number("epoch", placement.epoch())
+        .number("attempts", placement.attempts())
+        .text("error", placement.status() == PlacementStatus.PINNING ? "" : placement.error())
+        .text("waiting", placement.waitReason())
+        .text("assigned", Rfc3339.format(placement.assigned()))
+        .text("observed", Rfc3339.format(placement.observed()))
+        .text("verified", timeOrNull(verified))
+        .text("due", due == null ? null : Rfc3339.format(due))
+        .endObject();
+  }
+
+  /// Writes the statuses of a pin's placements by peer.
+  public static void statuses(Pin pin, Outages outages, JsonWriter json) {
+    json.beginObject("placements");
+    pin.placements()
+        .forEach(
+            (peer, placement) ->
+                json.text(peer, outages.placement(peer, placement).status().word()));
+    json.endObject();
+  }
+
+  /// Writes the number of placements by status.
+  public static void counts(Map<PlacementStatus, Long> counts, JsonWriter json) {
+    json.beginObject("placements");
+    for (PlacementStatus status : PlacementStatus.values()) {
+      json.number(status.word(), counts.getOrDefault(status, 0L));
+    }
+    json.endObject();
+  }
+
+  public void event(PinEvent event, JsonWriter json) {
+    json.beginObject()
+        .text("at", Rfc3339.format(event.at()))
+        .text("kind", event.kind().name().toLowerCase(Locale.ROOT))
+        .text("owner", event.owner() == 0 ? null : owners.nameOf(event.owner()))
+        .text("peer", event.peer().isEmpty() ? null : event.peer())
+        .text("details", event.details())
+        .endObject();
+  }
+
+  /// Returns the response to a request for a count.
+  public static byte[] tally(Tally tally) {
+    return Json.document(
+        json ->
+            json.beginObject()
+                .number("count", tally.count())
+                .bool("exact", tally.exact())
+                .endObject());
+  }
+
+  public static @Nullable String timeOrNull(@Nullable Instant time) {
+    return time == null ? null : Rfc3339.format(time);
+  }
+}

@@ -1,0 +1,96 @@
+package dev.pinfold.http.admin.support;
+
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.error.Failure;
+import dev.pinfold.http.error.FailureException;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Owners;
+import dev.pinfold.pins.service.RequestSearch;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The data that a caller may access: all owners' for an operator, and only its own for an owner.
+/// @param only the calling owner; null for an operator
+public record Scope(Owners owners, @Nullable Owner only) {
+
+  public static Scope of(Exchange exchange, Owners owners) {
+    Principal caller = exchange.principal();
+    return new Scope(owners, caller.confined() ? owners.require(caller.owner()) : null);
+  }
+
+  /// Returns the named owner. An owner cannot learn which other names exist.
+  public Owner owner(String name) {
+    if (only != null && !only.name().equals(name)) {
+      throw refusal("another owner's data");
+    }
+    return owners.require(name);
+  }
+
+  /// Returns an owner's number for a query. `*` selects all owners that the caller may access.
+  public int number(String name) {
+    if (!name.equals("*")) {
+      return owner(name).number();
+    }
+    return only == null ? RequestSearch.EVERYBODY : only.number();
+  }
+
+  public boolean has(int owner) {
+    return only == null || only.number() == owner;
+  }
+
+  /// Rejects the request unless the caller is an operator.
+  public void requireOperator(String what) {
+    if (only != null) {
+      throw refusal(what);
+    }
+  }
+
+  private static FailureException refusal(String what) {
+    return Failure.of(403, "not_for_owners", "This request is not allowed with an owner's token.")
+        .with("asked", what)
+        .raise();
+  }
+
+  /// Returns a pin with only the caller's requests.
+  /// @throws FailureException 404 if the caller has no request on it
+  public Pin view(Cid cid, @Nullable Pin pin) {
+    if (pin != null && only == null) {
+      return pin;
+    }
+    List<RequestRef> hers = requests(pin);
+    if (pin == null || hers.isEmpty()) {
+      throw notPinned(cid);
+    }
+    return pin.withRequests(
+        hers, PinSpec.DEFAULT, Instant.ofEpochMilli(hers.getFirst().id().millis()));
+  }
+
+  /// Returns the caller's events of a pin, and peer events only while the caller has a request on
+  /// it.
+  public List<PinEvent> view(List<PinEvent> events, Supplier<@Nullable Pin> pin) {
+    boolean withPeers = only == null || !requests(pin.get()).isEmpty();
+    return events.stream()
+        .filter(event -> event.owner() == 0 ? withPeers : has(event.owner()))
+        .toList();
+  }
+
+  private List<RequestRef> requests(@Nullable Pin pin) {
+    return pin == null
+        ? List.of()
+        : pin.requests().stream().filter(ref -> has(ref.owner())).toList();
+  }
+
+  public static RuntimeException notPinned(Cid cid) {
+    return Failure.of(404, "not_pinned", "The CID is not pinned.")
+        .with("cid", cid.toString())
+        .raise();
+  }
+}

@@ -1,0 +1,288 @@
+package dev.pinfold.http.admin.transfer;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.http.admin.pins.OwnedPinsResource;
+import dev.pinfold.http.exchange.Listed;
+import dev.pinfold.http.exchange.Listed.Change;
+import dev.pinfold.http.exchange.Listed.Wish;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.service.AdmissionPreview;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.PinService.Imported;
+import dev.pinfold.pins.service.Withdrawal;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the entries of an import to the store, one batch at a time.
+/// Thread-safe.
+final class ImportStep {
+
+  private static final int ATTEMPTS_MAX = 5;
+  private static final long PAUSE_MILLIS = 50;
+
+  private final PinService service;
+  private final Supplier<@Nullable Owner> owner;
+  private final boolean dryRun;
+  private final AdmissionPreview preview;
+  private final Clock clock;
+
+  /// @param owner supplies the current state of the owner; null in a dry run if it does not exist
+  ///     yet
+  /// @param dryRun whether to leave the store unchanged
+  ImportStep(PinService service, Supplier<@Nullable Owner> owner, boolean dryRun, Clock clock) {
+    this.service = service;
+    this.owner = owner;
+    this.dryRun = dryRun;
+    this.preview = service.preview();
+    this.clock = clock;
+  }
+
+  /// The effect of one entry.
+  enum Effect {
+    IMPORTED,
+    REMOVED,
+    /// The store already matched.
+    UNCHANGED,
+    /// The pin was changed locally and is left as it is.
+    DIFFERENT,
+    /// The pin was removed locally and stays removed.
+    MISSING
+  }
+
+  /// @param refusal null if the entry succeeded
+  record Result(Effect effect, @Nullable Outcome refusal) {
+
+    static Result of(Effect effect) {
+      return new Result(effect, null);
+    }
+  }
+
+  /// Returns an entry's CID, which is used to apply entries for the same CID in order.
+  static Cid cid(Listed entry) {
+    return switch (entry) {
+      case Wish wish -> wish.pin().cid();
+      case Change change -> change.cid();
+      case Listed.LeftOut _, Listed.Unusable _ ->
+          throw new IllegalArgumentException("An entry without a pin: " + entry);
+    };
+  }
+
+  /// Returns the number of the owner's requests.
+  long requests() {
+    Owner whose = owner.get();
+    return whose == null
+        ? 0
+        : service.store().requestCounts(whose.number()).values().stream()
+            .mapToLong(Long::longValue)
+            .sum();
+  }
+
+  /// Applies pin and change entries.
+  /// @return one result per entry, in order
+  List<Result> apply(List<Listed> entries) throws InterruptedException {
+    Result[] results = new Result[entries.size()];
+    List<Integer> restored = new ArrayList<>();
+    List<Integer> mirrored = new ArrayList<>();
+    List<Integer> recreated = new ArrayList<>();
+    List<Integer> wanted = new ArrayList<>();
+    List<Integer> released = new ArrayList<>();
+    Owner whose = owner.get();
+    List<@Nullable PinRequest> present = present(whose, entries);
+    for (int i = 0; i < results.length; i++) {
+      switch (entries.get(i)) {
+        case Wish wish ->
+            (wish.form().knowsPeers() || !wish.pin().allocations().isEmpty() ? restored : wanted)
+                .add(i);
+        case Change change -> {
+          Imported after = current(change.after());
+          if (isSame(present.get(i), after)) {
+            if (after != null && isMoved(change)) {
+              mirrored.add(i);
+            } else {
+              results[i] = Result.of(Effect.UNCHANGED);
+            }
+          } else if (!isSame(present.get(i), current(change.before()))) {
+            results[i] = Result.of(present.get(i) == null ? Effect.MISSING : Effect.DIFFERENT);
+          } else if (after == null) {
+            released.add(i);
+          } else {
+            (change.before() == null ? restored : mirrored).add(i);
+            if (needsRemoval(present.get(i), after)) {
+              recreated.add(i);
+            }
+          }
+        }
+        default -> throw new IllegalArgumentException("An entry without a pin");
+      }
+    }
+    if (dryRun || whose == null) {
+      restored.forEach(
+          i -> results[i] = predict(whose, entries.get(i), present.get(i) != null, true));
+      wanted.forEach(
+          i -> results[i] = predict(whose, entries.get(i), present.get(i) != null, false));
+      for (int i : released) {
+        preview.release();
+        results[i] = Result.of(Effect.REMOVED);
+      }
+      mirrored.forEach(
+          i -> results[i] = predict(whose, entries.get(i), present.get(i) != null, true));
+      return List.of(results);
+    }
+    run(
+        restored,
+        Effect.IMPORTED,
+        results,
+        places -> service.restore(whose, places.stream().map(i -> pin(entries.get(i))).toList()));
+    run(
+        wanted,
+        Effect.IMPORTED,
+        results,
+        places -> service.want(whose, places.stream().map(i -> wish(entries.get(i))).toList()));
+    Function<List<Integer>, List<Outcome>> release =
+        places ->
+            service.releaseExactly(
+                whose,
+                places.stream()
+                    .map(i -> withdrawal(ImportStep.cid(entries.get(i)), present.get(i)))
+                    .toList());
+    run(released, Effect.REMOVED, results, release);
+    run(recreated, Effect.REMOVED, results, release);
+    recreated.removeIf(i -> results[i].equals(Result.of(Effect.REMOVED)));
+    mirrored.removeAll(recreated);
+    run(
+        mirrored,
+        Effect.IMPORTED,
+        results,
+        places -> service.mirror(whose, places.stream().map(i -> pin(entries.get(i))).toList()));
+    return List.of(results);
+  }
+
+  /// Returns the result that a pin or change entry would have.
+  /// @param replaces whether the entry replaces an existing request
+  private Result predict(@Nullable Owner whose, Listed entry, boolean exists, boolean replaces) {
+    AdmissionPreview.Verdict verdict = preview.want(whose, cid(entry), exists);
+    Problem rejection = verdict.rejection();
+    return new Result(
+        replaces || verdict.isNew() ? Effect.IMPORTED : Effect.UNCHANGED,
+        rejection == null ? null : new Outcome.Refused(rejection));
+  }
+
+  /// Returns whether the source has changed a pin's peers, which are not part of its spec.
+  private static boolean isMoved(Change change) {
+    Imported before = change.before();
+    Imported after = change.after();
+    return before != null && after != null && !before.allocations().equals(after.allocations());
+  }
+
+  /// Returns whether the source has removed a pin and created it again in a form to which the rules
+  /// do not let a request change.
+  private static boolean needsRemoval(@Nullable PinRequest here, Imported there) {
+    return here != null
+        && (here.spec().type() != there.spec().type()
+            || (here.spec().mode() == PinMode.RECURSIVE && there.spec().mode() == PinMode.DIRECT));
+  }
+
+  private static Imported pin(Listed entry) {
+    return switch (entry) {
+      case Wish wish -> wish.pin();
+      case Change(_, _, _, Imported after) when after != null -> after;
+      default -> throw new IllegalArgumentException("An entry without a pin");
+    };
+  }
+
+  /// Returns a request that applies only if no request exists, because the list has less
+  /// information than an existing request.
+  private static dev.pinfold.pins.service.Wish wish(Listed entry) {
+    Imported pin = pin(entry);
+    return new dev.pinfold.pins.service.Wish(pin.cid(), pin.spec(), true, null, 0L);
+  }
+
+  private static Withdrawal withdrawal(Cid cid, @Nullable PinRequest present) {
+    return new Withdrawal(cid, null, null, present == null ? null : present.version());
+  }
+
+  /// Runs commands and retries those rejected because of contention.
+  private static void run(
+      List<Integer> places,
+      Effect effect,
+      Result[] results,
+      Function<List<Integer>, List<Outcome>> command)
+      throws InterruptedException {
+    List<Integer> left = places;
+    for (int attempt = 1; !left.isEmpty(); attempt++) {
+      List<Integer> busy = new ArrayList<>();
+      List<Outcome> outcomes = command.apply(left);
+      for (int i = 0; i < outcomes.size(); i++) {
+        int place = left.get(i);
+        results[place] =
+            switch (outcomes.get(i)) {
+              case Outcome.Done _ -> Result.of(effect);
+              case Outcome.Refused(Problem problem) when isThereAlready(problem) ->
+                  Result.of(effect == Effect.IMPORTED ? Effect.UNCHANGED : Effect.DIFFERENT);
+              case Outcome.Refused refusal -> {
+                if (refusal.problem().kind() == Problem.Kind.BUSY) {
+                  busy.add(place);
+                }
+                yield new Result(effect, refusal);
+              }
+              case Outcome other -> new Result(effect, other);
+            };
+      }
+      if (attempt == ATTEMPTS_MAX) {
+        return;
+      }
+      left = busy;
+      if (!busy.isEmpty()) {
+        Thread.sleep(PAUSE_MILLIS * attempt);
+      }
+    }
+  }
+
+  private static boolean isThereAlready(Problem problem) {
+    return problem.code().equals("version_conflict");
+  }
+
+  // ---- changes
+
+  /// Returns the owner's existing request for each entry, or null where it has no request. All are
+  /// null if the lookup is not needed.
+  private List<@Nullable PinRequest> present(@Nullable Owner whose, List<Listed> entries) {
+    boolean isAsked = dryRun || entries.stream().anyMatch(Change.class::isInstance);
+    if (whose == null || !isAsked) {
+      return Collections.nCopies(entries.size(), null);
+    }
+    List<@Nullable PinRequest> present = new ArrayList<>(entries.size());
+    for (Pin pin :
+        PinBatches.abridged(service.store(), entries.stream().map(ImportStep::cid).toList())) {
+      RequestRef ref = pin == null ? null : OwnedPinsResource.keyed(pin, whose);
+      present.add(ref == null ? null : service.store().request(ref.id()));
+    }
+    return present;
+  }
+
+  /// The pin, unless it has expired.
+  private @Nullable Imported current(@Nullable Imported pin) {
+    Instant end = pin == null ? null : pin.spec().expireAt();
+    return end == null || end.isAfter(clock.instant()) ? pin : null;
+  }
+
+  private static boolean isSame(@Nullable PinRequest here, @Nullable Imported there) {
+    if (here == null || there == null) {
+      return here == null && there == null;
+    }
+    return here.spec().equals(there.spec());
+  }
+}

@@ -1,0 +1,200 @@
+package dev.pinfold.cli.client.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.Column;
+import dev.pinfold.cli.command.CommandGroup;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.Output;
+import dev.pinfold.cli.command.Progress;
+import dev.pinfold.cli.command.Subcommands;
+import dev.pinfold.cli.command.Table;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `pinfold denylist`.
+public final class DenylistCommand {
+
+  public static final String NAME = "denylist";
+
+  private static final int REMOVALS = 100;
+
+  private DenylistCommand() {}
+
+  /// Builds the group from the arguments after its name.
+  public static CommandLine commandLine(List<String> arguments) {
+    return CommandGroup.commandLine(
+        NAME,
+        new Subcommands()
+            .with("status", Status::new)
+            .with("check", Check::new)
+            .with("purge", Purge::new),
+        arguments,
+        "Shows the denylist and removes the pins that it denies.",
+        "",
+        "Examples:",
+        "  pinfold serve --set denylist.files=badbits.deny",
+        "  pinfold denylist purge");
+  }
+
+  private static JsonNode get(ApiClient admin, String rest) {
+    return Objects.requireNonNull(admin.ask("GET", "/v1/denylist" + rest, null));
+  }
+
+  private static String rule(JsonNode denial) {
+    String reason = denial.path("reason").asText();
+    return denial.path("list").asText()
+        + ", line "
+        + denial.path("line").asText()
+        + (reason.isEmpty() ? "" : ": " + reason);
+  }
+
+  @Command(
+      name = "status",
+      description = "Lists the denylist files. Exits with 1 if a file is invalid.",
+      footer = {"", "Examples:", "  pinfold denylist status"})
+  static final class Status implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Override
+    public Integer call() {
+      Output output = common.output();
+      JsonNode files = get(server.admin(), "").path("files");
+      if (files.isEmpty()) {
+        output.note("the server has no denylist; set denylist.files");
+      }
+      try (Table table =
+          output.table(
+              Column.whole("FILE"),
+              Column.text("NAME", 10),
+              Column.number("RULES"),
+              Column.whole("LOADED"),
+              Column.whole("ERROR"))) {
+        for (JsonNode file : files) {
+          table.row(
+              file,
+              file.path("path").asText(),
+              file.path("name").asText(),
+              file.path("rules").asText(),
+              file.hasNonNull("loaded") ? output.time(file.path("loaded").asText()) : "never",
+              file.path("error").asText("-"));
+        }
+      }
+      boolean invalid = files.valueStream().anyMatch(file -> file.hasNonNull("error"));
+      return (invalid ? ExitCode.NOT_FOUND : ExitCode.DONE).number();
+    }
+  }
+
+  @Command(
+      name = "check",
+      description = "Shows the rule that denies a CID or path. Exits with 1 if there is one.",
+      footer = {"", "Examples:", "  pinfold denylist check /ipns/example.org"})
+  static final class Check implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Parameters(paramLabel = "PATH", description = "A CID, or a path under /ipfs or /ipns.")
+    String path = "";
+
+    @Override
+    public Integer call() {
+      JsonNode result = get(server.admin(), "/check?path=" + ApiClient.encode(path));
+      boolean denied = result.path("denied").asBoolean();
+      common
+          .output()
+          .thing(
+              result,
+              denied ? "denied" : "allowed",
+              denied ? "denied by " + rule(result) : "allowed");
+      return (denied ? ExitCode.NOT_FOUND : ExitCode.DONE).number();
+    }
+  }
+
+  @Command(
+      name = "purge",
+      description =
+          "Lists the pins that the denylist denies. With --yes, also removes them for all owners.",
+      footer = {"", "Examples:", "  pinfold denylist purge", "  pinfold denylist purge --yes"})
+  static final class Purge implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Option(names = "--yes", description = "Remove the pins. Without it, this is a dry run.")
+    boolean yes;
+
+    @Override
+    public Integer call() {
+      ApiClient admin = server.admin();
+      Output output = common.output();
+      List<String> cids = scan(admin, output);
+      if (!yes) {
+        output.note(
+            cids.isEmpty()
+                ? "no pin is on the denylist"
+                : "dry run; denied pins: " + cids.size() + "; add --yes to remove them");
+        return ExitCode.DONE.number();
+      }
+      long pins = 0;
+      long requests = 0;
+      for (int from = 0; from < cids.size(); from += REMOVALS) {
+        List<String> batch = cids.subList(from, Math.min(cids.size(), from + REMOVALS));
+        JsonNode removed =
+            Objects.requireNonNull(
+                admin.ask("POST", "/v1/denylist/removals", Json.text(Json.object("cids", batch))));
+        pins += removed.path("pins").asLong();
+        requests += removed.path("requests").asLong();
+      }
+      output.note(
+          Json.object("pins", pins, "requests", requests),
+          "removed pins: " + pins + "; removed requests: " + requests);
+      return ExitCode.DONE.number();
+    }
+
+    /// Prints the denied pins and returns their CIDs.
+    private static List<String> scan(ApiClient admin, Output output) {
+      List<String> cids = new ArrayList<>();
+      try (Table table =
+              output.table(
+                  Column.whole("CID"),
+                  Column.number("REQUESTS"),
+                  Column.text("OWNERS", 10),
+                  Column.text("RULE", 10));
+          Progress progress = output.progress("pins", 0)) {
+        long scanned = 0;
+        String next = "";
+        while (next != null) {
+          JsonNode page = get(admin, "/matches" + (next.isEmpty() ? "" : "?after=" + next));
+          for (JsonNode match : page.path("matches")) {
+            cids.add(match.path("cid").asText());
+            table.row(
+                match,
+                cids.getLast(),
+                match.path("requests").asText(),
+                match
+                    .path("owners")
+                    .valueStream()
+                    .map(JsonNode::asText)
+                    .collect(Collectors.joining(",")),
+                rule(match));
+          }
+          scanned += page.path("scanned").asLong();
+          progress.at(scanned);
+          next = page.path("next").textValue();
+        }
+      }
+      return cids;
+    }
+  }
+}

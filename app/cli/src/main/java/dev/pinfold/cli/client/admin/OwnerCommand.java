@@ -1,0 +1,292 @@
+package dev.pinfold.cli.client.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.Column;
+import dev.pinfold.cli.command.CommandGroup;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.Output;
+import dev.pinfold.cli.command.SizeText;
+import dev.pinfold.cli.command.Subcommands;
+import dev.pinfold.cli.command.Table;
+import dev.pinfold.cli.command.Watching;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `pinfold owner`.
+public final class OwnerCommand {
+
+  public static final String NAME = "owner";
+
+  private static final int PAGE = 100;
+
+  private OwnerCommand() {}
+
+  /// Builds the group from the arguments after its name.
+  public static CommandLine commandLine(List<String> arguments) {
+    Subcommands commands =
+        new Subcommands()
+            .with("create", Create::new)
+            .with("ls", Ls::new)
+            .with("show", Show::new)
+            .with("set", Set::new)
+            .with("rm", OwnerRemovalCommands.Rm::new)
+            .with("hand-over", OwnerRemovalCommands.HandOver::new);
+    return CommandGroup.commandLine(
+        NAME,
+        commands,
+        arguments,
+        "Manages owners (tenants) and their quotas.",
+        "",
+        "Example:",
+        "  pinfold owner create alice --pins-max 100000");
+  }
+
+  private static Table table(Output output) {
+    return output.table(
+        Column.whole("NAME"),
+        Column.whole("STATUS"),
+        Column.number("MAX PINS"),
+        Column.number("MAX REQUESTS/S"),
+        Column.whole("CREATED"),
+        Column.number("STORED"),
+        Column.number("MAX STORED"));
+  }
+
+  private static void row(Table table, JsonNode owner, Output output) {
+    table.row(
+        owner,
+        owner.path("name").asText(),
+        owner.path("leaving").asBoolean()
+            ? "leaving"
+            : owner.path("suspended").asBoolean() ? "suspended" : "active",
+        limit(owner.path("pins_max").asLong()),
+        limit(owner.path("requests_per_second").asLong()),
+        output.time(owner.path("created").asText()),
+        SizeText.of(owner.path("bytes").asLong()),
+        owner.path("bytes_max").asLong() == 0
+            ? "no limit"
+            : SizeText.of(owner.path("bytes_max").asLong()));
+  }
+
+  private static String limit(long max) {
+    return max == 0 ? "no limit" : Long.toString(max);
+  }
+
+  /// Prints one owner, with its pins by status.
+  private static void print(Output output, JsonNode owner) {
+    try (Table table = table(output)) {
+      row(table, owner, output);
+      List<String> counts = new ArrayList<>();
+      owner
+          .path("requests")
+          .properties()
+          .forEach(status -> counts.add(status.getValue().asText() + " " + status.getKey()));
+      if (!counts.isEmpty()) {
+        table.remark("pins: " + String.join(", ", counts));
+      }
+    }
+  }
+
+  /// Iterates over all owners.
+  ///
+  /// @param visit returns false to stop the iteration
+  public static void each(ApiClient admin, Predicate<JsonNode> visit) {
+    each(admin, false, visit);
+  }
+
+  private static void each(ApiClient admin, boolean counts, Predicate<JsonNode> visit) {
+    String after = "";
+    JsonNode page;
+    do {
+      page =
+          admin.ask(
+              "GET",
+              "/v1/owners?"
+                  + (counts ? "counts=true&" : "")
+                  + "limit="
+                  + PAGE
+                  + "&after="
+                  + ApiClient.encode(after),
+              null);
+      if (page == null) {
+        return;
+      }
+      for (JsonNode owner : page.path("owners")) {
+        if (!visit.test(owner)) {
+          return;
+        }
+        after = owner.path("name").asText();
+      }
+    } while (page.path("owners").size() == PAGE);
+  }
+
+  /// Mixin with an owner's quota options.
+  static final class QuotaOptions {
+    @Option(
+        names = "--pins-max",
+        paramLabel = "N",
+        description = "Maximum number of pins; 0 means unlimited.")
+    @Nullable Long pinsMax;
+
+    @Option(
+        names = "--bytes-max",
+        paramLabel = "SIZE",
+        description = "Maximum stored bytes, such as 500GB or 2TiB; 0 means unlimited.")
+    @Nullable String bytesMax;
+
+    @Option(
+        names = "--requests-per-second",
+        paramLabel = "N",
+        description = "Sustained rate limit in requests per second; 0 means unlimited.")
+    @Nullable Integer requestsPerSecond;
+
+    Map<String, Object> body(CommonOptions common) {
+      Map<String, Object> body = new LinkedHashMap<>();
+      Long pins = pinsMax;
+      if (pins != null) {
+        body.put("pins_max", pins);
+      }
+      if (bytesMax != null) {
+        long bytes = dev.pinfold.node.config.value.SizeText.parse(bytesMax);
+        if (bytes < 0) {
+          throw common.usage("--bytes-max must be a size such as 1048576, 500GB or 2TiB");
+        }
+        body.put("bytes_max", bytes);
+      }
+      Integer requests = requestsPerSecond;
+      if (requests != null) {
+        body.put("requests_per_second", requests);
+      }
+      return body;
+    }
+  }
+
+  /// `pinfold owner create`.
+  @Command(
+      name = "create",
+      description = "Creates an owner.",
+      footer = {"", "Example:", "  pinfold owner create alice --pins-max 100000"})
+  static final class Create implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+    @Mixin QuotaOptions quota = new QuotaOptions();
+
+    @Parameters(paramLabel = "OWNER", description = "The owner's name.")
+    String owner = "";
+
+    @Override
+    public Integer call() {
+      Map<String, Object> body = quota.body(common);
+      body.put("name", owner);
+      JsonNode made = server.admin().ask("POST", "/v1/owners", Json.text(body));
+      if (made != null) {
+        print(common.output(), made);
+      }
+      return ExitCode.DONE.number();
+    }
+  }
+
+  /// `pinfold owner ls`.
+  @Command(
+      name = "ls",
+      description = "Lists the owners.",
+      footer = {"", "Example:", "  pinfold owner ls"})
+  static final class Ls implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Mixin Watching watching = new Watching();
+
+    @Override
+    public Integer call() throws InterruptedException {
+      ApiClient admin = server.admin();
+      return watching.run(common, () -> print(admin, common.output()));
+    }
+
+    private static void print(ApiClient admin, Output output) {
+      try (Table table = table(output)) {
+        each(
+            admin,
+            true,
+            owner -> {
+              row(table, owner, output);
+              return true;
+            });
+      }
+    }
+  }
+
+  /// `pinfold owner show`.
+  @Command(
+      name = "show",
+      description = "Shows an owner's quotas and pin counts by status.",
+      footer = {"", "Example:", "  pinfold owner show alice"})
+  static final class Show implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Parameters(paramLabel = "OWNER", description = "The owner's name.")
+    String owner = "";
+
+    @Override
+    public Integer call() {
+      JsonNode found = server.admin().ask("GET", "/v1/owners/" + ApiClient.segment(owner), null);
+      if (found != null) {
+        print(common.output(), found);
+      }
+      return ExitCode.DONE.number();
+    }
+  }
+
+  /// `pinfold owner set`.
+  @Command(
+      name = "set",
+      description = "Changes an owner's quotas, or suspends or resumes the owner.",
+      footer = {"", "Example:", "  pinfold owner set alice --suspend"})
+  static final class Set implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+    @Mixin QuotaOptions quota = new QuotaOptions();
+
+    @Parameters(paramLabel = "OWNER", description = "The owner's name.")
+    String owner = "";
+
+    @Option(names = "--suspend", description = "Suspend the owner, leaving read-only access.")
+    boolean suspend;
+
+    @Option(names = "--resume", description = "Restore write access.")
+    boolean resume;
+
+    @Override
+    public Integer call() {
+      Map<String, Object> body = quota.body(common);
+      if (suspend || resume) {
+        body.put("suspended", suspend);
+      }
+      if (body.isEmpty() || (suspend && resume)) {
+        throw common.usage(
+            "specify --pins-max, --bytes-max, --requests-per-second, or one of --suspend and --resume");
+      }
+      JsonNode changed =
+          server.admin().ask("PATCH", "/v1/owners/" + ApiClient.segment(owner), Json.text(body));
+      if (changed != null) {
+        print(common.output(), changed);
+      }
+      return ExitCode.DONE.number();
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package dev.pinfold.cli.client.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.Column;
+import dev.pinfold.cli.command.CommandGroup;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.Subcommands;
+import dev.pinfold.cli.command.Table;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `pinfold publish`.
+public final class PublishCommand {
+  public static final String NAME = "publish";
+
+  private static final String PATH = "/v1/publications";
+
+  private PublishCommand() {}
+
+  /// Builds the group from the arguments after its name.
+  public static CommandLine commandLine(List<String> arguments) {
+    Subcommands commands =
+        new Subcommands().with("add", Add::new).with("ls", Ls::new).with("rm", Rm::new);
+    return CommandGroup.commandLine(
+        NAME,
+        commands,
+        arguments,
+        "Publishes pinsets that volunteers can mirror with \"pinfold follow\".",
+        "",
+        "Example:",
+        "  pinfold publish add archive --owner library");
+  }
+
+  /// `pinfold publish add`.
+  @Command(
+      name = "add",
+      description = {
+        "Publishes a pinset, or changes what it contains.",
+        "Anyone who can reach the Pinning Service API can then list its CIDs, sizes and tags."
+      },
+      footer = {
+        "",
+        "Examples:",
+        "  pinfold publish add archive --owner library --tag public",
+        "  pinfold publish add everything --all"
+      })
+  static final class Add implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Parameters(paramLabel = "NAME", description = "The pinset's name, which is part of its URL.")
+    String name = "";
+
+    @Option(names = "--owner", paramLabel = "OWNER", description = "Publish this owner's pins.")
+    @Nullable String owner;
+
+    @Option(names = "--tag", paramLabel = "TAG", description = "Publish the pins with this tag.")
+    @Nullable String tag;
+
+    @Option(names = "--all", description = "Publish the pins of all owners.")
+    boolean all;
+
+    @Override
+    public Integer call() {
+      if (all != (owner == null && tag == null)) {
+        throw common.usage("specify --owner, --tag or both, or else --all");
+      }
+      Map<String, @Nullable Object> body = new LinkedHashMap<>();
+      body.put("owner", owner);
+      body.put("tag", tag);
+      body.put("all", all);
+      JsonNode made =
+          server.admin().ask("PUT", PATH + "/" + ApiClient.segment(name), Json.text(body));
+      if (made != null) {
+        String path = made.path("path").asText();
+        common.output().thing(made, name, "published at " + path + " of the Pinning Service API");
+      }
+      return ExitCode.DONE.number();
+    }
+  }
+
+  /// `pinfold publish ls`.
+  @Command(
+      name = "ls",
+      description = "Lists the published pinsets.",
+      footer = {"", "Example:", "  pinfold publish ls"})
+  static final class Ls implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Override
+    public Integer call() {
+      JsonNode found = server.admin().ask("GET", PATH, null);
+      try (Table table =
+          common
+              .output()
+              .table(
+                  Column.whole("NAME"),
+                  Column.whole("OWNER"),
+                  Column.whole("TAG"),
+                  Column.whole("PATH"))) {
+        if (found != null) {
+          for (JsonNode one : found.path("publications")) {
+            table.row(
+                one,
+                one.path("name").asText(),
+                one.path("owner").asText("(all)"),
+                one.path("tag").asText("(any)"),
+                one.path("path").asText());
+          }
+        }
+      }
+      return ExitCode.DONE.number();
+    }
+  }
+
+  /// `pinfold publish rm`.
+  @Command(
+      name = "rm",
+      description = "Stops publishing a pinset. Followers keep their pins.",
+      footer = {"", "Example:", "  pinfold publish rm archive"})
+  static final class Rm implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Parameters(paramLabel = "NAME", description = "The pinset's name.")
+    String name = "";
+
+    @Override
+    public Integer call() {
+      server.admin().ask("DELETE", PATH + "/" + ApiClient.segment(name), null);
+      common.output().note("unpublished " + name);
+      return ExitCode.DONE.number();
+    }
+  }
+}

@@ -1,0 +1,259 @@
+package dev.pinfold.cli.client.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.Column;
+import dev.pinfold.cli.command.CommandGroup;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.Output;
+import dev.pinfold.cli.command.Subcommands;
+import dev.pinfold.cli.command.Table;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `pinfold webhook`.
+public final class WebhookCommand {
+
+  public static final String NAME = "webhook";
+
+  private static final String EVENTS =
+      "The event types, separated by commas: pin.pinned, pin.failed, pin.expired, pin.removed,"
+          + " pin.unavailable, pin.available, quota.exceeded";
+
+  private WebhookCommand() {}
+
+  /// Builds the group from the arguments after its name.
+  public static CommandLine commandLine(List<String> arguments) {
+    return CommandGroup.commandLine(
+        NAME,
+        new Subcommands()
+            .with("create", Create::new)
+            .with("ls", Ls::new)
+            .with("set", Change::new)
+            .with("rotate", Rotate::new)
+            .with("rm", Rm::new)
+            .with("test", WebhookDeliveryCommands.Test::new)
+            .with("log", WebhookDeliveryCommands.Log::new)
+            .with("replay", WebhookDeliveryCommands.Replay::new),
+        arguments,
+        "Manages the webhooks that notify owners of pin and quota events.",
+        "",
+        "Examples:",
+        "  pinfold webhook create alice https://example.org/hooks/pins",
+        "  pinfold webhook log alice wh_3f9c2a7e51d04b68");
+  }
+
+  private static String path(String owner) {
+    return "/v1/owners/" + ApiClient.segment(owner) + "/webhooks";
+  }
+
+  /// A command on one webhook.
+  abstract static class OfOne implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Parameters(index = "0", paramLabel = "OWNER", description = "The owner of the webhook.")
+    String owner = "";
+
+    @Parameters(index = "1", paramLabel = "ID", description = "The ID of the webhook.")
+    String id = "";
+
+    String path() {
+      return WebhookCommand.path(owner) + "/" + ApiClient.segment(id);
+    }
+
+    JsonNode ask(String method, String rest, @Nullable Map<String, Object> body) {
+      return Objects.requireNonNull(
+          server.admin().ask(method, path() + rest, body == null ? null : Json.text(body)));
+    }
+  }
+
+  /// Builds a request body from alternating names and values, without the null values.
+  static Map<String, Object> given(@Nullable Object... namesAndValues) {
+    Map<String, Object> body = new LinkedHashMap<>();
+    for (int i = 0; i < namesAndValues.length; i += 2) {
+      Object value = namesAndValues[i + 1];
+      if (value != null) {
+        body.put(String.valueOf(namesAndValues[i]), value);
+      }
+    }
+    return body;
+  }
+
+  private static int printSecret(JsonNode webhook, Output output, String note) {
+    String secret = webhook.path("secret").asText();
+    output.thing(webhook, webhook.path("id").asText(), secret);
+    output.note(note + "; save the secret now, because it is not shown again");
+    return ExitCode.DONE.number();
+  }
+
+  @Command(
+      name = "create",
+      description = "Creates a webhook and prints its signing secret, which is shown only once.",
+      footer = {
+        "",
+        "Examples:",
+        "  pinfold webhook create alice https://example.org/hook --events pin.failed"
+      })
+  static final class Create implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Parameters(index = "0", paramLabel = "OWNER", description = "The owner of the events.")
+    String owner = "";
+
+    @Parameters(index = "1", paramLabel = "URL", description = "The URL that receives the events.")
+    String url = "";
+
+    @Option(
+        names = "--events",
+        paramLabel = "TYPE",
+        split = ",",
+        description = EVENTS + " (default: all).")
+    @Nullable List<String> events;
+
+    @Option(names = "--description", paramLabel = "TEXT", description = "A description.")
+    @Nullable String description;
+
+    @Override
+    public Integer call() {
+      String body = Json.text(given("url", url, "events", events, "description", description));
+      JsonNode webhook = Objects.requireNonNull(server.admin().ask("POST", path(owner), body));
+      return printSecret(
+          webhook, common.output(), "created webhook " + webhook.path("id").asText());
+    }
+  }
+
+  @Command(
+      name = "ls",
+      description = "Lists webhooks with their delivery state.",
+      footer = {"", "Examples:", "  pinfold webhook ls", "  pinfold webhook ls alice"})
+  static final class Ls implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Parameters(
+        paramLabel = "OWNER",
+        arity = "0..1",
+        description = "List only the webhooks of this owner.")
+    @Nullable String owner;
+
+    @Override
+    public Integer call() {
+      ApiClient admin = server.admin();
+      String path = owner == null ? "/v1/webhooks" : path(owner);
+      try (Table table =
+          common
+              .output()
+              .table(
+                  Column.whole("ID"),
+                  Column.whole("OWNER"),
+                  Column.whole("STATE"),
+                  Column.number("PENDING"),
+                  Column.text("URL", 20),
+                  Column.text("PROBLEM", 10),
+                  Column.whole("EVENTS").wide())) {
+        String next = "";
+        while (next != null) {
+          String query = next.isEmpty() ? "" : "?after=" + ApiClient.encode(next);
+          JsonNode page = Objects.requireNonNull(admin.ask("GET", path + query, null));
+          page.path("webhooks").forEach(webhook -> row(table, webhook));
+          next = page.path("next").textValue();
+        }
+      }
+      return ExitCode.DONE.number();
+    }
+
+    private static void row(Table table, JsonNode webhook) {
+      boolean enabled = webhook.path("enabled").asBoolean();
+      table.row(
+          webhook,
+          webhook.path("id").asText(),
+          webhook.path("owner").asText(),
+          !enabled ? "disabled" : webhook.hasNonNull("failing_since") ? "failing" : "ok",
+          webhook.path("pending").asText(),
+          webhook.path("url").asText(),
+          webhook.path(enabled ? "last_error" : "disabled_reason").asText("-"),
+          webhook
+              .path("events")
+              .valueStream()
+              .map(JsonNode::asText)
+              .collect(Collectors.joining(",")));
+    }
+  }
+
+  @Command(
+      name = "set",
+      description = "Changes, enables or disables a webhook.",
+      footer = {"", "Examples:", "  pinfold webhook set alice wh_3f9c2a7e51d04b68 --enable"})
+  static final class Change extends OfOne {
+    @Option(names = "--url", paramLabel = "URL", description = "The URL that receives the events.")
+    @Nullable String url;
+
+    @Option(names = "--events", paramLabel = "TYPE", split = ",", description = EVENTS + ".")
+    @Nullable List<String> events;
+
+    @Option(names = "--description", paramLabel = "TEXT", description = "A description.")
+    @Nullable String description;
+
+    @Option(names = "--enable", description = "Resume deliveries.")
+    boolean enable;
+
+    @Option(names = "--disable", description = "Stop deliveries, and queue no new events.")
+    boolean disable;
+
+    @Override
+    public Integer call() {
+      if (enable && disable) {
+        throw common.usage("specify either --enable or --disable");
+      }
+      Map<String, Object> body = given("url", url, "events", events, "description", description);
+      if (enable || disable) {
+        body.put("enabled", enable);
+      }
+      if (body.isEmpty()) {
+        throw common.usage("specify at least one change, such as --url or --enable");
+      }
+      common.output().thing(ask("PATCH", "", body), id, "changed webhook " + id);
+      return ExitCode.DONE.number();
+    }
+  }
+
+  @Command(
+      name = "rotate",
+      description = "Replaces the signing secret. The old secret also signs for 24 hours.",
+      footer = {"", "Examples:", "  pinfold webhook rotate alice wh_3f9c2a7e51d04b68"})
+  static final class Rotate extends OfOne {
+    @Override
+    public Integer call() {
+      return printSecret(
+          ask("POST", "/rotate", null), common.output(), "rotated the secret of " + id);
+    }
+  }
+
+  @Command(
+      name = "rm",
+      description = "Removes a webhook with its pending messages and its delivery log.",
+      footer = {"", "Examples:", "  pinfold webhook rm alice wh_3f9c2a7e51d04b68"})
+  static final class Rm extends OfOne {
+    @Override
+    public Integer call() {
+      server.admin().ask("DELETE", path(), null);
+      common.output().thing(Json.object("id", id, "removed", true), id, "removed webhook " + id);
+      return ExitCode.DONE.number();
+    }
+  }
+}

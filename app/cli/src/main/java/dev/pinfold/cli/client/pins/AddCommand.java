@@ -1,0 +1,174 @@
+package dev.pinfold.cli.client.pins;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.PinPaths;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Interruption;
+import dev.pinfold.cli.command.Progress;
+import dev.pinfold.node.config.value.DurationText;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `pinfold add`.
+@Command(
+    name = "add",
+    description = "Uploads files, directories or CAR files, and pins them.",
+    footer = {
+      "",
+      "Examples:",
+      "  pinfold add --wait photo.jpg ./site",
+      "  pinfold add --car --name backup backup.car",
+      "  pinfold add --token-file alice.token report.pdf"
+    })
+public final class AddCommand implements Callable<Integer> {
+
+  private static final Duration POLL = Duration.ofMillis(500);
+
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin ServerOptions server = new ServerOptions();
+
+  @Parameters(
+      paramLabel = "PATH",
+      arity = "1..*",
+      description = "Files or directories. Each becomes one pin.")
+  List<Path> paths = List.of();
+
+  @Option(
+      names = "--owner",
+      paramLabel = "OWNER",
+      description = "The owner of the pins (default: the token's owner, or cluster.owner).")
+  @Nullable String owner;
+
+  @Option(
+      names = {"-n", "--name"},
+      paramLabel = "NAME",
+      description = "A name for the pins (default: the file name).")
+  @Nullable String name;
+
+  @Option(names = "--car", description = "Import CAR files, and pin their roots.")
+  boolean car;
+
+  @Option(names = "--wrap", description = "Wrap each path in a directory, to keep its name.")
+  boolean wrap;
+
+  @Option(names = "--hidden", description = "Include files whose names start with a dot.")
+  boolean hidden;
+
+  @Option(
+      names = "--cid-version",
+      paramLabel = "N",
+      description = "The CID version: 0 or 1 (default: 1).")
+  int cidVersion = 1;
+
+  @Option(names = "--wait", description = "Wait until each pin is pinned or has failed.")
+  boolean wait;
+
+  @Option(
+      names = "--wait-timeout",
+      paramLabel = "TIME",
+      description = "Timeout for --wait per path, such as 5m (default: no timeout).")
+  @Nullable String timeout;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Duration longest = timeout == null ? Duration.ZERO : DurationText.parse(timeout);
+    if (longest == null) {
+      throw common.usage("--wait-timeout must be a duration such as 30s or 5m");
+    }
+    ApiClient admin = server.admin();
+    common.interruption().watch();
+    ExitCode code = ExitCode.DONE;
+    for (Path path : paths) {
+      for (JsonNode root : upload(admin, path).path("roots")) {
+        String cid = root.path("cid").asText();
+        String url = root.path("url").textValue();
+        String failure = wait ? await(admin, cid, longest) : null;
+        if (common.output().isJson()) {
+          common
+              .output()
+              .json(
+                  JsonNodeFactory.instance
+                      .objectNode()
+                      .put("cid", cid)
+                      .put("path", path.toString())
+                      .put("url", url)
+                      .put("error", failure));
+        } else {
+          common.output().line(cid + "  " + path + (url == null ? "" : "  " + url));
+          if (failure != null) {
+            common.output().note(cid + " is not pinned: " + failure);
+          }
+        }
+        code = failure == null ? code : ExitCode.FAILED;
+      }
+    }
+    return code.number();
+  }
+
+  private JsonNode upload(ApiClient admin, Path path) throws IOException {
+    String file = Objects.toString(path.toAbsolutePath().normalize().getFileName(), "root");
+    try (UploadForm form = new UploadForm(path, file, hidden);
+        Progress progress = common.output().progress("bytes", form.length())) {
+      form.onProgress(progress::at);
+      Map<String, @Nullable Object> query = new LinkedHashMap<>();
+      query.put("owner", owner);
+      query.put("name", name == null ? file : name);
+      query.put("format", car ? "car" : "unixfs");
+      query.put("wrap", wrap);
+      query.put("cid-version", cidVersion);
+      query.put("length", form.length());
+      return admin.upload(
+          "/v1/uploads" + PinPaths.query(query), form.contentType(), form, common.interruption());
+    }
+  }
+
+  /// Returns null once the CID is pinned, or the reason why it is not.
+  private @Nullable String await(ApiClient admin, String cid, Duration longest)
+      throws InterruptedException {
+    long start = System.nanoTime();
+    while (true) {
+      JsonNode pin;
+      try {
+        pin = Objects.requireNonNull(admin.ask("GET", "/v1/pins/" + cid, null));
+      } catch (ProblemException e) {
+        if (e.problem().kind() != Problem.Kind.NOT_FOUND) {
+          throw e;
+        }
+        return "the request was removed, by a user or because it exceeds the byte quota";
+      }
+      String status = pin.path("status").asText();
+      if (status.equals("pinned")) {
+        return null;
+      }
+      if (status.equals("failed")) {
+        return pin.path("placements").findValuesAsText("error").stream()
+            .filter(error -> !error.isEmpty())
+            .findFirst()
+            .orElse("it has failed");
+      }
+      if (!longest.isZero() && System.nanoTime() - start > longest.toNanos()) {
+        return "it is still " + status + " after " + timeout;
+      }
+      if (common.interruption().await(POLL)) {
+        throw new ProblemException(Interruption.problem("interrupted"));
+      }
+    }
+  }
+}

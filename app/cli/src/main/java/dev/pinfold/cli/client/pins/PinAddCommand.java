@@ -1,0 +1,132 @@
+package dev.pinfold.cli.client.pins;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.PeerNames;
+import dev.pinfold.cli.client.PinPaths;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `pinfold pin add`.
+@Command(
+    name = "add",
+    description = "Pins CIDs, or the targets of paths such as /ipfs/CID/a.",
+    footer = {
+      "",
+      "Examples:",
+      "  pinfold pin add --name photos --metadata album=2024 CID",
+      "  pinfold pin add -r 2 --expire-in 72h CID1 CID2",
+      "  pinfold pin add --tag backup --tag 2026 --priority high CID",
+      "  pinfold pin add --wait CID"
+    })
+final class PinAddCommand implements Callable<Integer> {
+
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin ServerOptions server = new ServerOptions();
+  @Mixin PinWaitOptions waiting = new PinWaitOptions();
+
+  @Parameters(paramLabel = "CID", arity = "1..*", description = "CIDs or paths.")
+  List<String> cids = List.of();
+
+  @Option(
+      names = {"-n", "--name"},
+      paramLabel = "NAME",
+      description = "A name for the pin.")
+  @Nullable String name;
+
+  @Option(
+      names = "--mode",
+      paramLabel = "MODE",
+      description = "The pin mode: recursive (default), or direct for the root block only.")
+  @Nullable String mode;
+
+  @Option(
+      names = {"-r", "--replication"},
+      paramLabel = "N",
+      description = "Replication factor; -1 pins on all peers.")
+  @Nullable Integer replication;
+
+  @Option(
+      names = {"--rmin", "--replication-min"},
+      paramLabel = "N",
+      description = "Minimum replication factor.")
+  @Nullable Integer replicationMin;
+
+  @Option(
+      names = {"--rmax", "--replication-max"},
+      paramLabel = "N",
+      description = "Maximum replication factor.")
+  @Nullable Integer replicationMax;
+
+  @Option(
+      names = {"--allocs", "--allocations"},
+      paramLabel = "PEER,...",
+      description = "Preferred peers, by ID or name.")
+  @Nullable String allocations;
+
+  @Option(
+      names = "--expire-in",
+      paramLabel = "TIME",
+      description = "TTL: unpin automatically after this duration, such as 72h.")
+  @Nullable String expireIn;
+
+  @Option(
+      names = "--metadata",
+      paramLabel = "KEY=VALUE",
+      description = "Add a metadata entry. May be repeated.")
+  Map<String, String> metadata = Map.of();
+
+  @Option(names = "--tag", paramLabel = "TAG", description = "Add a tag. May be repeated.")
+  List<String> tags = List.of();
+
+  @Option(
+      names = "--priority",
+      paramLabel = "PRIORITY",
+      description = "The pinning priority: critical, high, normal (default) or low.")
+  @Nullable String priority;
+
+  @Option(
+      names = "--origins",
+      paramLabel = "ADDRESS,...",
+      description = "Multiaddresses of peers that provide the content.")
+  @Nullable String origins;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    ApiClient cluster = server.cluster();
+    Map<String, @Nullable Object> options = options(cluster);
+    ExitCode code = ExitCode.DONE;
+    for (String cid : cids) {
+      String path = PinPaths.of(PinArguments.cidOrPath(cid, server));
+      JsonNode pin = cluster.ask("POST", path + PinPaths.query(options), null);
+      code = waiting.print(cluster, pin, "pinned", common, code);
+    }
+    return code.number();
+  }
+
+  private Map<String, @Nullable Object> options(ApiClient cluster) {
+    Map<String, @Nullable Object> options = new LinkedHashMap<>();
+    options.put("name", name);
+    options.put("mode", mode);
+    options.put("replication", replication);
+    options.put("replication-min", replicationMin);
+    options.put("replication-max", replicationMax);
+    options.put("user-allocations", PeerNames.ids(cluster, allocations));
+    options.put("expire-in", expireIn);
+    options.put("origins", origins);
+    options.put("tag", tags);
+    options.put("priority", priority);
+    metadata.forEach((key, value) -> options.put("meta-" + key, value));
+    return options;
+  }
+}

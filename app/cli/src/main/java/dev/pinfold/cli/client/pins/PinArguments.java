@@ -1,0 +1,71 @@
+package dev.pinfold.cli.client.pins;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.PinPaths;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.admin.OwnerCommand;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.model.Rfc3339;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Resolves command arguments to pins. An argument is a CID in any form, or a request ID from the
+/// Pinning Service API.
+final class PinArguments {
+
+  private PinArguments() {}
+
+  /// Resolves an argument to a CID.
+  static String cid(String text, ServerOptions server) {
+    return RequestId.parse(text.strip())
+        .map(request -> requested(request, server.admin()))
+        .orElseGet(() -> CidText.of(text));
+  }
+
+  /// Resolves an argument to a CID or an IPFS path.
+  static String cidOrPath(String text, ServerOptions server) {
+    return RequestId.parse(text.strip()).isPresent() ? cid(text, server) : CidText.pathOf(text);
+  }
+
+  static List<String> cids(List<String> texts, ServerOptions server) {
+    List<String> cids = new ArrayList<>();
+    texts.forEach(text -> cids.add(cid(text, server)));
+    return cids;
+  }
+
+  /// Finds the CID of a request. The ID contains its creation millisecond, which narrows the search
+  /// for each owner.
+  private static String requested(RequestId id, ApiClient admin) {
+    Map<String, @Nullable Object> query = new LinkedHashMap<>();
+    query.put("after", Rfc3339.format(Instant.ofEpochMilli(id.millis() - 1)));
+    query.put("before", Rfc3339.format(Instant.ofEpochMilli(id.millis() + 1)));
+    query.put("limit", 1_000);
+    String[] cid = {null};
+    OwnerCommand.each(
+        admin,
+        owner -> {
+          query.put("owner", owner.path("name").asText());
+          JsonNode page = admin.ask("GET", "/v1/pins" + PinPaths.query(query), null);
+          if (page != null) {
+            for (JsonNode request : page.path("pins")) {
+              if (request.path("id").asText().equals(id.toString())) {
+                cid[0] = request.path("cid").asText();
+              }
+            }
+          }
+          return cid[0] == null;
+        });
+    if (cid[0] == null) {
+      throw new ProblemException(
+          Problem.of(Problem.Kind.NOT_FOUND, "request_not_found", "pin request not found: " + id));
+    }
+    return cid[0];
+  }
+}

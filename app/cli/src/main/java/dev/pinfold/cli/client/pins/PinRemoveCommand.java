@@ -1,0 +1,42 @@
+package dev.pinfold.cli.client.pins;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.PinPaths;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/// `pinfold pin rm`.
+@Command(
+    name = "rm",
+    description = "Unpins CIDs or the targets of paths.",
+    footer = {"", "Example:", "  pinfold pin rm CID"})
+final class PinRemoveCommand implements Callable<Integer> {
+
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin ServerOptions server = new ServerOptions();
+  @Mixin PinWaitOptions waiting = new PinWaitOptions();
+
+  @Parameters(paramLabel = "CID", arity = "1..*", description = "CIDs or paths.")
+  List<String> cids = List.of();
+
+  @Override
+  public Integer call() throws InterruptedException {
+    ApiClient cluster = server.cluster();
+    ExitCode code = ExitCode.DONE;
+    for (String cid : cids) {
+      JsonNode pin =
+          CidText.either(
+              PinArguments.cidOrPath(cid, server),
+              known -> cluster.ask("DELETE", PinPaths.of(known), null));
+      code = waiting.print(cluster, pin, "unpinned", common, code);
+    }
+    return code.number();
+  }
+}

@@ -1,0 +1,121 @@
+package dev.pinfold.http.limit;
+
+import dev.pinfold.base.MemoryPool;
+import dev.pinfold.base.Operation;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.error.Failure;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// The shared resources that one request holds: an in-flight slot, memory, and a CPU slot for long
+/// computation. Any thread may reserve and release memory; the rest is for the request's thread.
+public final class RequestPermit {
+
+  /// Limits long computations to half of the processors.
+  private static final Semaphore TURNS =
+      new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
+
+  /// Most reservations are brief, so a request waits this long for memory before it is rejected.
+  private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(10);
+
+  private final String caller;
+  private final RequestsInFlight places;
+  private final MemoryPool memory;
+  private boolean inside;
+  private boolean hasTurn;
+  private final AtomicLong bytes = new AtomicLong();
+
+  /// @param caller the key of the fair share to charge
+  public RequestPermit(String caller, RequestsInFlight places, MemoryPool memory) {
+    this.caller = caller;
+    this.places = places;
+    this.memory = memory;
+  }
+
+  /// Acquires an in-flight slot.
+  /// @throws FailureException 503 if no slot is free
+  public void enter() {
+    inside = places.enter(caller);
+    if (!inside) {
+      throw Failure.of(
+              503,
+              "too_many_requests_in_flight",
+              "The server is handling too many requests. Retry later.")
+          .header("Retry-After", "1")
+          .raise();
+    }
+  }
+
+  /// Releases the in-flight slot while the request only waits.
+  /// @return whether a slot was held
+  public boolean leave() {
+    boolean had = inside;
+    if (inside) {
+      inside = false;
+      places.leave(caller);
+    }
+    return had;
+  }
+
+  /// Reserves memory until the request ends.
+  /// @throws FailureException 503 if no memory is available
+  public void hold(long more) {
+    if (!memory.tryReserve(caller, more, MEMORY_TIMEOUT)) {
+      Operation.check();
+      throw Failure.of(
+              503,
+              "memory_in_use",
+              "The server has no memory available for this request. Retry later.")
+          .header("Retry-After", "1")
+          .raise();
+    }
+    bytes.addAndGet(more);
+  }
+
+  /// Reserves memory if that needs no waiting, and returns whether it did.
+  public boolean tryHold(long more) {
+    boolean granted = memory.tryReserve(caller, more);
+    if (granted) {
+      bytes.addAndGet(more);
+    }
+    return granted;
+  }
+
+  /// Releases reserved memory before the request ends.
+  public void release(long less) {
+    if (less > 0) {
+      bytes.addAndGet(-less);
+      memory.release(caller, less);
+    }
+  }
+
+  /// Waits for a CPU slot.
+  public void takeTurn() {
+    if (!hasTurn) {
+      try {
+        TURNS.acquire();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new ProblemException(
+            Problem.of(Problem.Kind.CANCELLED, "interrupted", "The request was interrupted."), e);
+      }
+      hasTurn = true;
+    }
+  }
+
+  /// Releases the CPU slot, for example while the client reads.
+  public void endTurn() {
+    if (hasTurn) {
+      hasTurn = false;
+      TURNS.release();
+    }
+  }
+
+  public void end() {
+    leave();
+    endTurn();
+    release(bytes.get());
+  }
+}

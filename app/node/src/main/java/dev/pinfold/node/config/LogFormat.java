@@ -1,9 +1,0 @@
-package dev.pinfold.node.config;
-
-/// The format of log lines.
-public enum LogFormat {
-  /// Human-readable text.
-  TEXT,
-  /// One JSON object per line.
-  JSON
-}

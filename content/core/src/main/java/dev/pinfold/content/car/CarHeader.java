@@ -1,0 +1,86 @@
+package dev.pinfold.content.car;
+
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Cid;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+
+/// Reads the roots from the header of a CAR file of version 1 or 2.
+final class CarHeader {
+
+  private static final ByteBuffer V2_PRAGMA =
+      ByteBuffer.wrap(HexFormat.of().parseHex("0aa16776657273696f6e02")).asReadOnlyBuffer();
+
+  /// Version 2 stores the offset of its version 1 payload after the pragma and 16 bytes of flags.
+  private static final int V2_OFFSET_AT = 27;
+
+  // CBOR major types.
+  private static final int BYTES = 2;
+  private static final int TEXT = 3;
+  private static final int ARRAY = 4;
+  private static final int MAP = 5;
+  private static final int TAG = 6;
+
+  private CarHeader() {}
+
+  /// Returns the roots, or an empty list if the bytes do not begin with a complete header. The
+  /// daemon validates the file and reports what is wrong with it.
+  static List<Cid> roots(ByteBuffer file) {
+    try {
+      return read(file.slice());
+    } catch (BufferUnderflowException
+        | IndexOutOfBoundsException
+        | IllegalArgumentException
+        | ArithmeticException
+        | ProblemException _) {
+      return List.of();
+    }
+  }
+
+  private static List<Cid> read(ByteBuffer file) {
+    if (file.slice(0, V2_PRAGMA.limit()).equals(V2_PRAGMA)) {
+      long offset = file.duplicate().order(ByteOrder.LITTLE_ENDIAN).getLong(V2_OFFSET_AT);
+      file.position(Math.toIntExact(offset));
+    }
+    while (file.get() < 0) {
+      // Skip the header's length, which is a varint.
+    }
+    for (int fields = argument(file, MAP); fields > 0; fields--) {
+      if (new String(string(file, TEXT), StandardCharsets.UTF_8).equals("roots")) {
+        List<Cid> roots = new ArrayList<>();
+        for (int left = argument(file, ARRAY); left > 0; left--) {
+          argument(file, TAG);
+          byte[] link = string(file, BYTES);
+          // A DAG-CBOR link is a zero byte followed by the CID.
+          roots.add(Cid.of(Arrays.copyOfRange(link, 1, link.length)));
+        }
+        return roots;
+      }
+      // The only other field is the version, which fits in one byte.
+      file.get();
+    }
+    return List.of();
+  }
+
+  private static byte[] string(ByteBuffer cbor, int type) {
+    byte[] bytes = new byte[argument(cbor, type)];
+    cbor.get(bytes);
+    return bytes;
+  }
+
+  /// Reads the head of a CBOR item and returns its length or value, which must fit in 16 bits.
+  private static int argument(ByteBuffer cbor, int type) {
+    int head = cbor.get() & 0xff;
+    int info = head & 31;
+    if (head >> 5 != type || info > 25) {
+      throw new IllegalArgumentException("unexpected CBOR item " + head);
+    }
+    return info < 24 ? info : info == 24 ? cbor.get() & 0xff : cbor.getShort() & 0xffff;
+  }
+}

@@ -1,0 +1,81 @@
+package dev.pinfold.content.kubo;
+
+import dev.pinfold.base.LogText;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.URI;
+import java.util.Map;
+
+/// The codes of the problems that [KuboClient] throws.
+public final class DaemonProblem {
+
+  /// The connection to the daemon failed. The outcome of the call is unknown.
+  public static final String UNREACHABLE = "daemon_unreachable";
+
+  /// The daemon returned an error. The detail `said` contains its message.
+  public static final String FAILED = "daemon_failed";
+
+  /// The daemon did not respond in time, or a pin stalled.
+  public static final String TIMEOUT = "daemon_timeout";
+
+  /// The daemon denied access. The detail `next` explains how to authorize.
+  public static final String FORBIDDEN = "daemon_forbidden";
+
+  /// Instructions for accessing a daemon that has `API.Authorizations`.
+  static final String ACCESS_HELP =
+      "put an AuthSecret from the daemon's API.Authorizations in a file, and pass that file with"
+          + " --ipfs-authorization-file (agent) or ipfs.add-authorization-file (server); its"
+          + " AllowedPaths must include /api/v0";
+
+  /// The CID is not pinned directly or recursively.
+  public static final String NOT_PINNED = "not_pinned";
+
+  /// This daemon implementation or version does not support the command.
+  public static final String NO_SUCH_COMMAND = "daemon_lacks_command";
+
+  private DaemonProblem() {}
+
+  /// Describes a call that was cancelled, or whose connection to the daemon failed.
+  public static Problem ofConnection(URI api, IOException failure) {
+    if (failure instanceof InterruptedIOException) {
+      return Problem.of(
+          Problem.Kind.CANCELLED, "daemon_call_cancelled", "The IPFS call was cancelled.");
+    }
+    String cause = failure.getMessage();
+    return Problem.of(
+            Problem.Kind.UNAVAILABLE, UNREACHABLE, "The connection to the IPFS daemon failed.")
+        .with("address", api)
+        .with("cause", cause == null ? failure.getClass().getSimpleName() : cause);
+  }
+
+  /// Returns whether an offline call failed because a block is not in the daemon's repository.
+  public static boolean lacksBlock(ProblemException failure) {
+    String said = String.valueOf(failure.problem().details().get("said"));
+    return said.contains("not found") || said.contains("could not find");
+  }
+
+  /// Returns whether a failure has the given code.
+  public static boolean is(ProblemException failure, String code) {
+    return failure.problem().code().equals(code);
+  }
+
+  /// Returns a one-line description of a failure for users: the daemon's own message if there is
+  /// one, or instructions if access was denied.
+  public static String text(ProblemException failure) {
+    Map<String, Object> details = failure.problem().details();
+    Object said = details.get("said");
+    Object cause = details.get("cause");
+    Object next = details.get("next");
+    String text;
+    if (next != null) {
+      text = failure.problem().message() + " To get access, " + next + ".";
+    } else if (said != null && !said.toString().isBlank()) {
+      text = said.toString();
+    } else {
+      text = failure.problem().message() + (cause == null ? "" : " (" + cause + ")");
+    }
+    return LogText.line(text);
+  }
+}

@@ -1,0 +1,193 @@
+package dev.pinfold.content.kubo;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.Problem.Kind;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.http.Deadline;
+import dev.pinfold.content.http.HttpStatus;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/// The Kubo commands that a server needs for uploads and for path resolution. Thread-safe; an
+/// interrupt cancels a call.
+///
+/// Failures are `ProblemException`s with a code of [DaemonProblem]. The kind is `INVALID` if the
+/// daemon rejected the client's input.
+public final class KuboContent {
+
+  private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(5);
+
+  /// Kubo reports bad input and its own failures alike, with status 500. Bad input has countless
+  /// messages. Its own failures come from the disk, the datastore, the network or a shutdown.
+  private static final Pattern DAEMON_FAULT =
+      Pattern.compile(
+          "no space left|disk quota|input/output error|too many open files|permission denied"
+              + "|read-only file system|cannot allocate memory|no such file or directory"
+              + "|\\b(open|read|write|sync|close|rename|mkdir|remove|stat) /"
+              + "|datastore|blockstore|flatfs|leveldb|pebble|badger"
+              + "|context canceled|shutting down|closed|internal error|panic"
+              + "|i/o timeout|connection re(fused|set)|unreachable|server misbehaving",
+          Pattern.CASE_INSENSITIVE);
+
+  private final KuboRpc rpc;
+  private final KuboTimeouts timeouts;
+
+  KuboContent(KuboRpc rpc, KuboTimeouts timeouts) {
+    this.rpc = rpc;
+    this.timeouts = timeouts;
+  }
+
+  /// Adds the files of a multipart body. The call can still fail after it has delivered lines.
+  ///
+  /// @param query the encoded options of `add`
+  /// @param contentType the body's content type, including the boundary
+  /// @param lines receives each JSON object of the response as it arrives
+  public void add(String query, String contentType, InputStream body, Consumer<byte[]> lines) {
+    upload(RpcCall.once("add").query(query), contentType, body, lines);
+  }
+
+  /// Imports the CAR files of a multipart body. The parameters are the same as for [#add].
+  public void dagImport(
+      String query, String contentType, InputStream body, Consumer<byte[]> lines) {
+    upload(RpcCall.once("dag/import").query(query), contentType, body, lines);
+  }
+
+  private void upload(RpcCall call, String contentType, InputStream body, Consumer<byte[]> lines) {
+    Deadline deadline = Deadline.in(timeouts.call());
+    UploadBody upload = new UploadBody(body, deadline);
+    try (upload) {
+      rpc.lines(
+          call,
+          new KuboRpc.Upload(contentType, upload),
+          deadline,
+          line -> {
+            deadline.extend();
+            lines.accept(line.toString().getBytes(StandardCharsets.UTF_8));
+          });
+    } catch (ProblemException e) {
+      upload.throwIfFailed();
+      byte[] head = upload.head();
+      if (head != null && DaemonProblem.is(e, DaemonProblem.UNREACHABLE)) {
+        throw classified(rejectionOf(call, contentType, head, e));
+      }
+      throw classified(e);
+    }
+  }
+
+  /// Finds out whether a failed connection was a rejection. When Kubo rejects a large upload, it
+  /// resets the connection, which can discard its response. This repeats the call with only the
+  /// head of the body, which pins nothing, and whose response is not lost.
+  ///
+  /// @return the daemon's rejection, or `failure` if it objects only to the missing rest
+  private ProblemException rejectionOf(
+      RpcCall call, String contentType, byte[] head, ProblemException failure) {
+    boolean stores = call.command().equals("add") && !call.query().contains("only-hash=");
+    try {
+      rpc.lines(
+          stores ? call.with("only-hash", "true") : call,
+          new KuboRpc.Upload(contentType, new ByteArrayInputStream(head)),
+          Deadline.in(timeouts.quick()),
+          _ -> {});
+    } catch (ProblemException e) {
+      if (DaemonProblem.is(e, DaemonProblem.FAILED) && !DaemonProblem.text(e).contains("EOF")) {
+        return e;
+      }
+      failure.addSuppressed(e);
+    }
+    return failure;
+  }
+
+  /// Resolves a path such as `/ipns/example.org/docs` to a CID. A path that ends inside a DAG node
+  /// resolves to that node.
+  public String resolve(String path) {
+    JsonNode response;
+    try {
+      response =
+          rpc.object(
+              RpcCall.of("resolve").arg(path).with("recursive", "true"),
+              Deadline.in(timeouts.call()));
+    } catch (ProblemException e) {
+      throw classified(e);
+    }
+    String resolved = response.path("Path").asText();
+    // The segments are "", the namespace, and the CID.
+    String[] segments = resolved.split("/", -1);
+    if (segments.length < 3) {
+      throw new ProblemException(
+          Problem.of(Kind.INVALID, DaemonProblem.FAILED, "The path does not resolve to a CID.")
+              .with("command", "resolve")
+              .with("said", resolved));
+    }
+    return segments[2];
+  }
+
+  /// Marks an error message of the daemon as the client's mistake, unless it names a daemon fault.
+  private static ProblemException classified(ProblemException failure) {
+    Problem problem = failure.problem();
+    if (!DaemonProblem.is(failure, DaemonProblem.FAILED)
+        || !Integer.valueOf(HttpStatus.SERVER_ERROR).equals(problem.details().get("status"))) {
+      return failure;
+    }
+    String said = String.valueOf(problem.details().get("said"));
+    if (isDaemonFault(said)) {
+      return failure;
+    }
+    return new ProblemException(
+        Problem.of(Kind.INVALID, DaemonProblem.FAILED, "The IPFS daemon rejected the request.")
+            .with("command", String.valueOf(problem.details().get("command")))
+            .with("said", said),
+        failure);
+  }
+
+  /// Returns whether an error message of Kubo describes a fault of the daemon or its host, as
+  /// opposed to bad input.
+  public static boolean isDaemonFault(String message) {
+    // Kubo echoes an unknown chunker without quoting it.
+    return !message.startsWith("unrecognized ")
+        && DAEMON_FAULT.matcher(KuboRpc.withoutQuotations(message)).find();
+  }
+
+  /// Pins a DAG recursively from local blocks. Fails at once if a block is missing.
+  public void pinLocal(String cid) {
+    rpc.object(
+        RpcCall.once("pin/add").arg(cid).with("offline", "true"), Deadline.in(timeouts.call()));
+  }
+
+  /// Lists the recursive pins whose names start with a prefix. The daemon scans all of its pins.
+  ///
+  /// @param pins receives the name and the CID of each
+  public void listNamedPins(String prefix, BiConsumer<String, String> pins) {
+    rpc.lines(
+        RpcCall.of("pin/ls")
+            .with("stream", "true")
+            .with("type", "recursive")
+            .with("names", "true")
+            .with("name", prefix),
+        Deadline.in(timeouts.collect()),
+        line -> {
+          // The daemon's filter also matches in the middle of a name.
+          String name = line.path("Name").asText();
+          if (name.startsWith(prefix)) {
+            pins.accept(name, line.path("Cid").asText());
+          }
+        });
+  }
+
+  /// Connects the daemon to another one. Returns at once if they are already connected.
+  ///
+  /// @param addresses the other daemon's multiaddresses, each with its peer ID
+  public void connect(List<String> addresses) {
+    RpcCall call = RpcCall.of("swarm/connect");
+    for (String address : addresses) {
+      call = call.arg(address);
+    }
+    rpc.object(call, Deadline.in(DIAL_TIMEOUT));
+  }
+}

@@ -1,0 +1,106 @@
+package dev.pinfold.acceptance.daemons;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.acceptance.fixtures.Await;
+import dev.pinfold.acceptance.fixtures.IpfsHost;
+import dev.pinfold.acceptance.fixtures.Pinset;
+import dev.pinfold.acceptance.fixtures.ServerProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Damages hosts during their outages, and judges the result by the daemons' blocks.
+@Tag("daemons")
+class ConfirmedReplicasTest {
+
+  private static final byte[] CONTENT = "several blocks ".repeat(40_000).getBytes(UTF_8);
+
+  @TempDir Path directory;
+  @AutoClose private IpfsHost one;
+  @AutoClose private IpfsHost two;
+
+  @BeforeEach
+  void startDaemons() throws Exception {
+    one = IpfsHost.start("confirmed-one");
+    two = IpfsHost.start("confirmed-two");
+  }
+
+  /// With this heartbeat interval, the server notices no outage and receives no sync before it.
+  private ServerProcess serve() throws Exception {
+    return ServerProcess.start("confirmed", directory.resolve("data"), "--set", "heartbeat=5m");
+  }
+
+  private String pinOnBoth(ServerProcess server) throws Exception {
+    one.join(server);
+    two.join(server);
+    String cid = one.add(CONTENT);
+    two.add(CONTENT);
+    Pinset pinset = Pinset.of(server);
+    pinset.pin(cid, "replication", "2");
+    pinset.awaitStatus(one.id(), cid, "pinned");
+    pinset.awaitStatus(two.id(), cid, "pinned");
+    return cid;
+  }
+
+  private void keepOnlyOnOne(ServerProcess server, String cid) throws Exception {
+    Pinset.of(server).pin(cid, "replication", "1", "user-allocations", one.id());
+  }
+
+  /// Waits until `two` unpins, and checks that `one` has the content without it.
+  private void assertReleaseLosesNothing(String cid) throws Exception {
+    Await.until("the surplus replica is unpinned", () -> !two.holds(cid));
+    two.daemon().kill();
+    assertTrue(one.holds(cid));
+    assertArrayEquals(CONTENT, one.daemon().pipe(new byte[0], "cat", "--offline", cid));
+  }
+
+  @Test
+  void release_keeperLostAnUnsyncedBlock_waitsForTheRepair() throws Exception {
+    try (ServerProcess server = serve()) {
+      String cid = pinOnBoth(server);
+      one.agent().kill();
+      Files.delete(one.blockFile(one.daemon().run("refs", cid).lines().findFirst().orElseThrow()));
+      one.daemon().restart();
+      keepOnlyOnOne(server, cid);
+      one.daemon().connect(two.daemon());
+      one.agent().restart();
+      assertReleaseLosesNothing(cid);
+    }
+  }
+
+  @Test
+  void release_keeperHasASilentlyCorruptLeaf_keepsAnIntactCopy() throws Exception {
+    try (ServerProcess server = serve()) {
+      String cid = pinOnBoth(server);
+      one.corrupt(one.daemon().run("refs", cid).lines().findFirst().orElseThrow());
+      one.daemon().connect(two.daemon());
+      keepOnlyOnOne(server, cid);
+      Await.until("one replica is unpinned", () -> !one.holds(cid) || !two.holds(cid));
+      IpfsHost keeper = one.holds(cid) ? one : two;
+      assertTrue(keeper.holds(cid));
+      assertArrayEquals(CONTENT, keeper.daemon().pipe(new byte[0], "cat", "--offline", cid));
+    }
+  }
+
+  @Test
+  void release_keeperHasAReleasedAgentAndLostItsPin_waitsForTheFetch() throws Exception {
+    try (ServerProcess server = serve()) {
+      String cid = pinOnBoth(server);
+      one.agent().kill();
+      one.unpin(cid);
+      one.daemon().run("repo", "gc");
+      keepOnlyOnOne(server, cid);
+      one.daemon().connect(two.daemon());
+      two.agent().restartReleased();
+      one.agent().restartReleased();
+      assertReleaseLosesNothing(cid);
+    }
+  }
+}

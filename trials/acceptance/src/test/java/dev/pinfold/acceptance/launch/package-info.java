@@ -1,0 +1,5 @@
+/// Tests of the launcher, the demo and the doctor.
+@NullMarked
+package dev.pinfold.acceptance.launch;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/// Tests of sharded clusters.
+@NullMarked
+package dev.pinfold.acceptance.shards;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,32 @@
+package dev.pinfold.bench.served.harness;
+
+import dev.pinfold.systems.Kubo;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Stores new blocks in a daemon without pinning them.
+public final class LocalContent {
+
+  private final Kubo kubo;
+  private final Path files;
+  private int blocks;
+
+  /// Uses `files` as a scratch directory.
+  public LocalContent(Kubo kubo, Path files) {
+    this.kubo = kubo;
+    this.files = files;
+  }
+
+  /// Returns the CIDs of `count` new blocks.
+  public List<String> add(int count) throws IOException {
+    Files.createDirectories(files);
+    for (int i = 0; i < count; i++) {
+      Files.writeString(files.resolve("file-" + i), "block " + blocks++);
+    }
+    String added = kubo.run("add", "-q", "-r", "--pin=false", "--cid-version=1", files.toString());
+    PinSets.delete(files);
+    return added.lines().limit(count).toList();
+  }
+}

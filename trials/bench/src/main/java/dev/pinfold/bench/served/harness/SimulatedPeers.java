@@ -1,0 +1,134 @@
+package dev.pinfold.bench.served.harness;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.bench.PinLines;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.LongAdder;
+
+/// Peers without daemons. They send heartbeats, and optionally acknowledge their pins and unpins.
+public final class SimulatedPeers implements AutoCloseable {
+
+  private static final Duration HEARTBEAT = Duration.ofSeconds(5);
+
+  private final List<ServerProcess> servers;
+  private final List<String> ids;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final List<Future<?>> tasks = new ArrayList<>();
+  private final LongAdder assignments = new LongAdder();
+
+  private SimulatedPeers(List<ServerProcess> servers, List<String> ids)
+      throws IOException, InterruptedException {
+    this.servers = servers;
+    this.ids = ids;
+    sendHeartbeats();
+    tasks.add(threads.submit(this::keepAlive));
+  }
+
+  /// Starts the peers of [PinLines]. Their assignments stay queued.
+  public static SimulatedPeers idle(ServerProcess server) throws IOException, InterruptedException {
+    return idle(server, PinLines.PEERS);
+  }
+
+  /// Starts peers that only send heartbeats.
+  public static SimulatedPeers idle(ServerProcess server, List<String> ids)
+      throws IOException, InterruptedException {
+    return new SimulatedPeers(List.of(server), ids);
+  }
+
+  /// Starts peers that finish their assignments.
+  ///
+  /// @param batchTime the time that a peer needs for a batch of assignments
+  public static SimulatedPeers working(
+      List<ServerProcess> servers, List<String> ids, Duration batchTime)
+      throws IOException, InterruptedException {
+    SimulatedPeers peers = new SimulatedPeers(servers, ids);
+    ids.forEach(id -> peers.tasks.add(peers.threads.submit(() -> peers.work(id, batchTime))));
+    return peers;
+  }
+
+  /// Returns the size that the peers report for a CID.
+  public static long size(String cid) {
+    return 1 + (cid.hashCode() & 0xFFFFFF);
+  }
+
+  private void sendHeartbeats() throws IOException, InterruptedException {
+    try (Client client = Client.admin(servers)) {
+      for (String peer : ids) {
+        // The free space is so large that a real peer gets only the pins that name it.
+        String status =
+            """
+            {"name": "simulated", "session": "bench", "ipfs":
+              {"up": true, "peer_id": "%s", "free_bytes": 1000000000000000, "repo_bytes": 0}}\
+            """
+                .formatted(peer);
+        client.call("PUT", "/v1/peers/" + peer, status);
+      }
+    }
+  }
+
+  private Void keepAlive() throws IOException, InterruptedException {
+    while (true) {
+      Thread.sleep(HEARTBEAT);
+      sendHeartbeats();
+    }
+  }
+
+  private Void work(String peer, Duration batchTime) throws IOException, InterruptedException {
+    String path = "/v1/peers/" + peer;
+    try (Client client = Client.admin(servers)) {
+      while (true) {
+        List<String> items =
+            client
+                .call("GET", path + "/work?max=1000&per_group=256&wait_ms=30000", "")
+                .lines()
+                .toList();
+        StringBuilder acknowledgements = new StringBuilder();
+        for (String item : items) {
+          acknowledgements.append(acknowledgement(Client.JSON.readTree(item)));
+        }
+        if (!items.isEmpty()) {
+          Thread.sleep(batchTime);
+          client.call("POST", path + "/acks", acknowledgements.toString());
+          assignments.add(items.size());
+        }
+      }
+    }
+  }
+
+  private static String acknowledgement(JsonNode item) {
+    String cid = item.path("cid").asText();
+    String state =
+        item.path("action").asText().equals("pin")
+            ? "\"pinned\",\"size_bytes\":" + size(cid)
+            : "\"unpinned\"";
+    return "{\"cid\":\"%s\",\"epoch\":%s,\"state\":%s}\n".formatted(cid, item.path("epoch"), state);
+  }
+
+  /// Returns the number of acknowledged assignments.
+  public long assignments() {
+    verifyRunning();
+    return assignments.sum();
+  }
+
+  /// Throws an [IllegalStateException] if a peer has failed.
+  public void verifyRunning() {
+    for (Future<?> task : tasks) {
+      if (task.state() == Future.State.FAILED) {
+        throw new IllegalStateException("a simulated peer failed", task.exceptionNow());
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    // An interrupt closes the socket on which a virtual thread waits.
+    threads.shutdownNow();
+    threads.close();
+  }
+}
