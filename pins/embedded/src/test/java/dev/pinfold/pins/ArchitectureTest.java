@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Checks the dependencies between packages and the purity of the rules.
@@ -107,6 +108,45 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage(PINS + ".service")
+        .check(PRODUCTION);
+  }
+
+  @Test
+  void dependencies_betweenCorePackages_followTheDocumentedOrder() {
+    List<String> order =
+        List.of(
+            "records",
+            "hosts",
+            "allocation",
+            "work",
+            "requests",
+            "quotas",
+            "service",
+            "move",
+            "state",
+            "jobs");
+    for (int i = 0; i < order.size() - 1; i++) {
+      noClasses()
+          .that()
+          .resideInAPackage(PINS + "." + order.get(i))
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(
+              order.stream().skip(i + 1L).map(name -> PINS + "." + name).toArray(String[]::new))
+          .check(PRODUCTION);
+    }
+  }
+
+  @Test
+  void wiring_outsideServices_isReadOnlyByConstructors() {
+    noClasses()
+        .that()
+        .doNotHaveSimpleName("Services")
+        .should()
+        .callMethodWhere(
+            DescribedPredicate.describe(
+                "a method looks up a collaborator",
+                call -> call.getName().equals("wiring") && !call.getOrigin().isConstructor()))
         .check(PRODUCTION);
   }
 

@@ -21,7 +21,7 @@ enum Mutant {
   /// The agent reports a sync without running it.
   NO_SYNC(Patch.skip("agent.verify.DiskSync", "await")),
   /// The latest pins are not hashed after a reboot.
-  NO_CHECK_AFTER_REBOOT(Patch.returning("pins.service.HostState", "needsCheck", false)),
+  NO_CHECK_AFTER_REBOOT(Patch.returning("pins.hosts.HostState", "needsCheck", false)),
   /// An unpin is not checked again when it is handed out.
   UNCHECKED_HANDOUT(Patch.assuming("pins.rules.SurplusRule", "judge", "isLeaving", 0)),
   /// The response to a stale acknowledgement bypasses the check of an unpin.
@@ -31,8 +31,8 @@ enum Mutant {
   EARLY_REPLACEMENT(Patch.assuming("pins.rules.SurplusRule", "isSafe", "isLegacy", 1)),
   /// Two peers on one daemon count as two replicas.
   SHARED_DAEMON(
-      Patch.skip("pins.service.HostStates", "rival"),
-      Patch.assuming("pins.service.HostStates", "snapshot", "add", 1)),
+      Patch.skip("pins.hosts.HostStates", "rival"),
+      Patch.assuming("pins.hosts.HostStates", "snapshot", "add", 1)),
 
   /// A repair runs `repo verify --drop`, and then fetches the block.
   DROPPING_SCRUB(Patch.delegate("content.blocks.BlockReplacer", "alias", RevertedCode.class)),
@@ -45,10 +45,10 @@ enum Mutant {
   /// The last reported size becomes the bill.
   LAST_SIZE_WINS(Patch.assuming("pins.rules.SizeRules", "measured", "size", 0L)),
   /// The first reported size stays, whatever the other holders report.
-  FIRST_SIZE_WINS(Patch.assuming("pins.service.SizeDispute", "agreedSize", "isEmpty", 1)),
+  FIRST_SIZE_WINS(Patch.assuming("pins.quotas.SizeDispute", "agreedSize", "isEmpty", 1)),
   /// One peer's size removes a request.
   REPORT_REMOVES_REQUEST(
-      Patch.assuming("pins.service.SizeDisputes", "corroborate", "largestExcept", Long.MAX_VALUE)),
+      Patch.assuming("pins.quotas.SizeDisputes", "corroborate", "largestExcept", Long.MAX_VALUE)),
   /// One peer's quota failure fails all placements.
   REPORT_FAILS_OTHERS(Patch.delegate("pins.rules.PinRules", "failOverQuota", RevertedCode.class));
 

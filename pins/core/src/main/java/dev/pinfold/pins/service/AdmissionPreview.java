@@ -4,6 +4,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.quotas.Quotas;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -66,8 +67,8 @@ public final class AdmissionPreview {
 
   private @Nullable Problem overPinQuota(Owner owner) {
     long max = owner.quota().pinsMax();
-    long used = max == 0 ? 0 : quotas.used(owner) + requests;
-    return max > 0 && used >= max ? quotas.exceeded(owner).with("used", used) : null;
+    long used = max == 0 ? 0 : quotas.used(owner.number()) + requests;
+    return max > 0 && used >= max ? owner.pinQuotaExceeded(used) : null;
   }
 
   /// Counts the known size of a CID against the owner's byte quota, or returns why it does not fit.

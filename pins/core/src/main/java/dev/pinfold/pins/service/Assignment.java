@@ -8,6 +8,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.work.WorkGroup;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -53,5 +54,9 @@ public record Assignment(
         .limit(HOLDERS_MAX)
         .forEach(holder -> origins.addAll(holder.ipfsAddresses()));
     return new Assignment(pin, placement, group.owner(), group.priority(), List.copyOf(origins));
+  }
+
+  WorkGroup group() {
+    return WorkGroup.of(owner, priority, placement);
   }
 }

@@ -1,8 +1,5 @@
 package dev.pinfold.pins.service;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.github.benmanes.caffeine.cache.Cache;
 import dev.pinfold.base.Problem;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -12,10 +9,8 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
-import java.time.Clock;
+import dev.pinfold.pins.quotas.ByteLimits;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -23,54 +18,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Stores the owners' limits on stored bytes, and rejects new requests that are known to exceed
-/// them. [FetchLimits] handles content whose size is not known yet.
+/// them. `FetchLimits` handles content whose size is not known yet.
 ///
 /// If several servers share a store, a changed limit reaches the others within ten seconds.
 ///
 /// Thread-safe.
 public final class ByteQuotas {
 
-  static final String KIND = "byte-quotas";
-
   /// The remaining quota of an owner without a limit.
-  public static final long UNLIMITED = Long.MAX_VALUE;
-
-  private static final int LOCKS = 256;
-
-  /// @param bytes 0 for no limit
-  /// @param sinceMillis when the limit was introduced or last lowered. Earlier requests never fail
-  ///     because of it, so that a size that is measured late cannot remove accepted content
-  record Limit(long bytes, long sinceMillis) {
-    static final Limit NONE = new Limit(0, 0);
-  }
+  public static final long UNLIMITED = ByteLimits.UNLIMITED;
 
   private final Registry registry;
   private final PinStore store;
-  private final Clock clock;
+  private final ByteLimits limits;
   private final QuotaEvents events;
-  private final Cache<Integer, Limit> limits = Owners.remembering();
-  private final Cache<String, Boolean> inUse = Owners.remembering();
-  private final Lock[] locks = new Lock[LOCKS];
+
   private final LongAdder rejections = new LongAdder();
 
-  ByteQuotas(Registry registry, PinStore store, QuotaEvents events, Clock clock) {
+  ByteQuotas(ByteLimits limits, Registry registry, PinStore store, QuotaEvents events) {
     this.events = events;
     this.registry = registry;
     this.store = store;
-    this.clock = clock;
-    Arrays.setAll(locks, _ -> new ReentrantLock());
+    this.limits = limits;
   }
 
   /// Returns an owner's limit in bytes, or 0 if it has none.
   public long max(Owner owner) {
-    return limit(owner.number()).bytes();
+    return limits.limit(owner.number()).bytes();
   }
 
   /// Sets an owner's limit in bytes; 0 removes it. Content that is already requested stays.
@@ -78,48 +56,12 @@ public final class ByteQuotas {
     if (bytes < 0) {
       throw new IllegalArgumentException("a quota must not be negative");
     }
-    registry.update(
-        KIND,
-        Integer.toString(owner.number()),
-        json -> {
-          Limit old = decode(json);
-          long since = old.bytes() > 0 && bytes >= old.bytes() ? old.sinceMillis() : clock.millis();
-          return bytes == 0
-              ? null
-              : Owners.write(
-                  JsonNodeFactory.instance.objectNode().put("bytes", bytes).put("since", since));
-        });
-    limits.invalidate(owner.number());
-    inUse.invalidateAll();
-  }
-
-  private static Limit decode(byte @Nullable [] json) {
-    if (json == null) {
-      return Limit.NONE;
-    }
-    ObjectNode node = Owners.read(json);
-    return new Limit(node.path("bytes").asLong(), node.path("since").asLong());
-  }
-
-  /// Returns whether any owner has a limit.
-  boolean areInUse() {
-    return inUse.get(KIND, _ -> !registry.list(KIND, "", 1).isEmpty());
-  }
-
-  Limit limit(int owner) {
-    return areInUse()
-        ? limits.get(owner, _ -> decode(registry.get(KIND, Integer.toString(owner))))
-        : Limit.NONE;
+    limits.set(owner.number(), bytes);
   }
 
   /// Returns the bytes that an owner may still add, or [#UNLIMITED].
   public long remaining(Owner owner) {
-    return remaining(owner.number());
-  }
-
-  long remaining(int owner) {
-    long max = limit(owner).bytes();
-    return max == 0 ? UNLIMITED : Math.max(0, max - store.usage().of(owner).bytes());
+    return limits.remaining(owner.number());
   }
 
   /// Records that an owner has reached its limit, and returns the problem for the client.
@@ -140,9 +82,9 @@ public final class ByteQuotas {
         .with("allowed_bytes", max(owner));
   }
 
-  /// Records that the owner with this number has reached its limit.
+  /// Records that the owner with this number has reached its limit, if it has one.
   void report(int number) {
-    Owner owner = Owners.stored(registry, number);
+    Owner owner = limits.limit(number).bytes() == 0 ? null : Owners.stored(registry, number);
     if (owner != null) {
       report(owner);
     }
@@ -159,18 +101,6 @@ public final class ByteQuotas {
   /// Returns how often this server has rejected or failed something because of a byte quota.
   public long rejections() {
     return rejections.sum();
-  }
-
-  /// Runs an action while no other action on this server adds bytes to these owners.
-  <T> T exclusively(Collection<Integer> owners, Supplier<T> action) {
-    List<Lock> needed =
-        owners.stream().map(owner -> owner % LOCKS).distinct().sorted().map(i -> locks[i]).toList();
-    needed.forEach(Lock::lock);
-    try {
-      return action.get();
-    } finally {
-      needed.forEach(Lock::unlock);
-    }
   }
 
   /// Applies the submissions that fit into the owner's limit, and rejects the others. Requests for
@@ -193,7 +123,7 @@ public final class ByteQuotas {
     Iterator<Outcome> applied =
         (pins.stream().allMatch(pin -> pin == null || pin.size() == 0)
                 ? apply.apply(fitting(owner, submissions, pins, credit, excess))
-                : exclusively(
+                : limits.exclusively(
                     List.of(owner.number()),
                     () ->
                         apply.apply(

@@ -5,10 +5,13 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.RequestPage;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.records.RecordCache;
+import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,11 +38,13 @@ public final class Departures {
   private static final int OWNERS_MAX = 100;
 
   /// How long it may take until nobody acts for an owner any more, on other servers either.
-  private static final Duration GRACE = Owners.REMEMBERED_FOR.multipliedBy(2);
+  private static final Duration GRACE = RecordCache.TTL.multipliedBy(2);
 
   private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
 
-  private final PinService service;
+  private final PinStore store;
+  private final PinWriter writer;
+  private final ByteQuotas byteQuotas;
   private final Owners owners;
   private final Registry registry;
   private final Clock clock;
@@ -52,7 +57,10 @@ public final class Departures {
   private Instant next = Instant.MIN;
 
   public Departures(PinService service, Owners owners, Registry registry, Clock clock) {
-    this.service = service;
+    PinService.Wiring wiring = service.wiring();
+    this.store = wiring.store();
+    this.writer = wiring.writer();
+    this.byteQuotas = wiring.byteQuotas();
     this.owners = owners;
     this.registry = registry;
     this.clock = clock;
@@ -115,10 +123,10 @@ public final class Departures {
               .with("more", requests)
               .with("allowed", allowed));
     }
-    if (service.byteQuotas().max(heir) > 0) {
-      long bytes = service.store().usage().of(owner.number()).bytes();
-      if (bytes > service.byteQuotas().remaining(heir)) {
-        throw new ProblemException(service.byteQuotas().reject(heir, bytes));
+    if (byteQuotas.max(heir) > 0) {
+      long bytes = store.usage().of(owner.number()).bytes();
+      if (bytes > byteQuotas.remaining(heir)) {
+        throw new ProblemException(byteQuotas.reject(heir, bytes));
       }
     }
     return begin(owner, to, requests);
@@ -150,9 +158,7 @@ public final class Departures {
   }
 
   private long requests(Owner owner) {
-    return service.store().requestCounts(owner.number()).values().stream()
-        .mapToLong(Long::longValue)
-        .sum();
+    return store.requestCounts(owner.number()).values().stream().mapToLong(Long::longValue).sum();
   }
 
   // ---- the work
@@ -195,9 +201,9 @@ public final class Departures {
       owners.leave(name);
     }
     String token = tokens.get(name);
-    RequestPage page = service.store().requests(RequestQuery.of(owner.number()), PAGE, token);
+    RequestPage page = store.requests(RequestQuery.of(owner.number()), PAGE, token);
     if (!page.requests().isEmpty()) {
-      boolean isDone = isDone(service.apply(commands(departure, owner, page.requests())));
+      boolean isDone = isDone(writer.apply(commands(departure, owner, page.requests())));
       if (isDone) {
         tokens.put(name, page.next());
       }
@@ -228,7 +234,7 @@ public final class Departures {
                           request.cid(),
                           owner.number(),
                           request.id(),
-                          service.allocator(),
+                          writer.allocator(),
                           null,
                           null)))
           .toList();

@@ -1,6 +1,8 @@
 package dev.pinfold.pins.service;
 
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,12 +42,14 @@ public final class History {
   /// @param pinned the cumulative number of completed pins that peers reported to this server
   public record Sample(Instant at, long pins, long waiting, long failed, long pinned) {}
 
-  private final PinService service;
+  private final PinStore store;
+  private final PinWriter writer;
   private final Clock clock;
   private final Map<Span, Deque<Sample>> samples = new EnumMap<>(Span.class);
 
-  History(PinService service, Clock clock) {
-    this.service = service;
+  History(PinStore store, PinWriter writer, Clock clock) {
+    this.store = store;
+    this.writer = writer;
     this.clock = clock;
   }
 
@@ -58,14 +62,14 @@ public final class History {
   }
 
   private Sample sample() {
-    Map<PlacementStatus, Long> counts = service.store().placementCounts(null);
+    Map<PlacementStatus, Long> counts = store.placementCounts(null);
     ToLongFunction<PlacementStatus> count = status -> counts.getOrDefault(status, 0L);
     return new Sample(
         clock.instant(),
-        service.store().pinCount(),
+        store.pinCount(),
         count.applyAsLong(PlacementStatus.QUEUED) + count.applyAsLong(PlacementStatus.PINNING),
         count.applyAsLong(PlacementStatus.FAILED) + count.applyAsLong(PlacementStatus.UNPIN_FAILED),
-        service.pinned());
+        writer.pinned());
   }
 
   private Deque<Sample> kept(Span span) {
@@ -105,7 +109,7 @@ public final class History {
     return first == null
         ? 0
         : 1e3
-            * (service.pinned() - first.pinned())
+            * (writer.pinned() - first.pinned())
             / Math.max(1_000, clock.millis() - first.at().toEpochMilli());
   }
 }

@@ -4,6 +4,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
 import dev.pinfold.base.Threads;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.PinStore;
 import java.lang.System.Logger;
 import java.time.Clock;
 import java.time.Duration;
@@ -36,6 +37,7 @@ public final class Housekeeping implements AutoCloseable {
   private static final Duration ROUND = Duration.ofSeconds(1);
 
   private final PinService service;
+  private final PinStore store;
   private final Peers peers;
   private final Sweeps sweeps;
 
@@ -69,6 +71,8 @@ public final class Housekeeping implements AutoCloseable {
       Clock clock,
       BooleanSupplier... others) {
     this.service = service;
+    PinService.Wiring wiring = service.wiring();
+    this.store = wiring.store();
     this.peers = peers;
     this.refreshed = clock.instant();
     this.sweeps = sweeps;
@@ -79,7 +83,7 @@ public final class Housekeeping implements AutoCloseable {
             this::expireRequests,
             this::findLostPeers,
             this::countQueues,
-            service.retentions()::step,
+            wiring.retentions()::step,
             sweeps::step,
             this::deleteOldOperations);
     this.tasks = Stream.concat(Stream.of(others), own).toList();
@@ -145,14 +149,14 @@ public final class Housekeeping implements AutoCloseable {
 
   private boolean deleteOldOperations() {
     Instant before = clock.instant().minus(settings.operationsKept());
-    return service.store().forget(before, FORGET_MAX) == FORGET_MAX;
+    return store.forget(before, FORGET_MAX) == FORGET_MAX;
   }
 
   /// Counts the queues of the next peers, for allocations.
   private boolean countQueues() {
     List<Peer> some = peers.after(counted, COUNTED_MAX);
     for (Peer peer : some) {
-      Map<PlacementStatus, Long> counts = service.store().placementCounts(peer.id());
+      Map<PlacementStatus, Long> counts = store.placementCounts(peer.id());
       peers.queued(
           peer.id(),
           counts.getOrDefault(PlacementStatus.QUEUED, 0L)

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.usage.Usage;
 import dev.pinfold.pins.usage.UsageChange;
 import java.math.BigInteger;
@@ -57,7 +58,7 @@ public final class LedgerRecords {
   }
 
   private static Progress decode(byte[] json) {
-    ObjectNode node = Owners.read(json);
+    ObjectNode node = RecordJson.read(json);
     return new Progress(
         LocalDate.parse(node.path("since").asText()),
         LocalDate.parse(node.path("first_open").asText()));
@@ -74,7 +75,7 @@ public final class LedgerRecords {
                   Progress old = json == null ? null : decode(json);
                   return old != null && !old.firstOpen().isBefore(firstOpen)
                       ? json
-                      : Owners.write(
+                      : RecordJson.write(
                           JsonNodeFactory.instance
                               .objectNode()
                               .put("since", (old == null ? firstOpen : old.since()).toString())
@@ -135,7 +136,7 @@ public final class LedgerRecords {
     byte[] json = registry.get(KIND, id(owner, month));
     List<UsageDay> days = new ArrayList<>();
     if (json != null) {
-      for (Map.Entry<String, JsonNode> day : Owners.read(json).path("days").properties()) {
+      for (Map.Entry<String, JsonNode> day : RecordJson.read(json).path("days").properties()) {
         JsonNode values = day.getValue();
         days.add(
             new UsageDay(
@@ -155,7 +156,7 @@ public final class LedgerRecords {
         id(owner, month),
         json -> {
           ObjectNode record =
-              json == null ? JsonNodeFactory.instance.objectNode() : Owners.read(json);
+              json == null ? JsonNodeFactory.instance.objectNode() : RecordJson.read(json);
           ObjectNode recorded = record.withObjectProperty("days");
           for (UsageDay day : days) {
             if (!recorded.has(day.day().toString())) {
@@ -167,7 +168,7 @@ public final class LedgerRecords {
                   .add(day.byteSeconds().toString());
             }
           }
-          return Owners.write(record);
+          return RecordJson.write(record);
         });
   }
 }

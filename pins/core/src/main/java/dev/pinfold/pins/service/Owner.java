@@ -47,4 +47,15 @@ public record Owner(
               .with("owner", name));
     }
   }
+
+  /// Returns the rejection of a request that exceeds the pin quota.
+  Problem pinQuotaExceeded(long used) {
+    return Problem.of(
+            Problem.Kind.LIMIT,
+            "quota_exceeded",
+            "the owner's pin quota is used up; remove pins or raise the quota")
+        .with("owner", name)
+        .with("used", used)
+        .with("allowed", quota.pinsMax());
+  }
 }

@@ -1,6 +1,7 @@
 package dev.pinfold.pins.service;
 
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordJson;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -50,13 +51,13 @@ public final class OwnerNumbers {
   }
 
   private static int number(byte[] json) {
-    return Owners.read(json).path("number").asInt();
+    return RecordJson.read(json).path("number").asInt();
   }
 
   private void check(String name, int number) {
     String id = Integer.toString(number);
     byte[] named = registry.get(Owners.NUMBERS, id);
-    String other = named == null ? null : Owners.read(named).path("name").asText();
+    String other = named == null ? null : RecordJson.read(named).path("name").asText();
     if (name.equals(other)) {
       return;
     }

@@ -3,17 +3,16 @@ package dev.pinfold.pins.service;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import dev.pinfold.pins.quotas.ByteLimits;
+import dev.pinfold.pins.records.RecordCache;
+import dev.pinfold.pins.records.RecordJson;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -34,17 +33,13 @@ public final class Owners {
   private static final String FORMER = "former-owners";
 
   static final Pattern NAME = Pattern.compile("[A-Za-z0-9._@-]{1,64}");
-  private static final int REMEMBERED_MAX = 20_000;
-
-  /// Longest time for which another server may use old values.
-  static final Duration REMEMBERED_FOR = Duration.ofSeconds(10);
 
   private static final JsonMapper JSON = new JsonMapper();
 
   private final Registry registry;
   private final Clock clock;
   private final ReadCache cache;
-  private final Cache<Integer, @Nullable String> names = remembering();
+  private final Cache<Integer, @Nullable String> names = RecordCache.create();
   private final Tokens tokens;
 
   public Owners(Registry registry, Clock clock, SecureRandom random) {
@@ -56,13 +51,6 @@ public final class Owners {
     this.registry = registry;
     this.clock = clock;
     this.tokens = new Tokens(this, registry, cache, clock, random);
-  }
-
-  static <K, V extends @Nullable Object> Cache<K, V> remembering() {
-    return Caffeine.newBuilder()
-        .maximumSize(REMEMBERED_MAX)
-        .expireAfterWrite(REMEMBERED_FOR)
-        .build();
   }
 
   /// With what owners, and users of the server's own API, ask.
@@ -92,7 +80,7 @@ public final class Owners {
   /// Reads the owner with this number, bypassing the cache. Returns null if there is none.
   static @Nullable Owner stored(Registry registry, int number) {
     byte[] numbered = registry.get(NUMBERS, Integer.toString(number));
-    String name = numbered == null ? null : read(numbered).path("name").asText();
+    String name = numbered == null ? null : RecordJson.read(numbered).path("name").asText();
     byte[] json = name == null ? null : registry.get(OWNERS, name);
     return name == null || json == null ? null : decode(name, json);
   }
@@ -144,12 +132,12 @@ public final class Owners {
   /// Returns the name that a removed owner had, or null if no owner with this number was removed.
   public @Nullable String formerName(int number) {
     byte[] json = registry.get(FORMER, Integer.toString(number));
-    return json == null ? null : read(json).path("name").asText();
+    return json == null ? null : RecordJson.read(json).path("name").asText();
   }
 
   private @Nullable String storedName(int number) {
     byte[] json = registry.get(NUMBERS, Integer.toString(number));
-    return json == null ? null : read(json).path("name").asText();
+    return json == null ? null : RecordJson.read(json).path("name").asText();
   }
 
   /// The greatest number that an owner has had; 0 if there was none.
@@ -159,7 +147,7 @@ public final class Owners {
 
   static int lastNumber(Registry registry) {
     byte[] json = registry.get(NUMBERS, NEXT);
-    return json == null ? 0 : read(json).path("number").asInt() - 1;
+    return json == null ? 0 : RecordJson.read(json).path("number").asInt() - 1;
   }
 
   /// Creates an owner.
@@ -182,7 +170,7 @@ public final class Owners {
         NUMBERS,
         NEXT,
         json -> {
-          number[0] = json == null ? 1 : read(json).path("number").asInt();
+          number[0] = json == null ? 1 : RecordJson.read(json).path("number").asInt();
           return next(number[0] + 1);
         });
     Owner owner =
@@ -243,7 +231,7 @@ public final class Owners {
     Owner owner = require(name);
     tokens.removeAll(name);
     registry.put(FORMER, Integer.toString(owner.number()), numbered(name));
-    registry.remove(ByteQuotas.KIND, Integer.toString(owner.number()));
+    registry.remove(ByteLimits.KIND, Integer.toString(owner.number()));
     registry.remove(NUMBERS, Integer.toString(owner.number()));
     names.invalidate(owner.number());
     registry.remove(OWNERS, name);
@@ -261,7 +249,7 @@ public final class Owners {
     if (owner.leaving()) {
       json.put("leaving", true);
     }
-    return write(json);
+    return RecordJson.write(json);
   }
 
   /// Owners after `after`, by name.
@@ -272,7 +260,7 @@ public final class Owners {
   }
 
   private static Owner decode(String name, byte[] json) {
-    ObjectNode node = read(json);
+    ObjectNode node = RecordJson.read(json);
     return new Owner(
         node.path("number").asInt(),
         name,
@@ -339,27 +327,11 @@ public final class Owners {
 
   /// The record of a number.
   static byte[] numbered(String name) {
-    return write(JSON.createObjectNode().put("name", name));
+    return RecordJson.write(JSON.createObjectNode().put("name", name));
   }
 
   /// The record of the number that the next owner gets.
   static byte[] next(int number) {
-    return write(JSON.createObjectNode().put("number", number));
-  }
-
-  static byte[] write(ObjectNode json) {
-    try {
-      return JSON.writeValueAsBytes(json);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  static ObjectNode read(byte[] json) {
-    try {
-      return (ObjectNode) JSON.readTree(json);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return RecordJson.write(JSON.createObjectNode().put("number", number));
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import dev.pinfold.pins.hosts.PeerView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,8 @@ public record Peer(
     Map<String, String> tags,
     String version,
     Instant seen,
-    Instant joined) {
+    Instant joined)
+    implements PeerView {
 
   /// Describes the valid peer ids. They are restricted because they appear in keys and URL paths.
   public static final String IDS = "1 to 128 letters, digits, '.', ':', '_' or '-'";

@@ -3,6 +3,8 @@ package dev.pinfold.pins.service;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.pins.hosts.HostState;
+import dev.pinfold.pins.records.RecordJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -66,7 +68,7 @@ final class PeerRecord {
 
   /// Returns the state of a peer's host. In a record without one, no existing replica is confirmed.
   static HostState host(Peer peer, byte[] json) {
-    JsonNode record = Owners.read(json);
+    JsonNode record = RecordJson.read(json);
     JsonNode host = record.path(HOST);
     return new HostState(
         record.path(SESSION).asText(),

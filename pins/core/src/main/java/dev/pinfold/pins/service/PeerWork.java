@@ -10,7 +10,18 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.hosts.HostReport;
+import dev.pinfold.pins.hosts.HostState;
+import dev.pinfold.pins.quotas.FetchLimits;
+import dev.pinfold.pins.quotas.SizeDisputes;
 import dev.pinfold.pins.rules.SurplusRule;
+import dev.pinfold.pins.work.Arrivals;
+import dev.pinfold.pins.work.FairQueue;
+import dev.pinfold.pins.work.Leases;
+import dev.pinfold.pins.work.PinWriter;
+import dev.pinfold.pins.work.RecentWork;
+import dev.pinfold.pins.work.ReportFilter;
+import dev.pinfold.pins.work.UnpinGate;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +47,9 @@ public final class PeerWork {
   private static final Duration WAIT_MAX = Duration.ofSeconds(60);
   private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
-  private final PinService service;
+  private final PinStore store;
+  private final PinWriter writer;
+  private final Arrivals arrivals;
   private final Peers peers;
   private final Leases leases;
   private final ReportFilter filter;
@@ -64,16 +78,35 @@ public final class PeerWork {
       RestoreMark mark,
       ServiceSettings settings,
       Clock clock) {
-    this.service = service;
+    PinService.Wiring wiring = service.wiring();
+    this.store = wiring.store();
+    this.writer = wiring.writer();
+    this.arrivals = wiring.arrivals();
     this.peers = peers;
     this.leases = new Leases(settings.lease());
-    this.sizeDisputes = new SizeDisputes(service, peers, clock);
-    this.fetchLimits = new FetchLimits(service, sizeDisputes);
+    IntConsumer onExceeded = wiring.byteQuotas()::report;
+    this.sizeDisputes =
+        new SizeDisputes(
+            writer,
+            store,
+            peers.registry(),
+            peers::isAvailable,
+            new PinRecovery(service, peers)::verify,
+            onExceeded,
+            clock);
+    this.fetchLimits =
+        new FetchLimits(
+            writer,
+            store,
+            wiring.byteLimits(),
+            sizeDisputes,
+            onExceeded,
+            wiring.quotaFailures()::record);
     this.settings = settings;
     this.sweeps = sweeps;
     this.mark = mark;
     this.clock = clock;
-    this.filter = new ReportFilter(service.store(), this::mayHaveLeftovers, this::onlyMeasures);
+    this.filter = new ReportFilter(store, this::mayHaveLeftovers, this::onlyMeasures);
   }
 
   /// Returns the marker that suspends unpins after a restore.
@@ -153,8 +186,8 @@ public final class PeerWork {
     long turn = leases.turn(peer);
     long end = deadline(wait);
     while (true) {
-      long seen = service.arrivals().count(peer);
-      boolean idle = service.store().isIdle(peer);
+      long seen = arrivals.count(peer);
+      boolean idle = store.isIdle(peer);
       List<Pin> work = idle ? List.of() : due(peer, turn, wanted);
       if (!work.isEmpty() || !await(peer, seen, idle, end)) {
         return work;
@@ -175,12 +208,12 @@ public final class PeerWork {
     long end = deadline(wait);
     long previous = -1;
     while (true) {
-      long seen = service.arrivals().count(peer);
-      if (!leases.isCurrent(peer, turn) || service.arrivals().takeHeartbeatRequest(peer)) {
+      long seen = arrivals.count(peer);
+      if (!leases.isCurrent(peer, turn) || arrivals.takeHeartbeatRequest(peer)) {
         return List.of();
       }
       Instant now = clock.instant();
-      UnpinGate gate = new UnpinGate(service, peers, peer, now);
+      UnpinGate gate = gate(peer, now);
       List<Pin> work =
           queue.select(new FairQueue.Poll(turn, wanted, perGroup, !mark.holdsUnpins(), gate, now));
       gate.finish();
@@ -190,7 +223,7 @@ public final class PeerWork {
       if (!queue.hasMore()) {
         // Asking the store costs a seek over the queue's deleted entries, so it is done only after
         // an interval without notifications.
-        boolean idle = seen == previous && service.store().isIdle(peer);
+        boolean idle = seen == previous && store.isIdle(peer);
         previous = seen;
         if (!await(peer, seen, idle, end)) {
           return work;
@@ -199,19 +232,31 @@ public final class PeerWork {
     }
   }
 
+  private UnpinGate gate(String peer, Instant now) {
+    return new UnpinGate(
+        writer,
+        arrivals,
+        peers::confirmations,
+        peers::sharesDaemon,
+        (keeper, pins) -> peers.checks().requestUnlessPending(keeper, pins, now),
+        peer,
+        now);
+  }
+
   private boolean canUnblock(String peer) {
     FairQueue queue = queues.get(peer);
     return queue != null && queue.canUnblock();
   }
 
   private FairQueue fairQueue(String peer) {
-    RecentWork recent = service.arrivals().subscribe(peer);
-    return new FairQueue(peer, service.store(), peers, leases, recent, scanBudget);
+    RecentWork recent = arrivals.subscribe(peer);
+    return new FairQueue(
+        peer, store, pin -> assignment(peer, pin).group(), leases, recent, scanBudget);
   }
 
   /// Returns the work item for a pin that was handed out to a peer.
   public Assignment assignment(String peer, Pin pin) {
-    return Assignment.of(pin, peer, service.store(), peers);
+    return Assignment.of(pin, peer, store, peers);
   }
 
   /// Returns the pins whose peers report different sizes.
@@ -232,12 +277,12 @@ public final class PeerWork {
   private boolean await(String peer, long seen, boolean idle, long end)
       throws InterruptedException {
     long left = end - System.nanoTime();
-    if (left <= 0 || service.arrivals().ended()) {
+    if (left <= 0 || arrivals.ended()) {
       return false;
     }
     // Due retries, expired leases and commands on other servers cause no notification.
     long timeout = idle ? left : Math.min(left, LOOK_EVERY.toNanos());
-    service.arrivals().await(peer, seen, Duration.ofNanos(timeout));
+    arrivals.await(peer, seen, Duration.ofNanos(timeout));
     return true;
   }
 
@@ -245,12 +290,12 @@ public final class PeerWork {
   public void storeSwitched() {
     sweeps.storeSwitched();
     queues.values().forEach(FairQueue::rereadHead);
-    service.arrivals().arriveForAll();
+    arrivals.arriveForAll();
   }
 
   /// Completes all waiting requests when the server shuts down.
   public void end() {
-    service.arrivals().end();
+    arrivals.end();
   }
 
   private List<Pin> due(String peer, long turn, int max) {
@@ -259,11 +304,10 @@ public final class PeerWork {
     List<Pin> candidates = new ArrayList<>();
     // Both kinds have a share, so that neither starves.
     if (!mark.holdsUnpins()) {
-      candidates.addAll(
-          service.store().work(peer, PinIntent.RELEASED, now, leased + Math.max(1, max / 4)));
+      candidates.addAll(store.work(peer, PinIntent.RELEASED, now, leased + Math.max(1, max / 4)));
     }
-    candidates.addAll(service.store().work(peer, PinIntent.HELD, now, leased + max));
-    UnpinGate gate = new UnpinGate(service, peers, peer, now);
+    candidates.addAll(store.work(peer, PinIntent.HELD, now, leased + max));
+    UnpinGate gate = gate(peer, now);
     candidates.removeIf(pin -> !gate.admits(pin));
     gate.finish();
     return leases.take(peer, turn, candidates, max, now);
@@ -294,7 +338,7 @@ public final class PeerWork {
         .distinct()
         .filter(this::canUnblock)
         .forEach(roomy::add);
-    service.arrivals().arrive(roomy);
+    arrivals.arrive(roomy);
     return IntStream.range(0, told.size())
         .mapToObj(i -> withoutUnsafeUnpin(told.get(i), outcomes.get(i)))
         .toList();
@@ -308,7 +352,7 @@ public final class PeerWork {
         || epoch == 0) {
       return outcome;
     }
-    Pin pin = service.store().pin(report.cid());
+    Pin pin = store.pin(report.cid());
     Placement placement = pin == null ? null : pin.placements().get(report.peer());
     boolean safe =
         pin != null
@@ -325,7 +369,7 @@ public final class PeerWork {
   /// @param after the last pin of the previous page, or null for the first page
   /// @return at most `max` pins, and a cursor
   public Held placements(String peer, @Nullable Cid after, int max) {
-    PinStore.PinPage page = service.store().placed(peer, PinDigests.allBuckets(), after, max);
+    PinStore.PinPage page = store.placed(peer, PinDigests.allBuckets(), after, max);
     String next = page.next();
     return new Held(page.pins(), next == null ? null : Cid.parse(next));
   }
@@ -359,7 +403,7 @@ public final class PeerWork {
 
   private List<Outcome> record(List<Command.Verify> found) {
     List<Outcome> outcomes =
-        service.apply(
+        writer.apply(
             found.stream()
                 .map(verify -> new Submission(verify.with(peers.allocator()), null, !verify.held()))
                 .toList());

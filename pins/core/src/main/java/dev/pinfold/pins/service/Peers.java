@@ -8,7 +8,15 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.service.Candidates.Absence;
+import dev.pinfold.pins.allocation.BalancedAllocator;
+import dev.pinfold.pins.allocation.Candidates;
+import dev.pinfold.pins.allocation.Candidates.Absence;
+import dev.pinfold.pins.allocation.JoinGracePeriod;
+import dev.pinfold.pins.hosts.HostReport;
+import dev.pinfold.pins.hosts.HostState;
+import dev.pinfold.pins.hosts.HostStates;
+import dev.pinfold.pins.hosts.PeerView;
+import dev.pinfold.pins.records.RecordJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -287,7 +295,7 @@ public final class Peers {
     registry.forEach(
         REMOVED,
         (_, record) -> {
-          ObjectNode json = Owners.read(record);
+          ObjectNode json = RecordJson.read(record);
           if (json.path("daemon").asText().equals(daemon)) {
             times.add(PeerRecord.time(json, "joined", joined));
           }
@@ -309,7 +317,7 @@ public final class Peers {
     Instant now = reported.seen();
     HostState state = hosts.of(reported);
     HostState.Daemon daemon = state.daemon().next(reported, report);
-    Peer rival =
+    PeerView rival =
         hosts.rival(
             reported, daemon, peersOf(reported.ipfsId()).filter(other -> isWell(other, now)));
     Peer peer = reported;
@@ -388,7 +396,7 @@ public final class Peers {
               .with("peer", id));
     }
     registry.remove(REMOVED, id);
-    return PeerRecord.time(Owners.read(removed), "joined", now);
+    return PeerRecord.time(RecordJson.read(removed), "joined", now);
   }
 
   /// Removes a peer. Later heartbeats of an agent that runs on are refused.
@@ -482,6 +490,12 @@ public final class Peers {
       }
     }
     return any;
+  }
+
+  /// Returns whether a peer is known, and its agent and daemon are up.
+  boolean isAvailable(String id) {
+    Peer peer = peers.get(id);
+    return peer != null && isWell(peer, now());
   }
 
   private boolean isWell(Peer peer, Instant now) {

@@ -5,6 +5,8 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.work.Arrivals;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +21,15 @@ public final class PinRecovery {
   private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(3);
 
   private final PinService service;
+  private final PinStore store;
+  private final Arrivals arrivals;
   private final Peers peers;
 
   public PinRecovery(PinService service, Peers peers) {
     this.service = service;
+    PinService.Wiring wiring = service.wiring();
+    this.store = wiring.store();
+    this.arrivals = wiring.arrivals();
     this.peers = peers;
   }
 
@@ -36,12 +43,12 @@ public final class PinRecovery {
         pin.placements().entrySet().stream()
             .filter(entry -> entry.getValue().status() == PlacementStatus.PINNED)
             .map(entry -> entry.getKey())
-            .filter(peer -> (only == null || only.equals(peer)) && isAvailable(peer))
+            .filter(peer -> (only == null || only.equals(peer)) && peers.isAvailable(peer))
             .toList();
     if (holders.isEmpty()) {
       return pin;
     }
-    List<String> local = holders.stream().filter(service.arrivals()::isSubscribed).toList();
+    List<String> local = holders.stream().filter(arrivals::isSubscribed).toList();
     try {
       peers.checks().await(local, cid, RESULT_TIMEOUT, () -> request(holders, pin));
     } catch (InterruptedException e) {
@@ -49,14 +56,14 @@ public final class PinRecovery {
       throw new ProblemException(
           Problem.of(Problem.Kind.CANCELLED, "interrupted", "The server is shutting down."), e);
     }
-    Pin checked = service.store().pin(cid);
+    Pin checked = store.pin(cid);
     return checked == null ? pin : checked;
   }
 
   private void request(List<String> holders, Pin pin) {
     for (String peer : holders) {
       peers.checks().request(peer, pin.cid(), pin.mode());
-      service.arrivals().requestHeartbeat(peer);
+      arrivals.requestHeartbeat(peer);
     }
   }
 
@@ -67,15 +74,10 @@ public final class PinRecovery {
 
   /// Has one agent, if it is available, compare all of its placements with its daemon.
   public void verify(String peer) {
-    if (isAvailable(peer)) {
+    // An agent verifies all pins anyway when it or its daemon returns.
+    if (peers.isAvailable(peer)) {
       peers.checks().requestAll(peer);
-      service.arrivals().requestHeartbeat(peer);
+      arrivals.requestHeartbeat(peer);
     }
-  }
-
-  /// An agent verifies all pins anyway when it or its daemon returns.
-  private boolean isAvailable(String id) {
-    Peer peer = peers.find(id);
-    return peer != null && peers.isAlive(peer) && peer.error().isEmpty();
   }
 }

@@ -7,19 +7,25 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
-import dev.pinfold.model.Placement;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
-import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.allocation.Allocators;
 import dev.pinfold.pins.health.HealthMonitor;
-import dev.pinfold.pins.rules.SurplusRule;
+import dev.pinfold.pins.quotas.ByteLimits;
+import dev.pinfold.pins.quotas.Quotas;
+import dev.pinfold.pins.requests.RequestIds;
+import dev.pinfold.pins.requests.Retentions;
+import dev.pinfold.pins.requests.SpecRules;
+import dev.pinfold.pins.work.Arrivals;
+import dev.pinfold.pins.work.PinWriter;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -27,11 +33,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Implements the operations of owners: pin, replace, unpin and recover.
@@ -48,12 +51,10 @@ public final class PinService {
   private final SpecRules specs;
   private final Quotas quotas;
   private final ByteQuotas byteQuotas;
-  private final QuotaFailures quotaFailures;
-  private final Arrivals arrivals;
+  private final PinWriter writer;
   private final Retentions retentions;
   private final ShardedContent sharded;
-  private final HealthMonitor health;
-  private final LongAdder pinned = new LongAdder();
+  private final Wiring wiring;
   private final QuotaEvents quotaEvents = new QuotaEvents();
   private volatile @Nullable ContentFilter filter;
 
@@ -63,14 +64,45 @@ public final class PinService {
     this.peers = peers;
     this.clock = clock;
     this.ids = new RequestIds(clock, random);
-    this.specs = new SpecRules(settings);
+    this.specs = new SpecRules(settings.replicationMin(), settings.replicationMax());
     this.quotas = new Quotas(store);
-    this.byteQuotas = new ByteQuotas(peers.registry(), store, quotaEvents, clock);
-    this.quotaFailures = new QuotaFailures(peers.registry(), clock);
-    this.arrivals = new Arrivals();
-    this.retentions = new Retentions(this, store, peers, clock);
-    this.sharded = new ShardedContent(this, store);
-    this.health = new HealthMonitor(store, () -> peers.confirmations().counted(), clock);
+    Registry registry = peers.registry();
+    ByteLimits limits = new ByteLimits(registry, store, clock);
+    this.byteQuotas = new ByteQuotas(limits, registry, store, quotaEvents);
+    Arrivals arrivals = new Arrivals();
+    this.writer = new PinWriter(store, arrivals, peers::allocator, peers::recordMissing);
+    this.retentions = new Retentions(writer, store, arrivals, peers::confirmations, clock);
+    writer.listen(retentions::pinChanged);
+    this.sharded = new ShardedContent(writer, store, this::releaseExactly);
+    this.wiring =
+        new Wiring(
+            store,
+            writer,
+            arrivals,
+            retentions,
+            limits,
+            byteQuotas,
+            new QuotaFailures(registry, clock),
+            quotaEvents,
+            new HealthMonitor(store, () -> peers.confirmations().counted(), clock));
+  }
+
+  /// The objects that all services of one store share.
+  record Wiring(
+      PinStore store,
+      PinWriter writer,
+      Arrivals arrivals,
+      Retentions retentions,
+      ByteLimits byteLimits,
+      ByteQuotas byteQuotas,
+      QuotaFailures quotaFailures,
+      QuotaEvents quotaEvents,
+      HealthMonitor health) {}
+
+  /// Returns the shared objects. Only [Services] and the public constructors of the other services
+  /// call this method, because their released signatures have no parameters for these objects.
+  Wiring wiring() {
+    return wiring;
   }
 
   /// The store, for reading.
@@ -85,7 +117,7 @@ public final class PinService {
 
   /// Returns the health of the pins. [Services#housekeeping] keeps its counts current.
   public HealthMonitor health() {
-    return health;
+    return wiring.health();
   }
 
   /// Returns the channel for reporting exceeded quotas.
@@ -96,6 +128,7 @@ public final class PinService {
   /// Rejects all further commands that would pin content which `chosen` rejects.
   public void filter(ContentFilter chosen) {
     filter = chosen;
+    writer.filter(chosen::rejection);
   }
 
   /// Starts a prediction of which requests would be rejected, for a dry run.
@@ -119,7 +152,7 @@ public final class PinService {
   }
 
   public QuotaFailures quotaFailures() {
-    return quotaFailures;
+    return wiring.quotaFailures();
   }
 
   /// Checks that an owner may create at least one more request, without reserving it.
@@ -127,44 +160,17 @@ public final class PinService {
   /// @throws ProblemException `owner_suspended`, `owner_leaving`, `quota_exceeded`
   public void checkMayAdd(Owner owner) {
     owner.checkMayWrite();
-    int granted = quotas.reserve(owner, 1);
-    quotas.release(owner, granted);
+    int granted = quotas.reserve(owner.number(), owner.quota().pinsMax(), 1);
+    quotas.release(owner.number(), owner.quota().pinsMax(), granted);
     if (granted == 0) {
-      quotaEvents.report(owner, "pins", quotas.used(owner), owner.quota().pinsMax());
-      throw new ProblemException(quotas.exceeded(owner));
+      quotaEvents.report(owner, "pins", quotas.used(owner.number()), owner.quota().pinsMax());
+      throw new ProblemException(owner.pinQuotaExceeded(quotas.used(owner.number())));
     }
   }
 
   /// Asks the holders of a pin whose replicas are not known to be on disk for an early heartbeat.
   public void requestSyncs(Pin pin) {
-    Confirmations confirmations = peers.confirmations();
-    Instant now = clock.instant();
-    pin.placements()
-        .forEach(
-            (peer, placement) -> {
-              if (confirmations.isConfirmed(peer, placement)
-                  && !SurplusRule.isSafe(peer, placement, confirmations, now)) {
-                arrivals.requestSync(peer, now);
-              }
-            });
-  }
-
-  Arrivals arrivals() {
-    return arrivals;
-  }
-
-  /// Chooses peers for the next command.
-  Allocator allocator() {
-    return peers.allocator();
-  }
-
-  /// Returns an allocator that accepts fewer peers than a pin's minimum.
-  Allocator lenientAllocator() {
-    return importing(peers.allocator(), List.of(), false);
-  }
-
-  Retentions retentions() {
-    return retentions;
+    wiring.arrivals().requestSyncs(pin, peers.confirmations(), clock.instant());
   }
 
   // ---- asking
@@ -184,7 +190,7 @@ public final class PinService {
   public List<Outcome> want(Owner owner, List<Wish> wishes) {
     owner.checkMayWrite();
     Instant now = clock.instant();
-    return submit(
+    return PinWriter.submit(
         wishes,
         wish -> submission(owner, wish, now, List.of()),
         valid ->
@@ -211,34 +217,11 @@ public final class PinService {
     }
   }
 
-  /// Applies those of which a submission can be made, and refuses the others.
-  private static <T> List<Outcome> submit(
-      List<T> asked,
-      Function<T, Submission> submission,
-      Function<List<Submission>, List<Outcome>> apply) {
-    Outcome[] outcomes = new Outcome[asked.size()];
-    List<Submission> submissions = new ArrayList<>();
-    List<Integer> places = new ArrayList<>();
-    for (int i = 0; i < asked.size(); i++) {
-      try {
-        submissions.add(submission.apply(asked.get(i)));
-        places.add(i);
-      } catch (ProblemException e) {
-        outcomes[i] = new Outcome.Refused(e.problem());
-      }
-    }
-    List<Outcome> answers = apply.apply(submissions);
-    for (int i = 0; i < answers.size(); i++) {
-      outcomes[places.get(i)] = answers.get(i);
-    }
-    return List.of(outcomes);
-  }
-
   /// @param holders peers that probably have some of the blocks
   private Submission submission(Owner owner, Wish wish, Instant now, List<String> holders) {
     PinSpec spec = wish.spec();
     Allocator chosen =
-        holders.isEmpty() ? peers.allocator() : preferring(peers.allocator(), holders);
+        holders.isEmpty() ? peers.allocator() : Allocators.preferring(peers.allocator(), holders);
     Cid from = spec.pinUpdate();
     PinSpec stored = PinSpec.DEFAULT;
     if (from != null) {
@@ -250,7 +233,7 @@ public final class PinService {
       stored = own.spec();
       ShardedContent.checkReplaceable(stored);
       spec = updated(spec, stored, from, now);
-      chosen = preferring(chosen, existing.allocations());
+      chosen = Allocators.preferring(chosen, existing.allocations());
     }
     return new Submission(
         new Command.Want(
@@ -269,17 +252,17 @@ public final class PinService {
   /// repeated operations succeed even if the quota is used up.
   private List<Outcome> applyWithinQuota(Owner owner, List<Submission> submissions) {
     // The filter comes first, so that rejected content takes no part of a quota.
-    return filtered(
+    return writer.filtered(
         submissions,
         allowed ->
             byteQuotas.admit(owner, allowed, 0, fitting -> applyWithinPinQuota(owner, fitting)));
   }
 
   private List<Outcome> applyWithinPinQuota(Owner owner, List<Submission> submissions) {
-    int granted = quotas.reserve(owner, submissions.size());
+    int granted = quotas.reserve(owner.number(), owner.quota().pinsMax(), submissions.size());
     try {
       if (granted == submissions.size()) {
-        return write(submissions);
+        return writer.write(submissions);
       }
       List<Submission> fitting = new ArrayList<>(submissions.size());
       List<Submission> others = new ArrayList<>();
@@ -300,7 +283,7 @@ public final class PinService {
         }
         (fits[i] ? fitting : others).add(submission);
       }
-      Iterator<Outcome> applied = write(fitting).iterator();
+      Iterator<Outcome> applied = writer.write(fitting).iterator();
       Iterator<Outcome> refused = withoutRoom(owner, others).iterator();
       List<Outcome> outcomes = new ArrayList<>(fits.length);
       for (boolean fit : fits) {
@@ -308,7 +291,7 @@ public final class PinService {
       }
       return outcomes;
     } finally {
-      quotas.release(owner, granted);
+      quotas.release(owner.number(), owner.quota().pinsMax(), granted);
     }
   }
 
@@ -317,14 +300,14 @@ public final class PinService {
     List<Operation> operations =
         submissions.stream().map(Submission::operation).filter(Objects::nonNull).toList();
     Iterator<@Nullable Outcome> before = store.outcomesOf(operations).iterator();
-    Outcome exceeded = new Outcome.Refused(quotas.exceeded(owner));
+    Outcome exceeded = new Outcome.Refused(owner.pinQuotaExceeded(quotas.used(owner.number())));
     List<Outcome> outcomes = new ArrayList<>(submissions.size());
     for (Submission submission : submissions) {
       Outcome first = submission.operation() == null ? null : before.next();
       outcomes.add(first == null ? exceeded : first);
     }
     if (outcomes.contains(exceeded)) {
-      quotaEvents.report(owner, "pins", quotas.used(owner), owner.quota().pinsMax());
+      quotaEvents.report(owner, "pins", quotas.used(owner.number()), owner.quota().pinsMax());
     }
     return outcomes;
   }
@@ -354,7 +337,7 @@ public final class PinService {
     owner.checkMayWrite();
     List<Submission> submissions = new ArrayList<>(imported.size());
     for (Imported pin : imported) {
-      Allocator allocator = importing(peers.allocator(), pin.allocations(), moving);
+      Allocator allocator = Allocators.importing(peers.allocator(), pin.allocations(), moving);
       if (pin.spec().type() == PinType.META) {
         allocator = Allocator.fixed(pin.allocations(), allocator.everyone());
       }
@@ -415,56 +398,6 @@ public final class PinService {
     return updated.build();
   }
 
-  /// Prefers the peers that already have some of the blocks, unless the owner prefers others or the
-  /// pin already has peers.
-  private static Allocator preferring(Allocator allocator, List<String> holders) {
-    return new Allocator() {
-      @Override
-      public List<String> allocate(Demand demand) {
-        return allocator.allocate(
-            demand.preferred().isEmpty() && demand.current().isEmpty()
-                ? demand.preferring(holders)
-                : demand);
-      }
-
-      @Override
-      public @Nullable Confirmations confirmations() {
-        return allocator.confirmations();
-      }
-
-      @Override
-      public List<String> everyone() {
-        return allocator.everyone();
-      }
-    };
-  }
-
-  /// Takes the peers that a pin had elsewhere for its own if it has none here, also those that are
-  /// not known yet.
-  ///
-  /// @param moving whether those peers also replace the ones that the pin has here
-  private static Allocator importing(Allocator allocator, List<String> holders, boolean moving) {
-    return new Allocator() {
-      @Override
-      public List<String> allocate(Demand demand) {
-        Demand here = demand.lenient();
-        boolean replaced = here.current().isEmpty() || (moving && !holders.isEmpty());
-        return allocator.allocate(replaced ? here.on(holders) : here);
-      }
-
-      @Override
-      public @Nullable Confirmations confirmations() {
-        // The other system has already moved the content.
-        return moving && !holders.isEmpty() ? null : allocator.confirmations();
-      }
-
-      @Override
-      public List<String> everyone() {
-        return allocator.everyone();
-      }
-    };
-  }
-
   /// Replaces a request. The old request is removed at once, but its root stays pinned until the
   /// new one is pinned or removed. A replacement succeeds even if the owner's pin quota is used up.
   ///
@@ -491,7 +424,7 @@ public final class PinService {
     ShardedContent.checkReplaceable(existing.spec());
     long freed = pin != null && ByteQuotas.requestsOf(owner.number(), pin) == 1 ? pin.size() : 0;
     Outcome.Done done =
-        byteQuotas.admit(owner, List.of(made), freed, this::apply).getFirst().orThrow();
+        byteQuotas.admit(owner, List.of(made), freed, writer::apply).getFirst().orThrow();
     PinRequest request = Objects.requireNonNull(done.request());
     Outcome failure = retentions.retain(existing, request);
     if (failure != null) {
@@ -539,8 +472,9 @@ public final class PinService {
     owner.checkMayWrite();
     Instant now = clock.instant();
     // Peers that are too few today are no reason to refuse another name.
-    Allocator allocator = edit.replication() == null ? lenientAllocator() : peers.allocator();
-    return submit(
+    Allocator allocator =
+        edit.replication() == null ? writer.lenientAllocator() : peers.allocator();
+    return PinWriter.submit(
         requests,
         request ->
             new Submission(
@@ -554,7 +488,7 @@ public final class PinService {
                     request.version()),
                 operation,
                 true),
-        this::apply);
+        writer::apply);
   }
 
   // ---- taking back
@@ -582,7 +516,7 @@ public final class PinService {
   /// the removals of another system, which lists each part.
   public List<Outcome> releaseExactly(Owner owner, List<Withdrawal> withdrawals) {
     owner.checkMayWrite();
-    return apply(
+    return writer.apply(
         withdrawals.stream()
             .map(
                 withdrawal ->
@@ -603,7 +537,7 @@ public final class PinService {
   ///
   /// @return an outcome for each request; refused as `not_pinned` if it was already removed
   public List<Outcome> evict(Pin pin) {
-    return apply(
+    return writer.apply(
         pin.requests().stream()
             .map(
                 ref ->
@@ -620,7 +554,7 @@ public final class PinService {
     Instant now = clock.instant();
     List<PinRequest> due = store.due(now, max);
     List<Outcome> outcomes =
-        apply(
+        writer.apply(
             due.stream()
                 .map(
                     request ->
@@ -658,89 +592,8 @@ public final class PinService {
 
   /// Retries the failed placements of pins independently.
   public List<Outcome> recover(List<Cid> cids, @Nullable String peer) {
-    return apply(cids.stream().map(cid -> Submission.of(new Command.Recover(cid, peer))).toList());
-  }
-
-  /// How often peers have told this server that they have pinned something.
-  long pinned() {
-    return pinned.sum();
-  }
-
-  /// Applies the commands that pass the content filter.
-  List<Outcome> apply(List<Submission> submissions) {
-    return filtered(submissions, this::write);
-  }
-
-  /// Passes on the commands that the content filter admits. Every change to a pin comes through
-  /// here.
-  private List<Outcome> filtered(
-      List<Submission> submissions, Function<List<Submission>, List<Outcome>> next) {
-    ContentFilter current = filter;
-    return current == null
-        ? next.apply(submissions)
-        : submit(submissions, submission -> admit(current, submission), next);
-  }
-
-  /// Retentions are exempt, so that an owner can replace rejected content.
-  private static Submission admit(ContentFilter filter, Submission submission) {
-    Command command = submission.command();
-    boolean fetches =
-        command instanceof Command.Recover
-            || (command instanceof Command.Want want && !want.id().isRetention());
-    Problem rejection = fetches ? filter.rejection(command.cid()) : null;
-    if (rejection != null) {
-      throw new ProblemException(rejection);
-    }
-    return submission;
-  }
-
-  /// Applies commands, and wakes the peers that have new work by them.
-  private List<Outcome> write(List<Submission> submissions) {
-    List<Outcome> outcomes = store.apply(submissions);
-    peers.recordMissing();
-    Set<String> woken = new HashSet<>();
-    for (int i = 0; i < outcomes.size(); i++) {
-      if (outcomes.get(i) instanceof Outcome.Done(Pin pin, PinRequest request, _) && pin != null) {
-        retentions.pinChanged(pin.cid());
-        Command command = submissions.get(i).command();
-        if (command instanceof Command.Acknowledge told && told.hasJustPinned(pin)) {
-          pinned.increment();
-        }
-        // A release has the pin as it was before, so it is unknown which of its peers are to unpin.
-        boolean all = command instanceof Command.Release;
-        PinRequest wanted =
-            command instanceof Command.Want && affectsScheduling(request, pin) ? request : null;
-        for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
-          Placement placement = entry.getValue();
-          // An assignment's epoch is the version of the pin that made it.
-          if (all
-              || placement.epoch() == pin.version()
-              || (wanted != null && !placement.status().isSettled())) {
-            arrivals.record(
-                entry.getKey(),
-                all ? WorkGroup.UNPINS : WorkGroup.of(pin, placement, wanted),
-                pin.cid(),
-                wanted != null && placement.epoch() != pin.version());
-            woken.add(entry.getKey());
-          }
-        }
-        // The requests that stay may have got other peers by it.
-        Pin left = all && pin.requests().size() > 1 ? store.pin(pin.cid()) : null;
-        if (left != null) {
-          woken.addAll(left.placements().keySet());
-        }
-      }
-    }
-    arrivals.arrive(woken);
-    return outcomes;
-  }
-
-  /// Returns whether a request matters to the peers that are already working on its pin.
-  private static boolean affectsScheduling(@Nullable PinRequest request, Pin pin) {
-    return request != null
-        && (pin.requests().size() > 1
-            || !request.spec().origins().isEmpty()
-            || request.spec().priority() != Priority.NORMAL);
+    return writer.apply(
+        cids.stream().map(cid -> Submission.of(new Command.Recover(cid, peer))).toList());
   }
 
   static ProblemException notPinned() {

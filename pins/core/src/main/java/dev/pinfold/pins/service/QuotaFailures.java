@@ -8,6 +8,7 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordJson;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,7 +40,7 @@ public final class QuotaFailures {
     registry.put(
         KIND,
         request.id().toString(),
-        Owners.write(
+        RecordJson.write(
             JsonNodeFactory.instance
                 .objectNode()
                 .put("cid", request.cid().toString())
@@ -54,7 +55,7 @@ public final class QuotaFailures {
     if (json == null) {
       return null;
     }
-    ObjectNode node = Owners.read(json);
+    ObjectNode node = RecordJson.read(json);
     return new Failed(
         new PinRequest(
             id,
@@ -77,7 +78,7 @@ public final class QuotaFailures {
     registry.forEach(
         KIND,
         (id, json) -> {
-          if (Owners.read(json).path("at").asLong() < oldest) {
+          if (RecordJson.read(json).path("at").asLong() < oldest) {
             registry.remove(KIND, id);
           }
         });

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordJson;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -128,7 +129,7 @@ public final class Scrubs {
     } else {
       ObjectNode json = JsonNodeFactory.instance.objectNode();
       blocks.forEach(json.putArray("blocks")::add);
-      registry.put(CORRUPT_BLOCKS, peer, Owners.write(json));
+      registry.put(CORRUPT_BLOCKS, peer, RecordJson.write(json));
     }
   }
 
@@ -160,12 +161,12 @@ public final class Scrubs {
             old -> {
               ObjectNode json = read(old);
               edit.accept(json);
-              return Owners.write(json);
+              return RecordJson.write(json);
             }));
   }
 
   private static ObjectNode read(byte @Nullable [] stored) {
-    return stored == null ? JsonNodeFactory.instance.objectNode() : Owners.read(stored);
+    return stored == null ? JsonNodeFactory.instance.objectNode() : RecordJson.read(stored);
   }
 
   private static State decode(byte @Nullable [] stored) {

@@ -3,6 +3,7 @@ package dev.pinfold.pins.service;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.health.HealthMonitor;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -49,9 +50,9 @@ public record Services(
         peers,
         new PeerWork(pins, peers, sweeps, new RestoreMark(registry), settings, clock),
         sweeps,
-        new GarbageCollections(registry, clock, pins.arrivals()::requestHeartbeat),
+        new GarbageCollections(registry, clock, pins.wiring().arrivals()::requestHeartbeat),
         new AuditLog(registry, eventsKept, clock, random),
-        new History(pins, clock),
+        new History(store, pins.wiring().writer(), clock),
         registry,
         settings,
         clock);
@@ -59,7 +60,27 @@ public record Services(
 
   /// The store, for reading.
   public PinStore store() {
-    return pins.store();
+    return pins.wiring().store();
+  }
+
+  /// Returns the owners' limits on stored bytes.
+  public ByteQuotas byteQuotas() {
+    return pins.wiring().byteQuotas();
+  }
+
+  /// Returns the requests that were removed because of a byte quota.
+  public QuotaFailures quotaFailures() {
+    return pins.wiring().quotaFailures();
+  }
+
+  /// Returns the channel for reporting exceeded quotas.
+  public QuotaEvents quotaEvents() {
+    return pins.wiring().quotaEvents();
+  }
+
+  /// Returns the health of the pins. [#housekeeping] keeps its counts current.
+  public HealthMonitor health() {
+    return pins.wiring().health();
   }
 
   /// Makes what does their periodic work, not yet started.
@@ -77,6 +98,6 @@ public record Services(
         work.sizeDisputes()::step,
         departures::step,
         history::step,
-        pins.health()::step);
+        health()::step);
   }
 }

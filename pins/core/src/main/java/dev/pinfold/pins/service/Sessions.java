@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordJson;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -114,7 +115,7 @@ public final class Sessions {
   private Stream<JsonNode> open(byte @Nullable [] record) {
     return record == null
         ? Stream.empty()
-        : Owners.read(record)
+        : RecordJson.read(record)
             .path(KIND)
             .valueStream()
             .filter(session -> session.path("ends").asLong() > clock.millis());
@@ -128,7 +129,7 @@ public final class Sessions {
           List<JsonNode> left = change.apply(open(record)).toList();
           ObjectNode json = JsonNodeFactory.instance.objectNode();
           json.putArray(KIND).addAll(left);
-          return left.isEmpty() ? null : Owners.write(json);
+          return left.isEmpty() ? null : RecordJson.write(json);
         });
   }
 

@@ -16,6 +16,8 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.RequestQuery.NameMatch;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.requests.ShardChains;
+import dev.pinfold.pins.work.PinWriter;
 import java.lang.System.Logger;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,11 +48,16 @@ final class ShardedContent {
 
   private static final int PAGE = 200;
 
-  private final PinService service;
+  private final PinWriter writer;
+  private final BiFunction<Owner, List<Withdrawal>, List<Outcome>> releaseExactly;
   private final PinStore store;
 
-  ShardedContent(PinService service, PinStore store) {
-    this.service = service;
+  ShardedContent(
+      PinWriter writer,
+      PinStore store,
+      BiFunction<Owner, List<Withdrawal>, List<Outcome>> releaseExactly) {
+    this.writer = writer;
+    this.releaseExactly = releaseExactly;
     this.store = store;
   }
 
@@ -89,7 +97,7 @@ final class ShardedContent {
     if (!dags.isEmpty()) {
       releaseParts(owner, dags, Set.copyOf(accepted.stream().map(Withdrawal::cid).toList()));
     }
-    Iterator<Outcome> released = service.releaseExactly(owner, accepted).iterator();
+    Iterator<Outcome> released = releaseExactly.apply(owner, accepted).iterator();
     List<Outcome> outcomes = new ArrayList<>(withdrawals.size());
     for (int i = 0; i < withdrawals.size(); i++) {
       outcomes.add(Objects.requireNonNullElseGet(rejected.get(i), released::next));
@@ -196,15 +204,15 @@ final class ShardedContent {
                       shard.keyed(),
                       shard.spec().toBuilder().tags(tags).build(),
                       shard.created(),
-                      service.lenientAllocator(),
+                      writer.lenientAllocator(),
                       shard.version())));
         });
-    service.apply(changes).forEach(Outcome::orThrow);
+    writer.apply(changes).forEach(Outcome::orThrow);
   }
 
   private void releaseAll(Owner owner, List<Cid> cids) {
     for (Outcome outcome :
-        service.releaseExactly(owner, cids.stream().map(Withdrawal::of).toList())) {
+        releaseExactly.apply(owner, cids.stream().map(Withdrawal::of).toList())) {
       if (!(outcome instanceof Outcome.Refused(Problem problem)
           && problem.kind() == Problem.Kind.NOT_FOUND)) {
         outcome.orThrow();

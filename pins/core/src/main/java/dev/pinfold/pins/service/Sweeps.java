@@ -18,6 +18,7 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.work.PinWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// A new peer is assigned the pins that all peers should hold and the pins with too few peers.
 /// Other peers take over if a lost or removed peer leaves a pin with too few replicas. The return
 /// of a peer starts a sweep only if some pin was short of peers in the meantime. The end of the
-/// [JoinGracePeriod] also starts one.
+/// `JoinGracePeriod` also starts one.
 ///
 /// One sweep runs at a time. Its progress is persisted, so it resumes after a restart. Peers that
 /// join together share one sweep.
@@ -82,7 +83,8 @@ public final class Sweeps {
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final PinService service;
+  private final PinStore store;
+  private final PinWriter writer;
   private final Peers peers;
   private final Registry registry;
 
@@ -103,7 +105,9 @@ public final class Sweeps {
   private volatile int pending;
 
   public Sweeps(PinService service, Peers peers, Registry registry) {
-    this.service = service;
+    PinService.Wiring wiring = service.wiring();
+    this.store = wiring.store();
+    this.writer = wiring.writer();
     this.peers = peers;
     this.registry = registry;
   }
@@ -163,7 +167,7 @@ public final class Sweeps {
   }
 
   void joined(String peer) {
-    if (service.store().placementCounts(peer).values().stream().anyMatch(count -> count > 0)) {
+    if (store.placementCounts(peer).values().stream().anyMatch(count -> count > 0)) {
       peers.gracePeriod().expect();
     }
     beginTwice(Reason.JOINED, peer);
@@ -250,7 +254,7 @@ public final class Sweeps {
     }
     byte[] mark = encode(time);
     if (!Arrays.equals(mark, registry.get(CONFIRMED, peer.id()))) {
-      if (service.store().placementCounts(peer.id()).getOrDefault(PlacementStatus.PINNED, 0L) > 0) {
+      if (store.placementCounts(peer.id()).getOrDefault(PlacementStatus.PINNED, 0L) > 0) {
         begin(Reason.SHORT, peer.id());
       }
       registry.put(CONFIRMED, peer.id(), mark);
@@ -345,9 +349,7 @@ public final class Sweeps {
     }
     PinStore.PinPage page =
         isByPeer(id)
-            ? service
-                .store()
-                .placed(about, PinDigests.allBuckets(), cursor(progress.placed()), PAGE)
+            ? store.placed(about, PinDigests.allBuckets(), cursor(progress.placed()), PAGE)
             : scan(cursor(progress.after()));
     // The sweep may be of another server, for a peer that has joined there.
     peers.gracePeriod().refresh();
@@ -364,7 +366,7 @@ public final class Sweeps {
         changes.add(Submission.of(new Command.Assign(pin.cid(), peers.allocator(), removed, null)));
       }
     }
-    if (service.apply(changes).stream().anyMatch(Sweeps::isOpen)) {
+    if (writer.apply(changes).stream().anyMatch(Sweeps::isOpen)) {
       // The page is repeated: changes that were made have no effect then.
       return Step.IDLE;
     }
@@ -383,8 +385,8 @@ public final class Sweeps {
   }
 
   private PinStore.PinPage scan(@Nullable Cid after) {
-    List<Pin> pins = PinBatches.page(service.store(), after, PAGE);
-    boolean more = !pins.isEmpty() && !service.store().page(pins.getLast().cid(), 1).isEmpty();
+    List<Pin> pins = PinBatches.page(store, after, PAGE);
+    boolean more = !pins.isEmpty() && !store.page(pins.getLast().cid(), 1).isEmpty();
     return new PinStore.PinPage(pins, more ? pins.getLast().cid().toString() : null);
   }
 

@@ -6,6 +6,8 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.hosts.Enrollments;
+import dev.pinfold.pins.records.RecordJson;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -46,7 +48,7 @@ public final class Tokens {
 
   Tokens(Owners owners, Registry registry, ReadCache cache, Clock clock, SecureRandom random) {
     this.cache = cache;
-    this.enrollments = new Enrollments(registry);
+    this.enrollments = new Enrollments(registry, Peers.PEERS_MAX);
     this.owners = owners;
     this.registry = registry;
     this.clock = clock;
@@ -288,11 +290,11 @@ public final class Tokens {
     if (expires != null) {
       json.put("expires", expires.toEpochMilli());
     }
-    return Owners.write(json);
+    return RecordJson.write(json);
   }
 
   private static Token decode(String hash, byte[] json) {
-    ObjectNode node = Owners.read(json);
+    ObjectNode node = RecordJson.read(json);
     return new Token(
         hash,
         node.path("owner").textValue(),

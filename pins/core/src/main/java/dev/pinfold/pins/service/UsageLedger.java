@@ -1,6 +1,7 @@
 package dev.pinfold.pins.service;
 
 import dev.pinfold.base.PeriodicTask;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.LedgerRecords.Progress;
 import dev.pinfold.pins.usage.Usage;
 import dev.pinfold.pins.usage.UsageChange;
@@ -35,13 +36,15 @@ public final class UsageLedger {
 
   private static final Duration INTERVAL = Duration.ofMinutes(1);
 
-  private final PinService service;
+  private final PinStore store;
+  private final QuotaFailures quotaFailures;
   private final Owners owners;
   private final LedgerRecords records;
   private final Clock clock;
 
   public UsageLedger(Services services) {
-    this.service = services.pins();
+    this.store = services.store();
+    this.quotaFailures = services.quotaFailures();
     this.owners = services.owners();
     this.records = new LedgerRecords(services.registry());
     this.clock = services.clock();
@@ -74,7 +77,7 @@ public final class UsageLedger {
     Instant now = clock.instant();
     LocalDate today = UsageChange.dayOf(now);
     LocalDate day = progress.firstOpen();
-    UsageCounters.Reading reading = service.store().usage().read(owner, day, today);
+    UsageCounters.Reading reading = store.usage().read(owner, day, today);
     Usage start = reading.current();
     for (UsageChange change : reading.changes()) {
       start = start.minus(change.net());
@@ -114,7 +117,7 @@ public final class UsageLedger {
     }
     LocalDate firstOpen = UsageChange.dayOf(clock.instant().minus(GRACE));
     boolean due = firstOpen.isAfter(progress.firstOpen());
-    UsageCounters counters = service.store().usage();
+    UsageCounters counters = store.usage();
     if (due || !counters.isComplete()) {
       counters.settle(cancelled);
     }
@@ -129,7 +132,7 @@ public final class UsageLedger {
     }
     records.advance(firstOpen);
     counters.forget(firstOpen.minusDays(1));
-    service.quotaFailures().forgetExpired();
+    quotaFailures.forgetExpired();
   }
 
   private void closeDays(int owner, Progress progress, LocalDate firstOpen) {

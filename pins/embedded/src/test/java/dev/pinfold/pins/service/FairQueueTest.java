@@ -13,6 +13,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Priority;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.work.RecentWork;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -183,7 +184,7 @@ final class FairQueueTest {
     stage.work.acknowledge(List.of(report(cid, Observation.PINNED, "", 1234)));
     assertEquals(1234, stage.pin(cid).size());
     assertEquals("", stage.pin(cid).placements().get("a").waitReason());
-    assertEquals(1, stage.service.pinned(), "the size is not a second pin");
+    assertEquals(1, stage.service.wiring().writer().pinned(), "the size is not a second pin");
   }
 
   @Test

@@ -18,6 +18,7 @@ import dev.pinfold.pins.ForwardingPinStore;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.requests.ClusterDag;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;

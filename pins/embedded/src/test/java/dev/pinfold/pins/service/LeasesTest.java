@@ -9,6 +9,7 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.work.Leases;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

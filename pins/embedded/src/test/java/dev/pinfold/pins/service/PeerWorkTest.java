@@ -14,6 +14,8 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.work.Arrivals;
+import dev.pinfold.pins.work.Leases;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -179,11 +181,11 @@ class PeerWorkTest {
   void whoWaitsIsWokenByWhatIsTakenBack() throws Exception {
     want(0, 2);
     assertEquals(2, work(10).size());
-    long seen = stage.service.arrivals().count("a");
+    long seen = stage.service.wiring().arrivals().count("a");
     FutureTask<Boolean> waiting =
         new FutureTask<>(
             () -> {
-              stage.service.arrivals().await("a", seen, Duration.ofHours(1));
+              stage.service.wiring().arrivals().await("a", seen, Duration.ofHours(1));
               return true;
             });
     Thread.ofPlatform().start(waiting);
@@ -245,7 +247,7 @@ class PeerWorkTest {
   private Map<String, Long> arrivals() {
     Map<String, Long> counts = new TreeMap<>();
     for (Peer peer : stage.peers.all()) {
-      counts.put(peer.id(), stage.service.arrivals().count(peer.id()));
+      counts.put(peer.id(), stage.service.wiring().arrivals().count(peer.id()));
     }
     return counts;
   }

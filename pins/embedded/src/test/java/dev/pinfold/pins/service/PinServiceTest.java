@@ -20,6 +20,7 @@ import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.RequestQuery;
+import dev.pinfold.pins.requests.RequestIds;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;

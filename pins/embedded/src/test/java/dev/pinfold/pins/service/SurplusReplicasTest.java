@@ -13,6 +13,7 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.ReadCache;
+import dev.pinfold.pins.hosts.HostReport;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;

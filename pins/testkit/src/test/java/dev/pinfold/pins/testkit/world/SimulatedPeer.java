@@ -7,7 +7,7 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
-import dev.pinfold.pins.service.HostReport;
+import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.PeerWork;
 import dev.pinfold.pins.service.PinChecks;

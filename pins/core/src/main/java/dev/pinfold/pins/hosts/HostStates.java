@@ -1,0 +1,102 @@
+package dev.pinfold.pins.hosts;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinfold.pins.Confirmations;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The [HostState] of each peer.
+///
+/// A daemon that several live peers report belongs to the one that reported it first. A host
+/// therefore cannot disable another one by claiming its daemon.
+///
+/// Thread-safe.
+public final class HostStates {
+
+  private record Claim(PeerView peer, HostState.Daemon daemon) {}
+
+  private static final Comparator<Claim> EARLIEST =
+      Comparator.<Claim, Instant>comparing(claim -> claim.daemon().claimed())
+          .thenComparing(claim -> claim.peer().id());
+
+  private final Map<String, HostState> states = new ConcurrentHashMap<>();
+
+  @GuardedBy("this")
+  private final Map<String, Set<String>> peersByDaemon = new HashMap<>();
+
+  /// Returns a peer's state, or that of a new peer if it has none.
+  public HostState of(PeerView peer) {
+    HostState state = states.get(peer.id());
+    return state == null ? HostState.joining(peer.seen()) : state;
+  }
+
+  public synchronized void put(String peer, HostState state) {
+    unlink(peer, states.put(peer, state));
+    if (!state.daemon().id().isEmpty()) {
+      peersByDaemon.computeIfAbsent(state.daemon().id(), _ -> new TreeSet<>()).add(peer);
+    }
+  }
+
+  public synchronized void remove(String peer) {
+    unlink(peer, states.remove(peer));
+  }
+
+  @GuardedBy("this")
+  private void unlink(String peer, @Nullable HostState old) {
+    if (old != null) {
+      peersByDaemon.computeIfPresent(
+          old.daemon().id(),
+          (_, peers) -> {
+            peers.remove(peer);
+            return peers.isEmpty() ? null : peers;
+          });
+    }
+  }
+
+  /// Returns the ids of the peers whose agents last reached a daemon, in order.
+  public synchronized List<String> peersOf(String daemon) {
+    return List.copyOf(peersByDaemon.getOrDefault(daemon, Set.of()));
+  }
+
+  /// Returns the peer that has an earlier claim to a peer's daemon, or null.
+  ///
+  /// @param live the live peers that report the same daemon
+  public @Nullable PeerView rival(
+      PeerView peer, HostState.Daemon daemon, Stream<? extends PeerView> live) {
+    Claim own = new Claim(peer, daemon);
+    return live.filter(other -> !other.id().equals(peer.id()))
+        .filter(other -> EARLIEST.compare(claim(other), own) < 0)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private Claim claim(PeerView peer) {
+    return new Claim(peer, of(peer).daemon());
+  }
+
+  /// Returns the confirmations of the live peers, with one peer per daemon.
+  ///
+  /// @param heard see [HostState#snapshot]
+  public Confirmations snapshot(Collection<? extends PeerView> live, Predicate<PeerView> heard) {
+    Map<String, Confirmations.Host> hosts = new HashMap<>();
+    Set<String> daemons = new HashSet<>();
+    for (Claim claim : live.stream().map(this::claim).sorted(EARLIEST).toList()) {
+      PeerView peer = claim.peer();
+      if (peer.ipfsId().isEmpty() || daemons.add(peer.ipfsId())) {
+        hosts.put(peer.id(), of(peer).snapshot(heard.test(peer)));
+      }
+    }
+    return new Confirmations(hosts);
+  }
+}

@@ -1,0 +1,104 @@
+package dev.pinfold.pins.quotas;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.benmanes.caffeine.cache.Cache;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordCache;
+import dev.pinfold.pins.records.RecordJson;
+import java.time.Clock;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Stores and caches the owners' limits on stored bytes.
+///
+/// Thread-safe.
+public final class ByteLimits {
+
+  public static final String KIND = "byte-quotas";
+
+  /// The remaining quota of an owner without a limit.
+  public static final long UNLIMITED = Long.MAX_VALUE;
+
+  private static final int LOCKS = 256;
+
+  /// @param bytes 0 for no limit
+  /// @param sinceMillis when the limit was introduced or last lowered. Earlier requests never fail
+  ///     because of it, so that a size that is measured late cannot remove accepted content
+  public record Limit(long bytes, long sinceMillis) {
+    static final Limit NONE = new Limit(0, 0);
+  }
+
+  private final Registry registry;
+  private final PinStore store;
+  private final Clock clock;
+  private final Cache<Integer, Limit> limits = RecordCache.create();
+  private final Cache<String, Boolean> inUse = RecordCache.create();
+  private final Lock[] locks = new Lock[LOCKS];
+
+  public ByteLimits(Registry registry, PinStore store, Clock clock) {
+    this.registry = registry;
+    this.store = store;
+    this.clock = clock;
+    Arrays.setAll(locks, _ -> new ReentrantLock());
+  }
+
+  /// Sets an owner's limit in bytes; 0 removes it.
+  public void set(int owner, long bytes) {
+    registry.update(
+        KIND,
+        Integer.toString(owner),
+        json -> {
+          Limit old = decode(json);
+          long since = old.bytes() > 0 && bytes >= old.bytes() ? old.sinceMillis() : clock.millis();
+          return bytes == 0
+              ? null
+              : RecordJson.write(
+                  JsonNodeFactory.instance.objectNode().put("bytes", bytes).put("since", since));
+        });
+    limits.invalidate(owner);
+    inUse.invalidateAll();
+  }
+
+  private static Limit decode(byte @Nullable [] json) {
+    if (json == null) {
+      return Limit.NONE;
+    }
+    ObjectNode node = RecordJson.read(json);
+    return new Limit(node.path("bytes").asLong(), node.path("since").asLong());
+  }
+
+  /// Returns whether any owner has a limit.
+  boolean areInUse() {
+    return inUse.get(KIND, _ -> !registry.list(KIND, "", 1).isEmpty());
+  }
+
+  public Limit limit(int owner) {
+    return areInUse()
+        ? limits.get(owner, _ -> decode(registry.get(KIND, Integer.toString(owner))))
+        : Limit.NONE;
+  }
+
+  public long remaining(int owner) {
+    long max = limit(owner).bytes();
+    return max == 0 ? UNLIMITED : Math.max(0, max - store.usage().of(owner).bytes());
+  }
+
+  /// Runs an action while no other action on this server adds bytes to these owners.
+  public <T> T exclusively(Collection<Integer> owners, Supplier<T> action) {
+    List<Lock> needed =
+        owners.stream().map(owner -> owner % LOCKS).distinct().sorted().map(i -> locks[i]).toList();
+    needed.forEach(Lock::lock);
+    try {
+      return action.get();
+    } finally {
+      needed.forEach(Lock::unlock);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package dev.pinfold.pins.requests;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.Confirmations;
+import dev.pinfold.pins.rules.SurplusRule;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Links a replaced root to its successor, the request that replaced it.
+///
+/// A retention is stored as a request of [RequestId#RETENTION_OWNER] on the replaced root, with the
+/// link in its metadata. Its id has the successor's timestamp, so a time range finds all retentions
+/// of one successor.
+///
+/// @param successorCid the CID that the successor pins
+/// @param successor the successor's id with the owner masked, so that it survives a hand-over
+record Retention(Cid successorCid, RequestId successor) {
+
+  private static final String CID_KEY = "pinfold.replaced-by";
+  private static final String REQUEST_KEY = "pinfold.replaced-by-request";
+
+  /// Returns the link to a successor.
+  static Retention until(PinRequest successor) {
+    return new Retention(successor.cid(), masked(successor.id()));
+  }
+
+  /// Reads the link from a stored retention.
+  static Retention of(PinRequest stored) {
+    Map<String, String> metadata = stored.spec().metadata();
+    return new Retention(
+        Cid.parse(Objects.requireNonNull(metadata.get(CID_KEY))),
+        RequestId.parse(Objects.requireNonNull(metadata.get(REQUEST_KEY))).orElseThrow());
+  }
+
+  private static RequestId masked(RequestId id) {
+    return id.of(RequestId.RETENTION_OWNER);
+  }
+
+  /// Returns the id of the retention on a root. It is deterministic, so a retry adds no duplicate.
+  RequestId id(Cid root) {
+    UUID hash = UUID.nameUUIDFromBytes((successor + " " + root).getBytes(UTF_8));
+    return RequestId.of(
+        successor.millis(), RequestId.RETENTION_OWNER, hash.getLeastSignificantBits());
+  }
+
+  /// Returns the spec of a retention that keeps the mode and replication of a replaced request. It
+  /// does not expire, because the successor determines its lifetime.
+  PinSpec spec(PinSpec replaced) {
+    return replaced.toBuilder()
+        .metadata(Map.of(CID_KEY, successorCid.toString(), REQUEST_KEY, successor.toString()))
+        .tags(List.of())
+        .expireAt(null)
+        .pinUpdate(null)
+        .build();
+  }
+
+  /// Returns whether the successor still exists and is not yet replicated well enough to release
+  /// the root. A failed successor still needs the root, because it can be recovered.
+  ///
+  /// @param next the pin of [#successorCid], or null if it does not exist
+  boolean isNeeded(Pin root, @Nullable Pin next, Confirmations confirmations, Instant now) {
+    RequestRef request = next == null ? null : find(next);
+    if (next == null || request == null) {
+      return false;
+    }
+    return next.status() != PinStatus.PINNED
+        || SurplusRule.safeCopies(next, confirmations, now) < Math.max(1, request.replicationMin())
+        || (request.replicationMin() < 0 && isAnyHolderFetching(root, next, confirmations, now));
+  }
+
+  private @Nullable RequestRef find(Pin next) {
+    return next.requests().stream()
+        .filter(ref -> masked(ref.id()).equals(successor))
+        .findAny()
+        .orElse(null);
+  }
+
+  /// A pin on all peers is `pinned` with one copy. Waiting for every live holder of the root keeps
+  /// the number of copies from dropping to one.
+  private static boolean isAnyHolderFetching(
+      Pin root, Pin next, Confirmations confirmations, Instant now) {
+    for (Map.Entry<String, Placement> held : root.placements().entrySet()) {
+      Placement fetching = next.placements().get(held.getKey());
+      if (held.getValue().status() == PlacementStatus.PINNED
+          && confirmations.isLive(held.getKey())
+          && fetching != null
+          && (fetching.due() != null
+              || (fetching.status() == PlacementStatus.PINNED
+                  && !SurplusRule.isSafe(held.getKey(), fetching, confirmations, now)))) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

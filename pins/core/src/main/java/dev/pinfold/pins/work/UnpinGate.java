@@ -1,0 +1,90 @@
+package dev.pinfold.pins.work;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Confirmations;
+import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.rules.SurplusRule;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/// Applies the [SurplusRule] to the work that one poll would hand to a peer. Not thread-safe.
+public final class UnpinGate {
+
+  private final PinWriter writer;
+  private final Arrivals arrivals;
+  private final Supplier<Confirmations> confirmed;
+  private final Predicate<String> sharesDaemon;
+  private final BiConsumer<String, List<Pin>> requestChecks;
+  private final String peer;
+  private final Instant now;
+  private final Set<Cid> needed = new LinkedHashSet<>();
+  private final Map<String, List<Pin>> checks = new LinkedHashMap<>();
+  private final Set<String> awaited = new LinkedHashSet<>();
+
+  /// @param requestChecks asks a peer to hash its replicas of some pins
+  public UnpinGate(
+      PinWriter writer,
+      Arrivals arrivals,
+      Supplier<Confirmations> confirmed,
+      Predicate<String> sharesDaemon,
+      BiConsumer<String, List<Pin>> requestChecks,
+      String peer,
+      Instant now) {
+    this.writer = writer;
+    this.arrivals = arrivals;
+    this.confirmed = confirmed;
+    this.sharesDaemon = sharesDaemon;
+    this.requestChecks = requestChecks;
+    this.peer = peer;
+    this.now = now;
+  }
+
+  /// Returns whether the peer's work on a pin may be handed out.
+  public boolean admits(Pin pin) {
+    if (sharesDaemon.test(peer)) {
+      return false;
+    }
+    if (!SurplusRule.isLeaving(pin, peer)) {
+      return true;
+    }
+    Confirmations confirmations = confirmed.get();
+    SurplusRule.Verdict verdict = SurplusRule.judge(pin, peer, confirmations, now);
+    if (confirmations.isLive(peer)) {
+      switch (verdict) {
+        case KEEP -> needed.add(pin.cid());
+        case WAIT -> {
+          awaited.addAll(pin.allocations());
+          for (String keeper : SurplusRule.toHash(pin, peer, confirmations)) {
+            checks.computeIfAbsent(keeper, _ -> new ArrayList<>()).add(pin);
+          }
+        }
+        case PROCEED -> {}
+      }
+    }
+    return verdict == SurplusRule.Verdict.PROCEED;
+  }
+
+  /// Cancels the unpins that have lost their justification, and asks for the awaited checks and
+  /// syncs.
+  public void finish() {
+    checks.forEach(requestChecks);
+    awaited.forEach(keeper -> arrivals.requestSync(keeper, now));
+    if (!needed.isEmpty()) {
+      // After a failure the unpin is still queued, so the next poll repeats this.
+      writer.apply(
+          needed.stream()
+              .map(cid -> Submission.of(new Command.Assign(cid, writer.allocator(), null, null)))
+              .toList());
+    }
+  }
+}
