@@ -12,6 +12,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SurplusRule;
 import dev.pinfold.pins.service.Owner;
@@ -52,9 +53,6 @@ import org.slf4j.LoggerFactory;
 public final class Uploads implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Uploads.class);
-
-  /// Registry records of this kind are copied when the pins move to another store.
-  private static final String KIND = "server";
 
   // Keys continue with the daemon's ID, because servers that share a store have separate daemons.
   private static final String ROOT_KEY = "upload ";
@@ -209,7 +207,7 @@ public final class Uploads implements AutoCloseable {
       try {
         roots.forEach(this::recordRoot);
         if (name != null && allRootsKnown) {
-          registry.remove(KIND, key(NAME_KEY, daemonId, name));
+          RecordKind.SERVER.remove(registry, key(NAME_KEY, daemonId, name));
         }
       } finally {
         if (outcomeKnown) {
@@ -230,8 +228,8 @@ public final class Uploads implements AutoCloseable {
   }
 
   private void record(String key) {
-    registry.put(
-        KIND,
+    RecordKind.SERVER.put(
+        registry,
         key,
         Json.document(
             json -> json.beginObject().number("at", clock.instant().toEpochMilli()).endObject()));
@@ -277,14 +275,14 @@ public final class Uploads implements AutoCloseable {
 
   /// Processes each record once. A record that fails does not hold up the others.
   void round() {
-    SortedMap<String, byte[]> page = registry.list(KIND, ROOT_KEY, PAGE);
+    SortedMap<String, byte[]> page = RecordKind.SERVER.list(registry, ROOT_KEY, PAGE);
     if (page.isEmpty()) {
       return;
     }
     Round round = new Round(daemon.id());
     while (!page.isEmpty() && closing.getCount() > 0) {
       round.process(page);
-      page = registry.list(KIND, page.lastKey(), PAGE);
+      page = RecordKind.SERVER.list(registry, page.lastKey(), PAGE);
     }
     round.finish();
   }
@@ -380,7 +378,7 @@ public final class Uploads implements AutoCloseable {
       try {
         Pin pin = service.store().pin(root);
         // The content may have been uploaded again in the meantime.
-        if (!mayRelease(root, pin, registry.get(KIND, key))) {
+        if (!mayRelease(root, pin, RecordKind.SERVER.get(registry, key))) {
           return;
         }
         if (!isAllocatedHere(pin)) {
@@ -390,7 +388,7 @@ public final class Uploads implements AutoCloseable {
             daemon.pin(root);
           }
         }
-        registry.remove(KIND, key);
+        RecordKind.SERVER.remove(registry, key);
         decided.remove(root);
       } finally {
         pinning.writeLock().unlock();
@@ -435,12 +433,12 @@ public final class Uploads implements AutoCloseable {
                   adopt(Cid.parse(cid));
                 }
               });
-      due.forEach(name -> registry.remove(KIND, key(NAME_KEY, daemonId, name)));
+      due.forEach(name -> RecordKind.SERVER.remove(registry, key(NAME_KEY, daemonId, name)));
     }
 
     private void adopt(Cid root) {
       String key = key(ROOT_KEY, daemonId, root);
-      if (registry.get(KIND, key) == null) {
+      if (RecordKind.SERVER.get(registry, key) == null) {
         record(key);
         // Without a root record, the upload never requested a pin.
         decided.add(root);

@@ -5,20 +5,20 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /// Stores the definitions of the published pinsets. Thread-safe.
 public record Publications(Registry registry) {
-  private static final String KIND = "publications";
   private static final int COUNT_MAX = 100;
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
   /// Returns all publications, sorted by name.
   public List<Publication> all() {
     List<Publication> all = new ArrayList<>();
-    registry.forEach(KIND, (name, json) -> all.add(decode(name, json)));
+    RecordKind.PUBLICATIONS.forEach(registry, (name, json) -> all.add(decode(name, json)));
     return all;
   }
 
@@ -35,8 +35,8 @@ public record Publications(Registry registry) {
               "a pinset's name must consist of 1 to 64 letters, digits, '.', '_' or '-', and begin"
                   + " with a letter or digit"));
     }
-    if (registry.get(KIND, name) == null
-        && registry.list(KIND, "", COUNT_MAX).size() == COUNT_MAX) {
+    if (RecordKind.PUBLICATIONS.get(registry, name) == null
+        && RecordKind.PUBLICATIONS.list(registry, "", COUNT_MAX).size() == COUNT_MAX) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
@@ -44,14 +44,14 @@ public record Publications(Registry registry) {
                   "the maximum number of pinsets are published; remove one first")
               .with("allowed", COUNT_MAX));
     }
-    registry.put(KIND, name, encode(publication));
+    RecordKind.PUBLICATIONS.put(registry, name, encode(publication));
   }
 
   /// Removes a publication.
   ///
   /// @throws ProblemException `not_published`
   public void remove(String name) {
-    if (!NAME.matcher(name).matches() || !registry.remove(KIND, name)) {
+    if (!NAME.matcher(name).matches() || !RecordKind.PUBLICATIONS.remove(registry, name)) {
       throw notPublished();
     }
   }

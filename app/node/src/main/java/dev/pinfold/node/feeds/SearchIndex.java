@@ -18,6 +18,7 @@ import dev.pinfold.node.store.Store;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestIndex;
 import dev.pinfold.pins.move.Serving;
+import dev.pinfold.pins.records.RecordKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +46,6 @@ public final class SearchIndex {
   /// A larger index needs so much disk space that the operator must enable it explicitly.
   private static final long UNASKED_MAX = 100_000_000;
 
-  private static final String KIND = "server";
   private static final String IN_USE = "search-index";
   private static final Duration POLL = Duration.ofSeconds(5);
 
@@ -107,16 +107,16 @@ public final class SearchIndex {
   }
 
   private void recordUse(Registry registry) {
-    boolean recorded = registry.get(KIND, IN_USE) != null;
+    boolean recorded = RecordKind.SERVER.get(registry, IN_USE) != null;
     if (!recorded && open != null) {
-      registry.put(KIND, IN_USE, "{}".getBytes(UTF_8));
+      RecordKind.SERVER.put(registry, IN_USE, "{}".getBytes(UTF_8));
     } else if (recorded && mode == FeedsConfig.Index.NEVER) {
-      registry.remove(KIND, IN_USE);
+      RecordKind.SERVER.remove(registry, IN_USE);
     }
   }
 
   private void openIfInUse(Registry registry) {
-    if (open == null && registry.get(KIND, IN_USE) != null) {
+    if (open == null && RecordKind.SERVER.get(registry, IN_USE) != null) {
       open(false);
     }
   }

@@ -5,6 +5,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.PeerId;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -17,7 +18,6 @@ import java.util.Objects;
 /// the form of an Ed25519 key, but no private key exists because the server does not use libp2p.
 public final class Identity {
 
-  private static final String KIND = "server";
   private static final String ID = "identity";
 
   /// The prefix of a serialized 32-byte Ed25519 libp2p public key.
@@ -28,11 +28,11 @@ public final class Identity {
   private Identity() {}
 
   static ServerIdentity of(Registry registry, SecureRandom random) {
-    byte[] kept = registry.get(KIND, ID);
+    byte[] kept = RecordKind.SERVER.get(registry, ID);
     if (kept == null) {
       kept =
-          registry.update(
-              KIND,
+          RecordKind.SERVER.update(
+              registry,
               ID,
               before ->
                   before == null

@@ -3,6 +3,7 @@ package dev.pinfold.node.role;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.AuditLog;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// Detects at startup which settings changed since the previous run.
 public final class SettingsWatch {
 
-  private static final String KIND = "server";
   private static final String ID = "settings";
   private static final String CALLER = "configuration";
   private static final String REQUEST = "start";
@@ -33,9 +33,9 @@ public final class SettingsWatch {
       Map<String, String> settings, @Nullable String member, Registry registry, AuditLog audit) {
     String id = member == null ? ID : ID + "-" + member;
     try {
-      byte[] last = registry.get(KIND, id);
+      byte[] last = RecordKind.SERVER.get(registry, id);
       byte[] now = JSON.writeValueAsBytes(new TreeMap<>(settings));
-      registry.put(KIND, id, now);
+      RecordKind.SERVER.put(registry, id, now);
       if (last != null) {
         List<String> changes = changes(JSON.readValue(last, new TypeReference<>() {}), settings);
         if (!changes.isEmpty()) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.feeds.RowJson;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,11 +20,10 @@ record Roster(String secret, Map<String, Long> servers) {
   static final Duration RENEW = Duration.ofSeconds(5);
 
   private static final Duration COUNTS = Duration.ofSeconds(20);
-  private static final String KIND = "rosters";
   private static final String ID = "redis";
 
   static Roster in(Registry registry) {
-    return parse(registry.get(KIND, ID));
+    return parse(RecordKind.ROSTERS.get(registry, ID));
   }
 
   private static Roster parse(byte @Nullable [] json) {
@@ -35,8 +35,8 @@ record Roster(String secret, Map<String, Long> servers) {
   /// Enters a server or strikes it out, and those whose time is over.
   static Roster sign(Registry registry, String server, boolean stays, long now) {
     return parse(
-        registry.update(
-            KIND,
+        RecordKind.ROSTERS.update(
+            registry,
             ID,
             json -> {
               Roster before = parse(json);

@@ -13,7 +13,6 @@ import java.util.SequencedMap;
 ///
 /// Used by one thread.
 final class DeadLetters {
-  private static final String KIND = "refusals";
   private static final int LISTED_MAX = 1_000;
   private static final int REASON_MAX = 300;
   private static final int RETRIED_MAX = 16;
@@ -35,7 +34,7 @@ final class DeadLetters {
   /// One without rows, which replaces what is stored when it is saved.
   DeadLetters(Notes notes) {
     this.notes = notes;
-    this.changed = notes.get(KIND) != null;
+    this.changed = notes.get(Notes.Kind.DEAD_LETTERS) != null;
   }
 
   static DeadLetters load(Notes notes) {
@@ -48,7 +47,7 @@ final class DeadLetters {
   }
 
   static Stored stored(Notes notes) {
-    byte[] json = notes.get(KIND);
+    byte[] json = notes.get(Notes.Kind.DEAD_LETTERS);
     return json == null ? new Stored(List.of(), 0) : RowJson.read(json, Stored.class);
   }
 
@@ -114,7 +113,9 @@ final class DeadLetters {
 
   void save() {
     if (changed) {
-      notes.update(KIND, _ -> RowJson.write(new Stored(List.copyOf(listed.values()), unlisted)));
+      notes.update(
+          Notes.Kind.DEAD_LETTERS,
+          _ -> RowJson.write(new Stored(List.copyOf(listed.values()), unlisted)));
       changed = false;
     }
   }

@@ -62,8 +62,8 @@ public final class Feed implements AutoCloseable {
     this.copies = new FeedCopies(plan, source, sink, notes, clock);
     this.lease =
         new Lease<>(
-            () -> notes.get("leases"),
-            change -> notes.update("leases", change),
+            () -> notes.get(Notes.Kind.LEASE),
+            change -> notes.update(Notes.Kind.LEASE, change),
             FeedStatus.class,
             timing);
     this.status = FeedStatus.starting(clock.millis());

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /// @param cancelled whether the last rebuild was cancelled
 record FeedCommands(boolean paused, long check, long rebuild, boolean mayEmpty, boolean cancelled) {
   static final FeedCommands NONE = new FeedCommands(false, 0, 0, false, false);
-  private static final String KIND = "orders";
 
   static FeedCommands in(Notes notes) {
-    return parse(notes.get(KIND));
+    return parse(notes.get(Notes.Kind.COMMANDS));
   }
 
   static FeedCommands change(Notes notes, UnaryOperator<FeedCommands> change) {
-    return parse(notes.update(KIND, json -> RowJson.write(change.apply(parse(json)))));
+    return parse(
+        notes.update(Notes.Kind.COMMANDS, json -> RowJson.write(change.apply(parse(json)))));
   }
 
   private static FeedCommands parse(byte @Nullable [] json) {

@@ -4,6 +4,7 @@ import dev.pinfold.base.Disk;
 import dev.pinfold.documents.Database;
 import dev.pinfold.feeds.RowJson;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,24 +17,40 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Safe for use by many threads.
 public interface Notes {
+
+  /// The records of a feed.
+  enum Kind {
+    COMMANDS("orders", RecordKind.FEED_ORDERS),
+    DEAD_LETTERS("refusals", RecordKind.FEED_REFUSALS),
+    LEASE("leases", RecordKind.FEED_LEASES);
+
+    private final String storedName;
+    private final RecordKind inRegistry;
+
+    Kind(String storedName, RecordKind inRegistry) {
+      this.storedName = storedName;
+      this.inRegistry = inRegistry;
+    }
+  }
+
   /// A record as JSON, or null.
-  byte @Nullable [] get(String kind);
+  byte @Nullable [] get(Kind kind);
 
   /// Changes a record atomically and durably.
   ///
   /// @param change may run more than once
-  byte[] update(String kind, Function<byte @Nullable [], byte[]> change);
+  byte[] update(Kind kind, Function<byte @Nullable [], byte[]> change);
 
   /// Notes that all servers of a store have.
   record InRegistry(Registry registry, String feed) implements Notes {
     @Override
-    public byte @Nullable [] get(String kind) {
-      return registry.get("feed-" + kind, feed);
+    public byte @Nullable [] get(Kind kind) {
+      return kind.inRegistry.get(registry, feed);
     }
 
     @Override
-    public byte[] update(String kind, Function<byte @Nullable [], byte[]> change) {
-      return Objects.requireNonNull(registry.update("feed-" + kind, feed, change::apply));
+    public byte[] update(Kind kind, Function<byte @Nullable [], byte[]> change) {
+      return Objects.requireNonNull(kind.inRegistry.update(registry, feed, change::apply));
     }
   }
 
@@ -42,8 +59,8 @@ public interface Notes {
     private record Stored(byte[] json) {}
 
     /// The hash tag keeps a feed's notes on one shard.
-    private String id(String kind) {
-      return "{" + feed + "}" + kind;
+    private String id(Kind kind) {
+      return "{" + feed + "}" + kind.storedName;
     }
 
     private static byte @Nullable [] unwrap(byte @Nullable [] document) {
@@ -51,12 +68,12 @@ public interface Notes {
     }
 
     @Override
-    public byte @Nullable [] get(String kind) {
+    public byte @Nullable [] get(Kind kind) {
       return unwrap(database.collection(collection).get(id(kind)));
     }
 
     @Override
-    public byte[] update(String kind, Function<byte @Nullable [], byte[]> change) {
+    public byte[] update(Kind kind, Function<byte @Nullable [], byte[]> change) {
       return database.transact(
           database.access().writes(collection, id(kind)),
           transaction -> {
@@ -70,8 +87,8 @@ public interface Notes {
   /// Notes of one process.
   record InDirectory(Path directory) implements Notes {
     @Override
-    public byte @Nullable [] get(String kind) {
-      Path file = directory.resolve(kind + ".json");
+    public byte @Nullable [] get(Kind kind) {
+      Path file = directory.resolve(kind.storedName + ".json");
       try {
         return Files.exists(file) ? Files.readAllBytes(file) : null;
       } catch (IOException e) {
@@ -80,11 +97,11 @@ public interface Notes {
     }
 
     @Override
-    public synchronized byte[] update(String kind, Function<byte @Nullable [], byte[]> change) {
+    public synchronized byte[] update(Kind kind, Function<byte @Nullable [], byte[]> change) {
       byte[] changed = change.apply(get(kind));
       try {
         Files.createDirectories(directory);
-        Disk.replace(directory.resolve(kind + ".json"), changed);
+        Disk.replace(directory.resolve(kind.storedName + ".json"), changed);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

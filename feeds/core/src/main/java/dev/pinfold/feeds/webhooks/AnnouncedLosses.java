@@ -2,6 +2,7 @@ package dev.pinfold.feeds.webhooks;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,8 +34,8 @@ final class AnnouncedLosses {
   private int total;
 
   AnnouncedLosses(Registry registry) {
-    this.records = new Records<>(registry, "webhook-losses", Loss.class, Loss.NONE);
-    registry.forEach(records.kind(), (_, json) -> remember(records.decode(json)));
+    this.records = new Records<>(registry, RecordKind.WEBHOOK_LOSSES, Loss.class, Loss.NONE);
+    records.kind().forEach(registry, (_, json) -> remember(records.decode(json)));
   }
 
   List<Loss> all() {

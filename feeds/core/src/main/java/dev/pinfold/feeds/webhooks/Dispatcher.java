@@ -8,6 +8,7 @@ import dev.pinfold.feeds.webhooks.MessageQueue.Health;
 import dev.pinfold.feeds.webhooks.Subscriptions.Owned;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.Services;
 import java.lang.System.Logger;
 import java.time.Clock;
@@ -100,9 +101,10 @@ public final class Dispatcher implements AutoCloseable {
     this.isShared = isShared;
     this.lease =
         new Lease<>(
-            () -> registry.get("webhook-lease", LEASE_ID),
+            () -> RecordKind.WEBHOOK_LEASE.get(registry, LEASE_ID),
             change ->
-                Objects.requireNonNull(registry.update("webhook-lease", LEASE_ID, change::apply)),
+                Objects.requireNonNull(
+                    RecordKind.WEBHOOK_LEASE.update(registry, LEASE_ID, change::apply)),
             DispatcherStatus.class,
             timing);
     if (!services.pins().health().isEnabled()) {

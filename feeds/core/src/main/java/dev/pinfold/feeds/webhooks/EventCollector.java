@@ -14,6 +14,7 @@ import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.PinChange;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,7 +82,8 @@ final class EventCollector {
   EventCollector(
       Supplier<MovablePinStore> stores, Registry registry, Recipients recipients, Clock clock) {
     this.stores = stores;
-    this.cursor = new Records<>(registry, "webhook-state", Position.class, new Position("", 0, 0));
+    this.cursor =
+        new Records<>(registry, RecordKind.WEBHOOK_STATE, Position.class, new Position("", 0, 0));
     this.recipients = recipients;
     this.clock = clock;
     this.saved = cursor.get(CURSOR);

@@ -1,6 +1,7 @@
 package dev.pinfold.feeds.webhooks;
 
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -50,9 +51,10 @@ public final class MessageQueue {
   MessageQueue(Registry registry, String webhook) {
     this.webhook = webhook;
     this.heads =
-        new Records<>(registry, "webhook-queues", Head.class, new Head(0, 0, 0, Health.NEW));
+        new Records<>(
+            registry, RecordKind.WEBHOOK_QUEUES, Head.class, new Head(0, 0, 0, Health.NEW));
     this.segments =
-        new Records<>(registry, "webhook-messages", Segment.class, new Segment(List.of()));
+        new Records<>(registry, RecordKind.WEBHOOK_MESSAGES, Segment.class, new Segment(List.of()));
   }
 
   public Head head() {

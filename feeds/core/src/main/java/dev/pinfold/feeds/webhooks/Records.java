@@ -2,14 +2,15 @@ package dev.pinfold.feeds.webhooks;
 
 import dev.pinfold.feeds.RowJson;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The registry records of one kind, as objects.
-record Records<T>(Registry registry, String kind, Class<T> type, T absent) {
+record Records<T>(Registry registry, RecordKind kind, Class<T> type, T absent) {
 
   T get(String id) {
-    return decode(registry.get(kind, id));
+    return decode(kind.get(registry, id));
   }
 
   /// Changes a record atomically. A result that equals `absent` removes the record.
@@ -17,8 +18,8 @@ record Records<T>(Registry registry, String kind, Class<T> type, T absent) {
   /// @param change may run more than once
   T update(String id, UnaryOperator<T> change) {
     return decode(
-        registry.update(
-            kind,
+        kind.update(
+            registry,
             id,
             json -> {
               T changed = change.apply(decode(json));
@@ -27,7 +28,7 @@ record Records<T>(Registry registry, String kind, Class<T> type, T absent) {
   }
 
   void remove(String id) {
-    registry.remove(kind, id);
+    kind.remove(registry, id);
   }
 
   T decode(byte @Nullable [] json) {

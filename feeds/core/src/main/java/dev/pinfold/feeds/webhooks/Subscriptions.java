@@ -1,6 +1,7 @@
 package dev.pinfold.feeds.webhooks;
 
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,9 +32,9 @@ final class Subscriptions {
   private final Records<Signals> signals;
 
   Subscriptions(Registry registry) {
-    this.owned = new Records<>(registry, "webhooks", Owned.class, Owned.NONE);
+    this.owned = new Records<>(registry, RecordKind.WEBHOOKS, Owned.class, Owned.NONE);
     this.signals =
-        new Records<>(registry, "webhook-state", Signals.class, new Signals(0, List.of()));
+        new Records<>(registry, RecordKind.WEBHOOK_STATE, Signals.class, new Signals(0, List.of()));
   }
 
   Owned of(int owner) {
@@ -44,8 +45,8 @@ final class Subscriptions {
   SortedMap<String, Owned> page(String after, int max) {
     SortedMap<String, Owned> page = new TreeMap<>();
     owned
-        .registry()
-        .list(owned.kind(), after, max)
+        .kind()
+        .list(owned.registry(), after, max)
         .forEach((id, json) -> page.put(id, owned.decode(json)));
     return page;
   }
@@ -53,8 +54,8 @@ final class Subscriptions {
   Map<Integer, Owned> all() {
     Map<Integer, Owned> all = new HashMap<>();
     owned
-        .registry()
-        .forEach(owned.kind(), (id, json) -> all.put(Integer.valueOf(id), owned.decode(json)));
+        .kind()
+        .forEach(owned.registry(), (id, json) -> all.put(Integer.valueOf(id), owned.decode(json)));
     return all;
   }
 

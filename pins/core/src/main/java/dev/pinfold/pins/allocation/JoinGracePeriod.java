@@ -3,6 +3,7 @@ package dev.pinfold.pins.allocation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// The deadline is persisted for restarts and other servers. Thread-safe.
 public final class JoinGracePeriod {
 
-  private static final String KIND = "server";
   private static final String ID = "latecomers";
 
   private static final Duration PATIENCE = Duration.ofHours(1);
@@ -33,14 +33,14 @@ public final class JoinGracePeriod {
 
   /// Reads what other servers have recorded.
   public synchronized void refresh() {
-    byte[] record = registry.get(KIND, ID);
+    byte[] record = RecordKind.SERVER.get(registry, ID);
     since = record == null ? null : Instant.ofEpochMilli(Long.parseLong(new String(record, UTF_8)));
   }
 
   /// Restarts the grace period, because one of the expected peers has joined.
   public synchronized void expect() {
     Instant now = clock.instant();
-    registry.put(KIND, ID, Long.toString(now.toEpochMilli()).getBytes(UTF_8));
+    RecordKind.SERVER.put(registry, ID, Long.toString(now.toEpochMilli()).getBytes(UTF_8));
     since = now;
   }
 
@@ -58,7 +58,7 @@ public final class JoinGracePeriod {
     }
     if (isOver()) {
       sequel.run();
-      registry.remove(KIND, ID);
+      RecordKind.SERVER.remove(registry, ID);
       since = null;
     }
   }

@@ -6,6 +6,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe, also across servers.
 public final class Enrollments {
-  private static final String KIND = "enrollments";
 
   private final Registry registry;
   private final int peersMax;
@@ -34,10 +34,10 @@ public final class Enrollments {
     if (has(peer, hash)) {
       return;
     }
-    if (registry.get("peers", peer) != null) {
+    if (RecordKind.PEERS.get(registry, peer) != null) {
       throw taken(peer);
     }
-    if (registry.list(KIND, "", peersMax).size() == peersMax) {
+    if (RecordKind.ENROLLMENTS.list(registry, "", peersMax).size() == peersMax) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
@@ -45,7 +45,9 @@ public final class Enrollments {
                   "the maximum number of peers have tokens; revoke those of unused peers")
               .with("allowed", peersMax));
     }
-    byte[] stored = registry.update(KIND, peer, old -> old == null ? encode(Set.of(hash)) : old);
+    byte[] stored =
+        RecordKind.ENROLLMENTS.update(
+            registry, peer, old -> old == null ? encode(Set.of(hash)) : old);
     if (!decode(stored).contains(hash)) {
       throw taken(peer);
     }
@@ -62,7 +64,7 @@ public final class Enrollments {
   }
 
   public boolean has(String peer, String hash) {
-    return decode(registry.get(KIND, peer)).contains(hash);
+    return decode(RecordKind.ENROLLMENTS.get(registry, peer)).contains(hash);
   }
 
   /// Adds a token to a peer, whether or not it has others.
@@ -75,8 +77,8 @@ public final class Enrollments {
   }
 
   private void change(String peer, Consumer<Set<String>> edit) {
-    registry.update(
-        KIND,
+    RecordKind.ENROLLMENTS.update(
+        registry,
         peer,
         old -> {
           Set<String> hashes = decode(old);

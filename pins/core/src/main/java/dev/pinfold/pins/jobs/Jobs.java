@@ -7,6 +7,7 @@ import dev.pinfold.base.Threads;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.state.StateJson;
@@ -30,8 +31,6 @@ import java.util.function.UnaryOperator;
 public final class Jobs implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(Jobs.class.getName());
-  private static final String JOBS = "jobs";
-  private static final String ORDERS = "job-orders";
   private static final int COUNT_MAX = 100_000;
 
   /// Running jobs of one owner, and of all operators.
@@ -99,8 +98,8 @@ public final class Jobs implements AutoCloseable {
             null);
     synchronized (this) {
       makeRoom(origin.owner());
-      registry.put(ORDERS, id, StateJson.write(order));
-      registry.put(JOBS, id, StateJson.write(job));
+      RecordKind.JOB_ORDERS.put(registry, id, StateJson.write(order));
+      RecordKind.JOBS.put(registry, id, StateJson.write(job));
     }
     news.release();
     return job;
@@ -118,8 +117,8 @@ public final class Jobs implements AutoCloseable {
               "too many jobs are running; wait for one to finish or stop one"));
     }
     for (Job old : all.stream().filter(job -> !job.isRunning()).skip(ENDED_MAX).toList()) {
-      registry.remove(ORDERS, old.id());
-      registry.remove(JOBS, old.id());
+      RecordKind.JOB_ORDERS.remove(registry, old.id());
+      RecordKind.JOBS.remove(registry, old.id());
     }
   }
 
@@ -131,7 +130,7 @@ public final class Jobs implements AutoCloseable {
   /// Running jobs and the last that have ended, the newest first.
   public List<Job> all() {
     List<Job> all = new ArrayList<>();
-    registry.forEach(JOBS, (_, record) -> all.add(StateJson.read(record, Job.class)));
+    RecordKind.JOBS.forEach(registry, (_, record) -> all.add(StateJson.read(record, Job.class)));
     return all.reversed();
   }
 
@@ -142,14 +141,14 @@ public final class Jobs implements AutoCloseable {
 
   private Job update(Job job, UnaryOperator<Job> change) {
     byte[] record =
-        registry.update(
-            JOBS,
+        RecordKind.JOBS.update(
+            registry,
             job.id(),
             old ->
                 old == null ? null : StateJson.write(change.apply(StateJson.read(old, Job.class))));
     Job changed = record == null ? job : StateJson.read(record, Job.class);
     if (!changed.isRunning()) {
-      registry.remove(ORDERS, job.id());
+      RecordKind.JOB_ORDERS.remove(registry, job.id());
     }
     return changed;
   }
@@ -205,7 +204,7 @@ public final class Jobs implements AutoCloseable {
     if (!job.runner().equals(runner)) {
       return takeOver(job);
     }
-    byte[] order = registry.get(ORDERS, job.id());
+    byte[] order = RecordKind.JOB_ORDERS.get(registry, job.id());
     if (order == null) {
       return fail(job, "the job's specification is missing from the store");
     }

@@ -3,7 +3,9 @@ package dev.pinfold.pins.move;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// A pin store together with its registry.
 ///
@@ -19,34 +21,14 @@ public record Backend(String name, MovablePinStore pins, Registry registry)
     this(name, LegacyBackend.movable(pins), registry);
   }
 
-  /// Kinds of small records that go where the pins go.
+  /// The exported kinds of records, except for the audit log and the usage ledger, which a
+  /// migration
+  /// copies separately.
   public static final List<String> RECORDS =
-      List.of(
-          "owners",
-          "owner-numbers",
-          "former-owners",
-          "byte-quotas",
-          "quota-failures",
-          "size-disputes",
-          "tokens",
-          "enrollments",
-          "publications",
-          "departures",
-          "feed-orders",
-          "feed-refusals",
-          "job-orders",
-          "jobs",
-          "peers",
-          "peer-scrubs",
-          "removed-peers",
-          "sweep-repeats",
-          "sweeps",
-          "webhooks",
-          "webhook-losses",
-          "webhook-messages",
-          "webhook-queues",
-          "webhook-state",
-          "server");
+      Stream.of(RecordKind.values())
+          .filter(kind -> kind.isExported() && kind != RecordKind.AUDIT && kind != RecordKind.USAGE)
+          .map(RecordKind::storedName)
+          .toList();
 
   /// The kind of records that are only added to, the newest first, so that there can be many.
   public static final String AUDIT = "audit";

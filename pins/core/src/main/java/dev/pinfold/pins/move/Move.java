@@ -13,6 +13,7 @@ import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.OperationPage;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.LedgerRecords;
 import dev.pinfold.pins.usage.UsageChange;
 import java.lang.System.Logger;
@@ -41,7 +42,6 @@ public final class Move implements AutoCloseable {
 
   private static final Logger LOG = System.getLogger(Move.class.getName());
 
-  private static final String KIND = "moves";
   private static final String ID = "current";
 
   /// Pins copied or compared per step.
@@ -113,7 +113,7 @@ public final class Move implements AutoCloseable {
 
   /// The recorded state of a move from or to a store, or null.
   static @Nullable MoveState onRecord(Registry registry) {
-    byte[] record = registry.get(KIND, ID);
+    byte[] record = RecordKind.MOVES.get(registry, ID);
     return record == null ? null : MoveState.decode(record);
   }
 
@@ -133,8 +133,8 @@ public final class Move implements AutoCloseable {
     checkEmpty(from, to);
     MoveState state =
         MoveState.begin(from.name(), to.name(), from.pins().lastChange(), rate, clock.instant());
-    from.registry().put(KIND, ID, state.encode());
-    to.registry().put(KIND, ID, state.encode());
+    RecordKind.MOVES.put(from.registry(), ID, state.encode());
+    RecordKind.MOVES.put(to.registry(), ID, state.encode());
     return start(new Move(from, to, serving, kinds, clock, state));
   }
 
@@ -183,8 +183,8 @@ public final class Move implements AutoCloseable {
   static Move resume(
       Backend from, Backend to, Serving serving, List<String> kinds, Clock clock, MoveState state) {
     // A crash may have come between the two records.
-    to.registry().put(KIND, ID, state.encode());
-    from.registry().put(KIND, ID, state.encode());
+    RecordKind.MOVES.put(to.registry(), ID, state.encode());
+    RecordKind.MOVES.put(from.registry(), ID, state.encode());
     serving.serve(state.serving().equals(to.name()) ? to : from);
     return start(new Move(from, to, serving, kinds, clock, state));
   }
@@ -339,7 +339,7 @@ public final class Move implements AutoCloseable {
     boolean decided = false;
     while (!decided) {
       try {
-        from.registry().put(KIND, ID, next.encode());
+        RecordKind.MOVES.put(from.registry(), ID, next.encode());
         decided = true;
       } catch (ProblemException e) {
         failure = e.problem();
@@ -387,12 +387,12 @@ public final class Move implements AutoCloseable {
   private static void bringAudit(Registry leaves, Registry comes, int pages) {
     String after = "";
     for (int page = 0; page < pages; page++) {
-      SortedMap<String, byte[]> records = leaves.list(Backend.AUDIT, after, RECORDS_MAX);
-      Set<String> known = comes.list(Backend.AUDIT, after, RECORDS_MAX).keySet();
+      SortedMap<String, byte[]> records = RecordKind.AUDIT.list(leaves, after, RECORDS_MAX);
+      Set<String> known = RecordKind.AUDIT.list(comes, after, RECORDS_MAX).keySet();
       records.forEach(
           (id, record) -> {
             if (!known.contains(id)) {
-              comes.put(Backend.AUDIT, id, record);
+              RecordKind.AUDIT.put(comes, id, record);
             }
           });
       if (records.size() < RECORDS_MAX) {
@@ -441,7 +441,7 @@ public final class Move implements AutoCloseable {
       return PAUSE_AFTER_FAILURE;
     }
     if (owed) {
-      to.registry().put(KIND, ID, before.encode());
+      RecordKind.MOVES.put(to.registry(), ID, before.encode());
       owed = false;
     }
     long end = leaving().lastChange();
@@ -643,14 +643,14 @@ public final class Move implements AutoCloseable {
   // ---- the record
 
   private void save(MoveState next) {
-    from.registry().put(KIND, ID, next.encode());
+    RecordKind.MOVES.put(from.registry(), ID, next.encode());
     state = next;
   }
 
   /// The record of the store where the move began decides, so it is written first.
   private void saveInBoth(MoveState next) {
     save(next);
-    to.registry().put(KIND, ID, next.encode());
+    RecordKind.MOVES.put(to.registry(), ID, next.encode());
   }
 
   /// Stops; a later [#resume] goes on.

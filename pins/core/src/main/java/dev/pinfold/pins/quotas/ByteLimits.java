@@ -7,6 +7,7 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordCache;
 import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
 import java.time.Clock;
 import java.util.Arrays;
 import java.util.Collection;
@@ -51,8 +52,8 @@ public final class ByteLimits {
 
   /// Sets an owner's limit in bytes; 0 removes it.
   public void set(int owner, long bytes) {
-    registry.update(
-        KIND,
+    RecordKind.BYTE_QUOTAS.update(
+        registry,
         Integer.toString(owner),
         json -> {
           Limit old = decode(json);
@@ -76,12 +77,13 @@ public final class ByteLimits {
 
   /// Returns whether any owner has a limit.
   boolean areInUse() {
-    return inUse.get(KIND, _ -> !registry.list(KIND, "", 1).isEmpty());
+    return inUse.get("", _ -> !RecordKind.BYTE_QUOTAS.list(registry, "", 1).isEmpty());
   }
 
   public Limit limit(int owner) {
     return areInUse()
-        ? limits.get(owner, _ -> decode(registry.get(KIND, Integer.toString(owner))))
+        ? limits.get(
+            owner, _ -> decode(RecordKind.BYTE_QUOTAS.get(registry, Integer.toString(owner))))
         : Limit.NONE;
   }
 

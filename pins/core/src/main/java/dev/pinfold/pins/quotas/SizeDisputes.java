@@ -10,6 +10,7 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.work.PinWriter;
@@ -39,8 +40,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe, also across servers.
 public final class SizeDisputes {
-
-  private static final String KIND = "size-disputes";
 
   /// Beyond this number the oldest record is dropped, and its pin keeps its current size.
   private static final int RECORDS_MAX = 10_000;
@@ -145,8 +144,8 @@ public final class SizeDisputes {
   private SizeDispute record(Pin pin, Acknowledge report) {
     Instant now = clock.instant();
     byte[] stored =
-        registry.update(
-            KIND, pin.cid().toString(), old -> new SizeDispute(old, pin, report, now).encode());
+        RecordKind.SIZE_DISPUTES.update(
+            registry, pin.cid().toString(), old -> new SizeDispute(old, pin, report, now).encode());
     SizeDispute dispute = new SizeDispute(stored, pin, null, now);
     remember(pin.cid(), dispute);
     return dispute;
@@ -160,7 +159,7 @@ public final class SizeDisputes {
       dropped = known.size() > RECORDS_MAX ? known.pollFirstEntry().getKey() : null;
     }
     if (dropped != null) {
-      registry.remove(KIND, dropped.toString());
+      RecordKind.SIZE_DISPUTES.remove(registry, dropped.toString());
     }
   }
 
@@ -220,7 +219,7 @@ public final class SizeDisputes {
       cached = List.copyOf(known.keySet());
     }
     String after = cursor;
-    SortedMap<String, byte[]> page = registry.list(KIND, after, REVIEW_PAGE);
+    SortedMap<String, byte[]> page = RecordKind.SIZE_DISPUTES.list(registry, after, REVIEW_PAGE);
     cursor = page.size() < REVIEW_PAGE ? "" : page.lastKey();
     for (Cid cid : cached) {
       String id = cid.toString();
@@ -242,10 +241,11 @@ public final class SizeDisputes {
     Pin pin = store.pin(cid);
     // The record is read after the pin, so a verdict never rests on votes that are older than the
     // pin.
-    byte[] stored = registry.get(KIND, cid.toString());
+    byte[] stored = RecordKind.SIZE_DISPUTES.get(registry, cid.toString());
     SizeDispute dispute = pin == null ? null : new SizeDispute(stored, pin, null, now);
     if (pin == null || dispute == null || pin.isReleased() || dispute.isResolved()) {
-      if (registry.update(KIND, cid.toString(), old -> Arrays.equals(old, listed) ? null : old)
+      if (RecordKind.SIZE_DISPUTES.update(
+              registry, cid.toString(), old -> Arrays.equals(old, listed) ? null : old)
           == null) {
         forget(cid);
       }

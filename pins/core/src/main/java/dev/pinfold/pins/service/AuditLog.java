@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
@@ -80,7 +81,7 @@ public final class AuditLog {
       json.put("owner", owner);
     }
     try {
-      registry.put(KIND, id, JSON.writeValueAsBytes(json));
+      RecordKind.AUDIT.put(registry, id, JSON.writeValueAsBytes(json));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -139,7 +140,7 @@ public final class AuditLog {
     String last = behind;
     SortedMap<String, byte[]> records;
     do {
-      records = registry.list(KIND, last, PAGE);
+      records = RecordKind.AUDIT.list(registry, last, PAGE);
       for (Map.Entry<String, byte[]> entry : records.entrySet()) {
         AuditEvent event = decode(entry.getValue());
         if (!event.at().isAfter(end)) {
@@ -182,8 +183,8 @@ public final class AuditLog {
     if (now.isBefore(forgotten.plus(FORGET_EVERY))) {
       return false;
     }
-    SortedMap<String, byte[]> old = registry.list(KIND, lastKept(now), PAGE);
-    old.keySet().forEach(id -> registry.remove(KIND, id));
+    SortedMap<String, byte[]> old = RecordKind.AUDIT.list(registry, lastKept(now), PAGE);
+    old.keySet().forEach(id -> RecordKind.AUDIT.remove(registry, id));
     if (old.size() < PAGE) {
       forgotten = now;
     }
@@ -195,7 +196,7 @@ public final class AuditLog {
     String byAge = id(now.minus(kept));
     String last = "";
     for (int count = 0; count < EVENTS_MAX; count += PAGE) {
-      SortedMap<String, byte[]> page = registry.list(KIND, last, PAGE);
+      SortedMap<String, byte[]> page = RecordKind.AUDIT.list(registry, last, PAGE);
       if (page.size() < PAGE || page.lastKey().compareTo(byAge) > 0) {
         return byAge;
       }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -21,7 +22,6 @@ public final class DaemonMesh {
   /// Each daemon connects to this many others, so clusters up to that size form a full mesh.
   public static final int NEIGHBORS_MAX = 128;
 
-  private static final String KIND = "daemon-links";
   private static final String CONNECTED = "connected";
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -51,14 +51,14 @@ public final class DaemonMesh {
     ObjectNode json = JSON.createObjectNode();
     connected.stream().sorted().forEach(json.putArray(CONNECTED)::add);
     byte[] record = json.toString().getBytes(UTF_8);
-    if (!Arrays.equals(record, registry.get(KIND, peer))) {
-      registry.put(KIND, peer, record);
+    if (!Arrays.equals(record, RecordKind.DAEMON_LINKS.get(registry, peer))) {
+      RecordKind.DAEMON_LINKS.put(registry, peer, record);
     }
   }
 
   /// Returns the IPFS peer ids that a peer last reported as connected.
   public List<String> connected(String peer) {
-    byte[] record = registry.get(KIND, peer);
+    byte[] record = RecordKind.DAEMON_LINKS.get(registry, peer);
     List<String> connected = new ArrayList<>();
     if (record != null) {
       try {

@@ -11,6 +11,7 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.records.RecordCache;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
 import java.time.Duration;
@@ -28,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 public final class Departures {
-
-  private static final String KIND = "departures";
 
   /// Requests that are removed or handed over in a step.
   private static final int PAGE = 1_000;
@@ -68,7 +67,7 @@ public final class Departures {
 
   /// How an owner goes; null if it stays.
   public @Nullable Departure find(String owner) {
-    byte[] record = registry.get(KIND, owner);
+    byte[] record = RecordKind.DEPARTURES.get(registry, owner);
     return record == null ? null : Departure.decode(owner, record);
   }
 
@@ -145,14 +144,14 @@ public final class Departures {
       }
     }
     Departure departure = new Departure(owner.name(), to, clock.instant(), requests);
-    registry.put(KIND, owner.name(), departure.encode());
+    RecordKind.DEPARTURES.put(registry, owner.name(), departure.encode());
     owners.leave(owner.name());
     next = Instant.MIN;
     return departure;
   }
 
   private List<Departure> all() {
-    return registry.list(KIND, "", OWNERS_MAX).entrySet().stream()
+    return RecordKind.DEPARTURES.list(registry, "", OWNERS_MAX).entrySet().stream()
         .map(entry -> Departure.decode(entry.getKey(), entry.getValue()))
         .toList();
   }
@@ -193,7 +192,7 @@ public final class Departures {
     String name = departure.owner();
     Owner owner = owners.find(name);
     if (owner == null) {
-      registry.remove(KIND, name);
+      RecordKind.DEPARTURES.remove(registry, name);
       return false;
     }
     if (!owner.leaving()) {
@@ -218,7 +217,7 @@ public final class Departures {
       return false;
     }
     owners.remove(name);
-    registry.remove(KIND, name);
+    RecordKind.DEPARTURES.remove(registry, name);
     tokens.remove(name);
     return false;
   }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -40,9 +41,6 @@ public final class GarbageCollections {
 
   /// The interval at which records written by other servers are polled.
   private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
-
-  /// Records of this kind are included in a migration to another store.
-  private static final String KIND = "server";
 
   private static final String ASKED = "gc ";
   private static final String FREED = "gc-freed ";
@@ -211,7 +209,7 @@ public final class GarbageCollections {
       if (!outcome.freed().isEmpty()) {
         ObjectNode freed = JSON.createObjectNode();
         outcome.freed().forEach(freed.putArray("cids")::add);
-        registry.put(KIND, FREED + asked.key(), bytes(freed));
+        RecordKind.SERVER.put(registry, FREED + asked.key(), bytes(freed));
       }
       keep(new Asked(asked.peer(), asked.id(), clock.instant(), outcome));
       ends++;
@@ -239,7 +237,7 @@ public final class GarbageCollections {
     if (outcome != null) {
       json.put("removed", outcome.removed()).put("error", outcome.error());
     }
-    registry.put(KIND, ASKED + asked.key(), bytes(json));
+    RecordKind.SERVER.put(registry, ASKED + asked.key(), bytes(json));
     known.put(asked.key(), asked);
   }
 
@@ -255,7 +253,7 @@ public final class GarbageCollections {
       List<String> over = new ArrayList<>();
       String after = ASKED;
       while (after != null) {
-        SortedMap<String, byte[]> page = registry.list(KIND, after, PAGE);
+        SortedMap<String, byte[]> page = RecordKind.SERVER.list(registry, after, PAGE);
         for (Map.Entry<String, byte[]> record : page.entrySet()) {
           if (record.getKey().startsWith(ASKED)) {
             Asked asked = decode(record.getKey().substring(ASKED.length()), record.getValue());
@@ -272,8 +270,8 @@ public final class GarbageCollections {
       }
       known.keySet().retainAll(found);
       for (String key : over) {
-        registry.remove(KIND, FREED + key);
-        registry.remove(KIND, ASKED + key);
+        RecordKind.SERVER.remove(registry, FREED + key);
+        RecordKind.SERVER.remove(registry, ASKED + key);
       }
     } finally {
       lock.unlock();
@@ -293,7 +291,7 @@ public final class GarbageCollections {
   }
 
   private List<String> freed(String key) {
-    byte[] record = registry.get(KIND, FREED + key);
+    byte[] record = RecordKind.SERVER.get(registry, FREED + key);
     List<String> freed = new ArrayList<>();
     if (record != null) {
       read(record).path("cids").forEach(cid -> freed.add(cid.asText()));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.usage.Usage;
 import dev.pinfold.pins.usage.UsageChange;
 import java.math.BigInteger;
@@ -30,7 +31,6 @@ public final class LedgerRecords {
   /// The registry kind of the monthly records.
   public static final String KIND = "usage";
 
-  private static final String SERVER = "server";
   private static final String PROGRESS = "usage-ledger";
 
   /// The extent of the ledger.
@@ -53,7 +53,7 @@ public final class LedgerRecords {
 
   /// Returns the extent of the ledger, or null if it has not been started.
   public @Nullable Progress progress() {
-    byte[] json = registry.get(SERVER, PROGRESS);
+    byte[] json = RecordKind.SERVER.get(registry, PROGRESS);
     return json == null ? null : decode(json);
   }
 
@@ -68,8 +68,8 @@ public final class LedgerRecords {
   Progress advance(LocalDate firstOpen) {
     return decode(
         Objects.requireNonNull(
-            registry.update(
-                SERVER,
+            RecordKind.SERVER.update(
+                registry,
                 PROGRESS,
                 json -> {
                   Progress old = json == null ? null : decode(json);
@@ -102,7 +102,7 @@ public final class LedgerRecords {
 
   /// Copies all monthly records to another registry.
   public void copyTo(Registry target) {
-    registry.forEach(KIND, (id, record) -> copy(id, record, target));
+    RecordKind.USAGE.forEach(registry, (id, record) -> copy(id, record, target));
   }
 
   /// Copies the records to which days may have been added since the ledger had this progress.
@@ -116,14 +116,14 @@ public final class LedgerRecords {
     YearMonth month = YearMonth.from(earlier.firstOpen());
     for (; !month.isAfter(YearMonth.from(today)); month = month.plusMonths(1)) {
       for (int owner = 1; owner <= owners; owner++) {
-        copy(id(owner, month), registry.get(KIND, id(owner, month)), target);
+        copy(id(owner, month), RecordKind.USAGE.get(registry, id(owner, month)), target);
       }
     }
   }
 
   private static void copy(String id, byte @Nullable [] record, Registry target) {
-    if (record != null && !Arrays.equals(record, target.get(KIND, id))) {
-      target.put(KIND, id, record);
+    if (record != null && !Arrays.equals(record, RecordKind.USAGE.get(target, id))) {
+      RecordKind.USAGE.put(target, id, record);
     }
   }
 
@@ -133,7 +133,7 @@ public final class LedgerRecords {
 
   /// Returns an owner's recorded days of a month.
   List<UsageDay> days(int owner, YearMonth month) {
-    byte[] json = registry.get(KIND, id(owner, month));
+    byte[] json = RecordKind.USAGE.get(registry, id(owner, month));
     List<UsageDay> days = new ArrayList<>();
     if (json != null) {
       for (Map.Entry<String, JsonNode> day : RecordJson.read(json).path("days").properties()) {
@@ -151,8 +151,8 @@ public final class LedgerRecords {
 
   /// Records days of one month, except those that another server has already recorded.
   void add(int owner, YearMonth month, List<UsageDay> days) {
-    registry.update(
-        KIND,
+    RecordKind.USAGE.update(
+        registry,
         id(owner, month),
         json -> {
           ObjectNode record =

@@ -2,6 +2,7 @@ package dev.pinfold.pins.service;
 
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -36,7 +37,7 @@ public final class OwnerNumbers {
     int last = 0;
     String after = "";
     while (true) {
-      SortedMap<String, byte[]> some = registry.list(Owners.OWNERS, after, PAGE);
+      SortedMap<String, byte[]> some = RecordKind.OWNERS.list(registry, after, PAGE);
       for (Map.Entry<String, byte[]> owner : some.entrySet()) {
         int number = number(owner.getValue());
         last = Math.max(last, number);
@@ -56,7 +57,7 @@ public final class OwnerNumbers {
 
   private void check(String name, int number) {
     String id = Integer.toString(number);
-    byte[] named = registry.get(Owners.NUMBERS, id);
+    byte[] named = RecordKind.OWNER_NUMBERS.get(registry, id);
     String other = named == null ? null : RecordJson.read(named).path("name").asText();
     if (name.equals(other)) {
       return;
@@ -71,7 +72,7 @@ public final class OwnerNumbers {
       return;
     }
     if (repair) {
-      registry.put(Owners.NUMBERS, id, Owners.numbered(name));
+      RecordKind.OWNER_NUMBERS.put(registry, id, Owners.numbered(name));
     }
     findings.accept(
         new Finding(
@@ -81,20 +82,20 @@ public final class OwnerNumbers {
   }
 
   private boolean has(String name, int number) {
-    byte @Nullable [] json = registry.get(Owners.OWNERS, name);
+    byte @Nullable [] json = RecordKind.OWNERS.get(registry, name);
     return json != null && number(json) == number;
   }
 
   /// Checks that the next owner gets a number that nobody has.
   private void next(int free) {
-    byte[] json = registry.get(Owners.NUMBERS, Owners.NEXT);
+    byte[] json = RecordKind.OWNER_NUMBERS.get(registry, Owners.NEXT);
     int next = json == null ? 1 : number(json);
     if (next >= free) {
       return;
     }
     if (repair) {
-      registry.update(
-          Owners.NUMBERS,
+      RecordKind.OWNER_NUMBERS.update(
+          registry,
           Owners.NEXT,
           found -> found != null && number(found) >= free ? found : Owners.next(free));
     }

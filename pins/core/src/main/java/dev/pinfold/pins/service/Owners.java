@@ -8,9 +8,9 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.quotas.ByteLimits;
 import dev.pinfold.pins.records.RecordCache;
 import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -27,10 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class Owners {
 
-  static final String OWNERS = "owners";
-  static final String NUMBERS = "owner-numbers";
   static final String NEXT = "next";
-  private static final String FORMER = "former-owners";
 
   static final Pattern NAME = Pattern.compile("[A-Za-z0-9._@-]{1,64}");
 
@@ -79,14 +76,14 @@ public final class Owners {
 
   /// Reads the owner with this number, bypassing the cache. Returns null if there is none.
   static @Nullable Owner stored(Registry registry, int number) {
-    byte[] numbered = registry.get(NUMBERS, Integer.toString(number));
+    byte[] numbered = RecordKind.OWNER_NUMBERS.get(registry, Integer.toString(number));
     String name = numbered == null ? null : RecordJson.read(numbered).path("name").asText();
-    byte[] json = name == null ? null : registry.get(OWNERS, name);
+    byte[] json = name == null ? null : RecordKind.OWNERS.get(registry, name);
     return name == null || json == null ? null : decode(name, json);
   }
 
   private @Nullable Owner stored(String name) {
-    byte[] json = registry.get(OWNERS, name);
+    byte[] json = RecordKind.OWNERS.get(registry, name);
     return json == null ? null : decode(name, json);
   }
 
@@ -131,12 +128,12 @@ public final class Owners {
 
   /// Returns the name that a removed owner had, or null if no owner with this number was removed.
   public @Nullable String formerName(int number) {
-    byte[] json = registry.get(FORMER, Integer.toString(number));
+    byte[] json = RecordKind.FORMER_OWNERS.get(registry, Integer.toString(number));
     return json == null ? null : RecordJson.read(json).path("name").asText();
   }
 
   private @Nullable String storedName(int number) {
-    byte[] json = registry.get(NUMBERS, Integer.toString(number));
+    byte[] json = RecordKind.OWNER_NUMBERS.get(registry, Integer.toString(number));
     return json == null ? null : RecordJson.read(json).path("name").asText();
   }
 
@@ -146,7 +143,7 @@ public final class Owners {
   }
 
   static int lastNumber(Registry registry) {
-    byte[] json = registry.get(NUMBERS, NEXT);
+    byte[] json = RecordKind.OWNER_NUMBERS.get(registry, NEXT);
     return json == null ? 0 : RecordJson.read(json).path("number").asInt() - 1;
   }
 
@@ -166,8 +163,8 @@ public final class Owners {
       throw exists(name);
     }
     int[] number = new int[1];
-    registry.update(
-        NUMBERS,
+    RecordKind.OWNER_NUMBERS.update(
+        registry,
         NEXT,
         json -> {
           number[0] = json == null ? 1 : RecordJson.read(json).path("number").asInt();
@@ -176,11 +173,11 @@ public final class Owners {
     Owner owner =
         new Owner(
             number[0], name, quota, false, false, clock.instant().truncatedTo(ChronoUnit.MILLIS));
-    registry.put(NUMBERS, Integer.toString(owner.number()), numbered(name));
+    RecordKind.OWNER_NUMBERS.put(registry, Integer.toString(owner.number()), numbered(name));
     byte[] record = encode(owner);
-    byte[] kept = registry.update(OWNERS, name, json -> json == null ? record : json);
+    byte[] kept = RecordKind.OWNERS.update(registry, name, json -> json == null ? record : json);
     if (!Arrays.equals(record, kept)) {
-      registry.remove(NUMBERS, Integer.toString(owner.number()));
+      RecordKind.OWNER_NUMBERS.remove(registry, Integer.toString(owner.number()));
       throw exists(name);
     }
     return owner;
@@ -215,7 +212,7 @@ public final class Owners {
   }
 
   private Owner put(Owner changed) {
-    registry.put(OWNERS, changed.name(), encode(changed));
+    RecordKind.OWNERS.put(registry, changed.name(), encode(changed));
     cache.changed(List.of(subject(changed.name())));
     return changed;
   }
@@ -230,11 +227,11 @@ public final class Owners {
   synchronized void remove(String name) {
     Owner owner = require(name);
     tokens.removeAll(name);
-    registry.put(FORMER, Integer.toString(owner.number()), numbered(name));
-    registry.remove(ByteLimits.KIND, Integer.toString(owner.number()));
-    registry.remove(NUMBERS, Integer.toString(owner.number()));
+    RecordKind.FORMER_OWNERS.put(registry, Integer.toString(owner.number()), numbered(name));
+    RecordKind.BYTE_QUOTAS.remove(registry, Integer.toString(owner.number()));
+    RecordKind.OWNER_NUMBERS.remove(registry, Integer.toString(owner.number()));
     names.invalidate(owner.number());
-    registry.remove(OWNERS, name);
+    RecordKind.OWNERS.remove(registry, name);
     cache.changed(List.of(subject(name)));
   }
 
@@ -255,7 +252,9 @@ public final class Owners {
   /// Owners after `after`, by name.
   public List<Owner> list(String after, int max) {
     List<Owner> owners = new ArrayList<>();
-    registry.list(OWNERS, after, max).forEach((name, json) -> owners.add(decode(name, json)));
+    RecordKind.OWNERS
+        .list(registry, after, max)
+        .forEach((name, json) -> owners.add(decode(name, json)));
     return owners;
   }
 

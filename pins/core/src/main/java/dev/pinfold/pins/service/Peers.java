@@ -17,6 +17,7 @@ import dev.pinfold.pins.hosts.HostState;
 import dev.pinfold.pins.hosts.HostStates;
 import dev.pinfold.pins.hosts.PeerView;
 import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -44,10 +45,6 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class Peers {
 
-  static final String PEERS = "peers";
-  private static final String REMOVED = "removed-peers";
-  private static final String AWAY = "awaited-peers";
-  private static final String FULL = "awaited-room";
   private static final byte[] NOTHING = "{}".getBytes(StandardCharsets.UTF_8);
   private static final Duration KEEP_EVERY_MOST = Duration.ofMinutes(1);
 
@@ -101,8 +98,8 @@ public final class Peers {
     this.gracePeriod = new JoinGracePeriod(registry, clock);
     this.checks = new PinChecks(registry);
     this.started = clock.instant();
-    registry
-        .list(PEERS, "", PEERS_MAX)
+    RecordKind.PEERS
+        .list(registry, "", PEERS_MAX)
         .forEach((id, json) -> load(PeerRecord.decode(id, json), json));
     expect();
   }
@@ -149,7 +146,8 @@ public final class Peers {
       if (peer.seen().isAfter(now)) {
         Peer heard = peer.seen(now);
         peers.put(peer.id(), heard);
-        registry.put(PEERS, peer.id(), PeerRecord.encode(heard, hosts.of(heard), downSince(heard)));
+        RecordKind.PEERS.put(
+            registry, peer.id(), PeerRecord.encode(heard, hosts.of(heard), downSince(heard)));
       }
     }
     started = now;
@@ -169,13 +167,13 @@ public final class Peers {
 
   /// Reads the heartbeats that other servers received.
   public void refresh() {
-    SortedMap<String, byte[]> records = registry.list(PEERS, "", PEERS_MAX);
+    SortedMap<String, byte[]> records = RecordKind.PEERS.list(registry, "", PEERS_MAX);
     gracePeriod.refresh();
     synchronized (this) {
       records.forEach(this::learn);
       for (String id : List.copyOf(peers.keySet())) {
         // A peer that came meanwhile is not in the list, and is not gone.
-        if (!records.containsKey(id) && registry.get(PEERS, id) == null) {
+        if (!records.containsKey(id) && RecordKind.PEERS.get(registry, id) == null) {
           forget(id);
         }
       }
@@ -235,7 +233,7 @@ public final class Peers {
     Transition next = transition(told.seen(now), report);
     if (!next.state().isEquivalent(hosts.of(told))) {
       // Another server may have recorded this change, and started a confirmation for it.
-      byte[] record = registry.get(PEERS, told.id());
+      byte[] record = RecordKind.PEERS.get(registry, told.id());
       if (record != null) {
         learn(told.id(), record);
         next = transition(told.seen(now), report);
@@ -278,7 +276,7 @@ public final class Peers {
     if (!same || last == null || Duration.between(last, now).compareTo(keepEvery()) > 0) {
       // If the write fails, the next heartbeat repeats it.
       kept.remove(peer.id());
-      registry.put(PEERS, peer.id(), PeerRecord.encode(peer, state, downSince(peer)));
+      RecordKind.PEERS.put(registry, peer.id(), PeerRecord.encode(peer, state, downSince(peer)));
       kept.put(peer.id(), now);
     }
     return before == null;
@@ -292,8 +290,8 @@ public final class Peers {
     }
     Stream.Builder<Instant> times = Stream.<Instant>builder().add(joined);
     peersOf(daemon).map(Peer::joined).forEach(times);
-    registry.forEach(
-        REMOVED,
+    RecordKind.REMOVED_PEERS.forEach(
+        registry,
         (_, record) -> {
           ObjectNode json = RecordJson.read(record);
           if (json.path("daemon").asText().equals(daemon)) {
@@ -383,7 +381,7 @@ public final class Peers {
   ///
   /// @return the time of the first heartbeat, which may have preceded a removal
   private Instant comeBack(String id, String session, Instant now) {
-    byte[] removed = registry.get(REMOVED, id);
+    byte[] removed = RecordKind.REMOVED_PEERS.get(registry, id);
     if (removed == null) {
       return now;
     }
@@ -395,7 +393,7 @@ public final class Peers {
                   "the peer was removed; restart its agent to rejoin")
               .with("peer", id));
     }
-    registry.remove(REMOVED, id);
+    RecordKind.REMOVED_PEERS.remove(registry, id);
     return PeerRecord.time(RecordJson.read(removed), "joined", now);
   }
 
@@ -411,10 +409,10 @@ public final class Peers {
               .put(PeerRecord.SESSION, session)
               .put("daemon", removed.ipfsId())
               .put("joined", removed.joined().toEpochMilli());
-      registry.put(REMOVED, id, json.toString().getBytes(StandardCharsets.UTF_8));
-      registry.remove(PEERS, id);
-      registry.remove(Scrubs.KIND, id);
-      registry.remove(Scrubs.CORRUPT_BLOCKS, id);
+      RecordKind.REMOVED_PEERS.put(registry, id, json.toString().getBytes(StandardCharsets.UTF_8));
+      RecordKind.PEERS.remove(registry, id);
+      RecordKind.PEER_SCRUBS.remove(registry, id);
+      RecordKind.PEER_CORRUPT_BLOCKS.remove(registry, id);
       forget(id);
       changes++;
     }
@@ -465,7 +463,8 @@ public final class Peers {
     for (Absence absence : List.copyOf(missing)) {
       missing.remove(absence);
       if (awaited.add(absence)) {
-        registry.put(absence.full() ? FULL : AWAY, absence.peer(), NOTHING);
+        (absence.full() ? RecordKind.AWAITED_ROOM : RecordKind.AWAITED_PEERS)
+            .put(registry, absence.peer(), NOTHING);
       }
     }
   }
@@ -474,18 +473,19 @@ public final class Peers {
   /// the records of such peers.
   boolean takeReturned() {
     Instant now = clock.instant();
-    boolean away = takeReturned(AWAY, peer -> isWell(peer, now));
-    boolean full = takeReturned(FULL, peer -> isWell(peer, now) && peer.freeBytes() != 0);
+    boolean away = takeReturned(RecordKind.AWAITED_PEERS, peer -> isWell(peer, now));
+    boolean full =
+        takeReturned(RecordKind.AWAITED_ROOM, peer -> isWell(peer, now) && peer.freeBytes() != 0);
     return away || full;
   }
 
-  private boolean takeReturned(String kind, Predicate<Peer> condition) {
+  private boolean takeReturned(RecordKind kind, Predicate<Peer> condition) {
     boolean any = false;
-    for (String id : registry.list(kind, "", PEERS_MAX).keySet()) {
+    for (String id : kind.list(registry, "", PEERS_MAX).keySet()) {
       Peer peer = peers.get(id);
       if (peer == null || condition.test(peer)) {
-        awaited.remove(new Absence(id, kind.equals(FULL)));
-        registry.remove(kind, id);
+        awaited.remove(new Absence(id, kind == RecordKind.AWAITED_ROOM));
+        kind.remove(registry, id);
         any = true;
       }
     }

@@ -11,6 +11,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -34,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class PinChecks {
 
-  private static final String KIND = "peer-checks";
   private static final String ALL = "all";
   private static final String CIDS = "cids";
 
@@ -104,8 +104,8 @@ public final class PinChecks {
   }
 
   private void update(String peer, Consumer<ObjectNode> change) {
-    registry.update(
-        KIND,
+    RecordKind.PEER_CHECKS.update(
+        registry,
         peer,
         old -> {
           ObjectNode json = old == null ? JSON.createObjectNode() : (ObjectNode) read(old);
@@ -116,13 +116,13 @@ public final class PinChecks {
 
   /// Removes and returns the pending checks of a peer, or returns null if it has none.
   @Nullable Pending take(String peer) {
-    byte[] stored = registry.get(KIND, peer);
+    byte[] stored = RecordKind.PEER_CHECKS.get(registry, peer);
     if (stored == null) {
       return null;
     }
     byte[][] taken = {stored};
-    registry.update(
-        KIND,
+    RecordKind.PEER_CHECKS.update(
+        registry,
         peer,
         latest -> {
           taken[0] = latest == null ? stored : latest;

@@ -9,6 +9,7 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class QuotaFailures {
 
-  private static final String KIND = "quota-failures";
   private static final Duration KEPT = Duration.ofDays(7);
 
   /// A request that was removed, and the reason.
@@ -37,8 +37,8 @@ public final class QuotaFailures {
   }
 
   void record(PinRequest request, String reason) {
-    registry.put(
-        KIND,
+    RecordKind.QUOTA_FAILURES.put(
+        registry,
         request.id().toString(),
         RecordJson.write(
             JsonNodeFactory.instance
@@ -51,7 +51,10 @@ public final class QuotaFailures {
 
   /// Returns the failure of an owner's request, or null if there is none.
   public @Nullable Failed find(Owner owner, RequestId id) {
-    byte[] json = id.owner() == owner.number() ? registry.get(KIND, id.toString()) : null;
+    byte[] json =
+        id.owner() == owner.number()
+            ? RecordKind.QUOTA_FAILURES.get(registry, id.toString())
+            : null;
     if (json == null) {
       return null;
     }
@@ -70,16 +73,17 @@ public final class QuotaFailures {
 
   /// Deletes the failure of an owner's request, and returns whether there was one.
   public boolean remove(Owner owner, RequestId id) {
-    return id.owner() == owner.number() && registry.remove(KIND, id.toString());
+    return id.owner() == owner.number()
+        && RecordKind.QUOTA_FAILURES.remove(registry, id.toString());
   }
 
   void forgetExpired() {
     long oldest = clock.millis() - KEPT.toMillis();
-    registry.forEach(
-        KIND,
+    RecordKind.QUOTA_FAILURES.forEach(
+        registry,
         (id, json) -> {
           if (RecordJson.read(json).path("at").asLong() < oldest) {
-            registry.remove(KIND, id);
+            RecordKind.QUOTA_FAILURES.remove(registry, id);
           }
         });
   }

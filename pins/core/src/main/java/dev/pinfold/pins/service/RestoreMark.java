@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -18,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class RestoreMark {
 
-  private static final String KIND = "server";
   private static final String ID = "restored";
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -79,11 +79,11 @@ public final class RestoreMark {
             .put("id", restore.id)
             .put("moment", restore.moment.toString())
             .put("held", restore.holdsUnpins);
-    registry.put(KIND, ID, json.toString().getBytes(UTF_8));
+    RecordKind.SERVER.put(registry, ID, json.toString().getBytes(UTF_8));
   }
 
   private static @Nullable Restore read(Registry registry) {
-    byte[] stored = registry.get(KIND, ID);
+    byte[] stored = RecordKind.SERVER.get(registry, ID);
     if (stored == null) {
       return null;
     }

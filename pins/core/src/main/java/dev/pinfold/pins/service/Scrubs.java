@@ -7,6 +7,7 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,11 +26,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe, also across servers.
 public final class Scrubs {
-
-  static final String KIND = "peer-scrubs";
-
-  /// Only peers with corrupt blocks have this record, so listing all of them is cheap.
-  static final String CORRUPT_BLOCKS = "peer-corrupt-blocks";
 
   private static final int WANTING_PEERS_MAX = 1_000;
   private static final int WANTED_MAX = 200;
@@ -70,7 +66,7 @@ public final class Scrubs {
 
   /// Returns a peer's record, which is empty if it has never reported.
   public State of(String peer) {
-    return decode(registry.get(KIND, peer));
+    return decode(RecordKind.PEER_SCRUBS.get(registry, peer));
   }
 
   /// Returns a time at or after which all blocks of a peer's placement were found intact, or null
@@ -86,7 +82,9 @@ public final class Scrubs {
   /// Returns the records of the first `max` peers that have one.
   public SortedMap<String, State> list(int max) {
     SortedMap<String, State> states = new TreeMap<>();
-    registry.list(KIND, "", max).forEach((peer, json) -> states.put(peer, decode(json)));
+    RecordKind.PEER_SCRUBS
+        .list(registry, "", max)
+        .forEach((peer, json) -> states.put(peer, decode(json)));
     return states;
   }
 
@@ -116,7 +114,7 @@ public final class Scrubs {
 
   /// Returns the blocks that a peer's daemon has and cannot return intact.
   public List<String> corruptBlocks(String peer) {
-    return blocks(registry.get(CORRUPT_BLOCKS, peer));
+    return blocks(RecordKind.PEER_CORRUPT_BLOCKS.get(registry, peer));
   }
 
   /// Replaces the list of a peer's corrupt blocks.
@@ -125,11 +123,11 @@ public final class Scrubs {
       return;
     }
     if (blocks.isEmpty()) {
-      registry.remove(CORRUPT_BLOCKS, peer);
+      RecordKind.PEER_CORRUPT_BLOCKS.remove(registry, peer);
     } else {
       ObjectNode json = JsonNodeFactory.instance.objectNode();
       blocks.forEach(json.putArray("blocks")::add);
-      registry.put(CORRUPT_BLOCKS, peer, RecordJson.write(json));
+      RecordKind.PEER_CORRUPT_BLOCKS.put(registry, peer, RecordJson.write(json));
     }
   }
 
@@ -137,8 +135,8 @@ public final class Scrubs {
   /// there are many, the result is a sample that changes over time.
   public List<String> wantedBlocks(String peer) {
     List<String> wanted = new ArrayList<>();
-    registry
-        .list(CORRUPT_BLOCKS, "", WANTING_PEERS_MAX)
+    RecordKind.PEER_CORRUPT_BLOCKS
+        .list(registry, "", WANTING_PEERS_MAX)
         .forEach(
             (other, json) -> {
               if (!other.equals(peer)) {
@@ -155,8 +153,8 @@ public final class Scrubs {
 
   private State change(String peer, Consumer<ObjectNode> edit) {
     return decode(
-        registry.update(
-            KIND,
+        RecordKind.PEER_SCRUBS.update(
+            registry,
             peer,
             old -> {
               ObjectNode json = read(old);

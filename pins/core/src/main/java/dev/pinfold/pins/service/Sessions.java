@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -34,7 +35,7 @@ public final class Sessions {
   /// Of one token; one more ends the oldest.
   static final int SESSIONS_MAX = 50;
 
-  private static final String KIND = "sessions";
+  private static final String LIST_FIELD = "sessions";
   private static final Pattern SECRET =
       Pattern.compile("([0-9a-f]{12}|configured)\\.[0-9a-f]{128}");
   private static final Duration FORGET_EVERY = Duration.ofHours(1);
@@ -77,7 +78,7 @@ public final class Sessions {
   /// The SHA-256 of the token of a session; null if there is no such session.
   public byte @Nullable [] token(String secret) {
     Matcher parts = SECRET.matcher(secret);
-    return open(parts.matches() ? registry.get(KIND, parts.group(1)) : null)
+    return open(parts.matches() ? RecordKind.SESSIONS.get(registry, parts.group(1)) : null)
         .filter(with(secret))
         .map(session -> mask(HEX.parseHex(session.path("token").asText()), secret))
         .findAny()
@@ -96,8 +97,8 @@ public final class Sessions {
   public boolean forget() {
     if (Duration.between(forgotten, clock.instant()).abs().compareTo(FORGET_EVERY) >= 0) {
       forgotten = clock.instant();
-      registry.forEach(
-          KIND,
+      RecordKind.SESSIONS.forEach(
+          registry,
           (id, record) -> {
             if (open(record).findAny().isEmpty()) {
               update(id, all -> all);
@@ -116,19 +117,19 @@ public final class Sessions {
     return record == null
         ? Stream.empty()
         : RecordJson.read(record)
-            .path(KIND)
+            .path(LIST_FIELD)
             .valueStream()
             .filter(session -> session.path("ends").asLong() > clock.millis());
   }
 
   private void update(String id, UnaryOperator<Stream<JsonNode>> change) {
-    registry.update(
-        KIND,
+    RecordKind.SESSIONS.update(
+        registry,
         id,
         record -> {
           List<JsonNode> left = change.apply(open(record)).toList();
           ObjectNode json = JsonNodeFactory.instance.objectNode();
-          json.putArray(KIND).addAll(left);
+          json.putArray(LIST_FIELD).addAll(left);
           return left.isEmpty() ? null : RecordJson.write(json);
         });
   }

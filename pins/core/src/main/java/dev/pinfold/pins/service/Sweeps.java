@@ -18,6 +18,7 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.work.PinWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -51,18 +52,6 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class Sweeps {
 
-  private static final String SWEEPS = "sweeps";
-  private static final String LOST = "lost";
-
-  /// The start time of each sweep that has yet to be restarted; see [#beginTwice].
-  private static final String REPEATS = "sweep-repeats";
-
-  /// The last confirmation of each peer for which a sweep was started.
-  private static final String CONFIRMED = "swept-confirmations";
-
-  /// Marks that the pins follow the rules of this version.
-  private static final String RULES = "rules";
-
   private static final String VERSION = "2";
 
   private static final int PAGE = 500;
@@ -91,7 +80,7 @@ public final class Sweeps {
   /// Whether peers are recorded as lost, as far as that was looked up.
   private final Map<String, Boolean> lost = new ConcurrentHashMap<>();
 
-  /// Caches the records of the kind [#CONFIRMED].
+  /// Caches the records of the kind [RecordKind#SWEPT_CONFIRMATIONS].
   private final Map<String, Instant> confirmed = new ConcurrentHashMap<>();
 
   /// The [Progress#run] for which this server last read the peers.
@@ -176,7 +165,7 @@ public final class Sweeps {
   /// Starts a sweep for a peer that was permanently removed.
   public void removed(String peer) {
     beginTwice(Reason.REMOVED, peer);
-    registry.remove(CONFIRMED, peer);
+    RecordKind.SWEPT_CONFIRMATIONS.remove(registry, peer);
     confirmed.remove(peer);
   }
 
@@ -192,25 +181,26 @@ public final class Sweeps {
 
   /// @param about a peer, a time, [#GRACE_OVER] or empty
   private void begin(Reason reason, String about) {
-    registry.put(SWEEPS, reason + " " + about, Progress.start().encode());
+    RecordKind.SWEEPS.put(registry, reason + " " + about, Progress.start().encode());
   }
 
   /// Starts a sweep now, and restarts it once all servers know its cause. Until then, they can
   /// allocate pins behind its cursor by their outdated view of the peers.
   private void beginTwice(Reason reason, String about) {
-    registry.put(REPEATS, reason + " " + about, encode(peers.now()));
+    RecordKind.SWEEP_REPEATS.put(registry, reason + " " + about, encode(peers.now()));
     begin(reason, about);
   }
 
   /// Restarts the sweeps whose causes all servers have read by now.
   void repeatDue() {
-    registry.forEach(
-        REPEATS,
+    RecordKind.SWEEP_REPEATS.forEach(
+        registry,
         (id, started) -> {
           if (peers.isKnownToAllServers(
               Instant.ofEpochMilli(Long.parseLong(new String(started, StandardCharsets.UTF_8))))) {
             begin(Reason.of(id), subject(id));
-            registry.update(REPEATS, id, stored -> Arrays.equals(stored, started) ? null : stored);
+            RecordKind.SWEEP_REPEATS.update(
+                registry, id, stored -> Arrays.equals(stored, started) ? null : stored);
           }
         });
   }
@@ -225,13 +215,14 @@ public final class Sweeps {
     List<Peer> all = peers.all();
     for (Peer peer : all) {
       boolean isLost = peers.isLost(peer);
-      boolean wasLost = lost.computeIfAbsent(peer.id(), id -> registry.get(LOST, id) != null);
+      boolean wasLost =
+          lost.computeIfAbsent(peer.id(), id -> RecordKind.LOST.get(registry, id) != null);
       if (isLost && !wasLost) {
         beginTwice(Reason.LOST, peer.id());
-        registry.put(LOST, peer.id(), "{}".getBytes(StandardCharsets.UTF_8));
+        RecordKind.LOST.put(registry, peer.id(), "{}".getBytes(StandardCharsets.UTF_8));
       } else if (!isLost && wasLost) {
         beginTwice(Reason.SHORT, peer.id());
-        registry.remove(LOST, peer.id());
+        RecordKind.LOST.remove(registry, peer.id());
       }
       lost.put(peer.id(), isLost);
       findConfirmed(peer);
@@ -253,11 +244,11 @@ public final class Sweeps {
       return;
     }
     byte[] mark = encode(time);
-    if (!Arrays.equals(mark, registry.get(CONFIRMED, peer.id()))) {
+    if (!Arrays.equals(mark, RecordKind.SWEPT_CONFIRMATIONS.get(registry, peer.id()))) {
       if (store.placementCounts(peer.id()).getOrDefault(PlacementStatus.PINNED, 0L) > 0) {
         begin(Reason.SHORT, peer.id());
       }
-      registry.put(CONFIRMED, peer.id(), mark);
+      RecordKind.SWEPT_CONFIRMATIONS.put(registry, peer.id(), mark);
     }
     confirmed.put(peer.id(), time);
   }
@@ -277,15 +268,16 @@ public final class Sweeps {
 
   synchronized Step advance() {
     if (switched) {
-      registry.forEach(SWEEPS, (id, _) -> registry.put(SWEEPS, id, Progress.start().encode()));
+      RecordKind.SWEEPS.forEach(
+          registry, (id, _) -> RecordKind.SWEEPS.put(registry, id, Progress.start().encode()));
       switched = false;
     }
     beginShort();
     beginRules();
     peers.gracePeriod().whenOver(() -> begin(Reason.SHORT, GRACE_OVER));
-    SortedMap<String, byte[]> all = registry.list(SWEEPS, "", SWEEPS_MAX);
+    SortedMap<String, byte[]> all = RecordKind.SWEEPS.list(registry, "", SWEEPS_MAX);
     if (mergeJoined(all.keySet())) {
-      all = registry.list(SWEEPS, "", SWEEPS_MAX);
+      all = RecordKind.SWEEPS.list(registry, "", SWEEPS_MAX);
     }
     pending = all.size();
     // The repairs after a loss do not wait for a scan of all pins.
@@ -312,21 +304,21 @@ public final class Sweeps {
     }
 
     // The id is new, because another server may be about to remove the previous merged sweep.
-    registry.put(SWEEPS, MERGED + UUID.randomUUID(), Progress.start().encode());
-    joined.forEach(id -> registry.remove(SWEEPS, id));
+    RecordKind.SWEEPS.put(registry, MERGED + UUID.randomUUID(), Progress.start().encode());
+    joined.forEach(id -> RecordKind.SWEEPS.remove(registry, id));
     return true;
   }
 
   /// One sweep does for all peers that are back; for those that return meanwhile, there is another.
   private void beginShort() {
-    if (registry.get(SWEEPS, Reason.SHORT + " ") == null && peers.takeReturned()) {
+    if (RecordKind.SWEEPS.get(registry, Reason.SHORT + " ") == null && peers.takeReturned()) {
       beginTwice(Reason.SHORT, "");
     }
   }
 
   private void beginRules() {
     if (!current) {
-      if (registry.get(RULES, VERSION) == null) {
+      if (RecordKind.RULES.get(registry, VERSION) == null) {
         begin(Reason.RULES, "");
         markRules();
       }
@@ -336,7 +328,7 @@ public final class Sweeps {
 
   /// Notes that no pin needs a sweep for the rules of this version, as in a new store.
   public void markRules() {
-    registry.put(RULES, VERSION, "{}".getBytes(StandardCharsets.UTF_8));
+    RecordKind.RULES.put(registry, VERSION, "{}".getBytes(StandardCharsets.UTF_8));
   }
 
   private Step sweepPage(String id, Progress progress) {
@@ -373,8 +365,8 @@ public final class Sweeps {
     String next = page.next();
     byte[] advanced = next == null ? null : progress.at(next, isByPeer(id)).encode();
     // A sweep that was restarted meanwhile keeps its new position.
-    registry.update(
-        SWEEPS,
+    RecordKind.SWEEPS.update(
+        registry,
         id,
         stored -> stored != null && Progress.decode(stored).equals(progress) ? advanced : stored);
     return changes.isEmpty() ? Step.SCANNED : Step.BUSY;

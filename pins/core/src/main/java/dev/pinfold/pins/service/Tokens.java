@@ -8,6 +8,7 @@ import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.hosts.Enrollments;
 import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -30,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class Tokens {
 
-  private static final String KIND = "tokens";
   private static final int PAGE = 100_000;
   private static final int LABEL_MAX = 255;
   private static final int SECRET_BYTES = 32;
@@ -129,7 +129,7 @@ public final class Tokens {
     }
     enrollments.claim(peer, hash);
     Token token = new Token(hash, null, peer, Token.PEER, clock.instant(), null);
-    registry.update(KIND, hash, old -> old == null ? encode(token) : old);
+    RecordKind.TOKENS.update(registry, hash, old -> old == null ? encode(token) : old);
     // A revocation removes the claim first, so a concurrent call cannot restore a revoked token.
     if (!enrollments.has(peer, hash)) {
       remove(token);
@@ -165,7 +165,7 @@ public final class Tokens {
       @Nullable String right,
       @Nullable Instant expires) {
     Token token = new Token(hash(text), owner, label, right, clock.instant(), expires);
-    registry.put(KIND, token.hash(), encode(token));
+    RecordKind.TOKENS.put(registry, token.hash(), encode(token));
     return token;
   }
 
@@ -202,7 +202,7 @@ public final class Tokens {
   }
 
   private @Nullable Token stored(String hash) {
-    byte[] json = registry.get(KIND, hash);
+    byte[] json = RecordKind.TOKENS.get(registry, hash);
     return json == null ? null : decode(hash, json);
   }
 
@@ -218,7 +218,7 @@ public final class Tokens {
 
   List<Token> all(Predicate<Token> wanted) {
     List<Token> all = new ArrayList<>();
-    SortedMap<String, byte[]> page = registry.list(KIND, "", PAGE);
+    SortedMap<String, byte[]> page = RecordKind.TOKENS.list(registry, "", PAGE);
     while (!page.isEmpty()) {
       page.forEach(
           (hash, json) -> {
@@ -227,7 +227,10 @@ public final class Tokens {
               all.add(token);
             }
           });
-      page = page.size() < PAGE ? new TreeMap<>() : registry.list(KIND, page.lastKey(), PAGE);
+      page =
+          page.size() < PAGE
+              ? new TreeMap<>()
+              : RecordKind.TOKENS.list(registry, page.lastKey(), PAGE);
     }
     return all;
   }
@@ -270,7 +273,7 @@ public final class Tokens {
     if (peer != null) {
       enrollments.remove(peer, token.hash());
     }
-    registry.remove(KIND, token.hash());
+    RecordKind.TOKENS.remove(registry, token.hash());
     cache.changed(List.of(subject(token.hash())));
   }
 

@@ -10,6 +10,7 @@ import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore.OperationPage;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.move.ChangedPins;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.LedgerRecords;
 import dev.pinfold.pins.state.StateLine.Begin;
 import dev.pinfold.pins.state.StateLine.End;
@@ -24,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Exports the full state of a store while it is in use. Each exported pin is internally
@@ -71,12 +73,13 @@ public final class StateExport {
       operations.operations().forEach(operation -> line(StateLine.of(operation)));
       token = operations.next();
     } while (token != null);
-    Backend.RECORDS.forEach(this::records);
-    records(Backend.AUDIT);
+    Stream.of(RecordKind.values())
+        .filter(kind -> kind.isExported() && kind != RecordKind.USAGE)
+        .forEach(this::records);
     // Open days come first: if one is closed meanwhile, the records below contain it.
     new LedgerRecords(from.registry())
         .forEachOpenChange(pins, UsageChange.dayOf(clock.instant()), this::openDay);
-    records(LedgerRecords.KIND);
+    records(RecordKind.USAGE);
     // Owners that came meanwhile may have pins already.
     changed.catchUp(this::again);
     line(StateLine.of(new End(lines)));
@@ -112,9 +115,10 @@ public final class StateExport {
     }
   }
 
-  private void records(String kind) {
-    from.registry()
-        .forEach(kind, (id, value) -> line(StateLine.of(new Small(kind, id, tree(value)))));
+  private void records(RecordKind kind) {
+    kind.forEach(
+        from.registry(),
+        (id, value) -> line(StateLine.of(new Small(kind.storedName(), id, tree(value)))));
   }
 
   private static JsonNode tree(byte[] json) {

@@ -12,6 +12,7 @@ import dev.pinfold.pins.BulkLoad;
 import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.move.Backend;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.state.StateLine.Begin;
 import dev.pinfold.pins.state.StateLine.End;
@@ -41,7 +42,6 @@ import org.jspecify.annotations.Nullable;
 public final class StateImport {
 
   private static final int BATCH = 500;
-  private static final String KIND = "server";
   private static final String MARK = "restoring";
 
   private final Backend into;
@@ -86,7 +86,7 @@ public final class StateImport {
   ///
   /// @throws ProblemException `target_not_empty`
   public static void begin(Backend into) {
-    if (into.registry().get(KIND, MARK) == null) {
+    if (RecordKind.SERVER.get(into.registry(), MARK) == null) {
       new StateImport(into).mark("not started");
     }
   }
@@ -95,7 +95,7 @@ public final class StateImport {
   ///
   /// @throws ProblemException `store_incomplete`
   public static void requireWhole(Backend store) {
-    if (store.registry().get(KIND, MARK) != null) {
+    if (RecordKind.SERVER.get(store.registry(), MARK) != null) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
@@ -150,7 +150,7 @@ public final class StateImport {
       }
       check.run();
       RestoreMark.set(into.registry(), begin.at());
-      into.registry().remove(KIND, MARK);
+      RecordKind.SERVER.remove(into.registry(), MARK);
       return new Restored(begin.at(), found);
     } catch (JsonProcessingException e) {
       throw unreadable(e.getOriginalMessage(), e);
@@ -183,11 +183,11 @@ public final class StateImport {
 
   /// Refuses a store with pins, unless they are of an earlier try with the same state.
   private void mark(String state) {
-    byte[] mark = into.registry().get(KIND, MARK);
+    byte[] mark = RecordKind.SERVER.get(into.registry(), MARK);
     byte[] ours = ("\"" + state + "\"").getBytes(StandardCharsets.UTF_8);
     boolean isAgain = mark != null && Arrays.equals(mark, ours);
     long there = into.pins().pinCount();
-    if (!isAgain && (there > 0 || !into.registry().list("owners", "", 1).isEmpty())) {
+    if (!isAgain && (there > 0 || !RecordKind.OWNERS.list(into.registry(), "", 1).isEmpty())) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
@@ -195,7 +195,7 @@ public final class StateImport {
                   "the store already contains pins or owners; restore into an empty store")
               .with("pins", there));
     }
-    into.registry().put(KIND, MARK, ours);
+    RecordKind.SERVER.put(into.registry(), MARK, ours);
   }
 
   private void take(StateLine line) {

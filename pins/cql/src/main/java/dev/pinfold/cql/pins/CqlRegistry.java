@@ -8,6 +8,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Decision;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +33,12 @@ import org.jspecify.annotations.Nullable;
 public final class CqlRegistry implements Registry {
 
   /// Kinds with one record per owner.
-  private static final Set<String> LARGE = Set.of("owners", "owner-numbers", "tokens", "usage");
+  private static final Set<String> LARGE =
+      Set.of(
+          RecordKind.OWNERS.storedName(),
+          RecordKind.OWNER_NUMBERS.storedName(),
+          RecordKind.TOKENS.storedName(),
+          RecordKind.USAGE.storedName());
 
   /// Number of partitions for each of those kinds.
   static final int BUCKETS = 512;

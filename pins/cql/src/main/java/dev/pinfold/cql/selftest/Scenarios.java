@@ -27,6 +27,7 @@ import dev.pinfold.pins.PinStore.PinScan;
 import dev.pinfold.pins.PinStore.RequestPage;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.records.RecordKind;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -206,12 +207,12 @@ final class Scenarios {
 
   private void registry() {
     CqlRegistry registry = new CqlRegistry(cql);
-    registry.put(PEER, "a", "1".getBytes(UTF_8));
-    registry.put(PEER, "b", "2".getBytes(UTF_8));
-    registry.put(PEER, "b", "3".getBytes(UTF_8));
-    expect("removal of a record", true, registry.remove(PEER, "a"));
+    RecordKind.SELFTEST.put(registry, "a", "1".getBytes(UTF_8));
+    RecordKind.SELFTEST.put(registry, "b", "2".getBytes(UTF_8));
+    RecordKind.SELFTEST.put(registry, "b", "3".getBytes(UTF_8));
+    expect("removal of a record", true, RecordKind.SELFTEST.remove(registry, "a"));
     Map<String, String> records = new HashMap<>();
-    registry.forEach(PEER, (id, json) -> records.put(id, new String(json, UTF_8)));
+    RecordKind.SELFTEST.forEach(registry, (id, json) -> records.put(id, new String(json, UTF_8)));
     expect("records", Map.of("b", "3"), records);
   }
 

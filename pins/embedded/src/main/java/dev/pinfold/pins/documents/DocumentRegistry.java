@@ -6,6 +6,7 @@ import dev.pinfold.documents.IndexCursor;
 import dev.pinfold.documents.IndexOptions;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class DocumentRegistry implements Registry {
 
   /// Kinds of which there can be many. Their records have their ids in a member, which is indexed.
-  private static final Set<String> ORDERED = Set.of("audit");
+  private static final Set<String> ORDERED = Set.of(RecordKind.AUDIT.storedName());
 
   private static final String BY_ID = "by-id";
 
