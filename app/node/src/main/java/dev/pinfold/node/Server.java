@@ -19,6 +19,7 @@ import dev.pinfold.node.role.SettingsWatch;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.Services;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -259,7 +260,12 @@ public final class Server implements AutoCloseable {
   // ---- components; on a cluster member, available only while it is the leader
 
   public PinService service() {
-    return node.leader().services().pins();
+    return services().pins();
+  }
+
+  /// Returns the services of this server's store, while it is the leader.
+  public Services services() {
+    return node.leader().services();
   }
 
   public Owners owners() {

@@ -179,11 +179,11 @@ class PublishedPinsetsTest {
                 .mapToObj(i -> Wish.of(cid(i), PinSpec.DEFAULT, true))
                 .toList());
     admin("PUT", "set", "{'all':true}");
-    long change = server.service().store().lastChange();
+    long change = server.services().store().lastChange();
     HttpResponse<String> before = awaitIndex("set", "none");
     assertEquals(2_000, lines("set", before).size());
     assertEquals(304, get("set", version(before)).statusCode());
-    assertEquals(change, server.service().store().lastChange());
+    assertEquals(change, server.services().store().lastChange());
     assertEquals(List.of(), server.peers().all());
 
     server.service().release(alice, cid(7));

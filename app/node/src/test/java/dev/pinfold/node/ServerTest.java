@@ -237,7 +237,7 @@ class ServerTest {
       assertEquals("{\"ID\":\"" + passed + "\"}", post(api.resolve("id"), alice).body());
       String cid = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy";
       assertEquals(200, post(api.resolve("pin/add?arg=" + cid), alice).statusCode());
-      Pin pin = Objects.requireNonNull(server.service().store().pin(Cid.parse(cid)));
+      Pin pin = Objects.requireNonNull(server.services().store().pin(Cid.parse(cid)));
       assertEquals(
           List.of(server.owners().require(owner).number()),
           pin.requests().stream().map(RequestRef::owner).toList());

@@ -204,20 +204,20 @@ public final class AdminApi {
     this.uploads = uploads;
     this.alerts = new AlertsResource(services, front.readiness(), mover, alerts);
     this.owners =
-        new OwnersResource(ownerList, services.departures(), store, service.byteQuotas(), audit);
+        new OwnersResource(ownerList, services.departures(), store, services.byteQuotas(), audit);
     this.tokens = new TokensResource(ownerList, clock, audit);
     this.publications =
         new PublicationsResource(new Publications(services.registry()), ownerList, audit);
     this.peers =
-        new PeersResource(services.peers(), services.sweeps(), store, service.health(), audit);
+        new PeersResource(services.peers(), services.sweeps(), store, services.health(), audit);
     this.agent =
         new AgentResource(services.work(), services.collections(), services.peers(), store, clock);
     this.scrubs = new ScrubResource(services.peers());
     this.pins = new PinsResource(services);
     this.retrying = new RetryingResource(services);
-    this.owned = new OwnedPinsResource(service, ownerList, clock);
-    this.bulk = new BulkResource(service, ownerList, clock);
-    this.imports = new ImportResource(service, ownerList, importOwner, clock, audit);
+    this.owned = new OwnedPinsResource(service, store, services.peers(), ownerList, clock);
+    this.bulk = new BulkResource(service, store, services.peers(), ownerList, clock);
+    this.imports = new ImportResource(service, store, ownerList, importOwner, clock, audit);
     this.exports = new ExportResource(store);
     this.changes = new ChangesResource(store, ownerList);
     this.state = new StateResource(mover.serving(), clock);

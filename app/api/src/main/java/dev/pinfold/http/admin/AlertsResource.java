@@ -71,7 +71,7 @@ record AlertsResource(
   }
 
   private void ofHealth(List<Alert> alerts) {
-    HealthMonitor.Counts counts = services.pins().health().counts();
+    HealthMonitor.Counts counts = services.health().counts();
     List<PinHealth> watched =
         new ArrayList<>(List.of(PinHealth.UNAVAILABLE, PinHealth.UNDER_REPLICATED));
     Instant since = counts.misplacedSince();

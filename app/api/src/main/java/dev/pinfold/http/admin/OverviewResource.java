@@ -23,7 +23,7 @@ record OverviewResource(Services services) {
     Map<PinStatus, Long> requests = services.search().totals();
     List<Peer> peers = services.peers().all();
     List<Peer> alive = peers.stream().filter(services.peers()::isAlive).toList();
-    HealthMonitor.Counts health = services.pins().health().counts();
+    HealthMonitor.Counts health = services.health().counts();
     exchange.json(
         Json.document(
             json -> {
@@ -34,7 +34,7 @@ record OverviewResource(Services services) {
                 OwnersResource.counts(requests, json.name("requests"));
               }
               PinJson.counts(services.store().placementCounts(null), json);
-              if (services.pins().health().isEnabled()) {
+              if (services.health().isEnabled()) {
                 json.beginObject("health").bool("current", health.current());
                 health.pins().forEach((kind, count) -> json.number(kind.word(), count));
                 json.endObject();

@@ -137,6 +137,7 @@ public final class ClusterApi {
               a -> a.changing(e -> a.unpin(e, a.resolve(e))));
 
   private final PinService service;
+  private final PinStore store;
   private final PinStreams streams;
   private final Owners owners;
   private final Peers peers;
@@ -156,6 +157,7 @@ public final class ClusterApi {
   /// @param console the console URL that `GET /` links to; null for no link
   public ClusterApi(
       PinService service,
+      PinStore store,
       Owners owners,
       Peers peers,
       Sweeps sweeps,
@@ -168,7 +170,8 @@ public final class ClusterApi {
     this.token = token;
     this.console = console;
     this.service = service;
-    this.streams = new PinStreams(service.store(), STREAMS_MAX);
+    this.store = store;
+    this.streams = new PinStreams(store, STREAMS_MAX);
     this.owners = owners;
     this.peers = peers;
     this.clock = clock;
@@ -177,7 +180,7 @@ public final class ClusterApi {
     Collecting collecting = new Collecting(peers, collections, identity, daemon);
     this.local = new LocalPeer(peers, identity.localPeer(), daemon);
     this.clusterPeers = new ClusterPeers(peers, sweeps, identity, local, collecting);
-    this.metrics = new PeerMetrics(peers, service.store(), clock);
+    this.metrics = new PeerMetrics(peers, store, clock);
     this.uploadHandler = new UploadHandler(uploads, clock);
   }
 
@@ -272,7 +275,7 @@ public final class ClusterApi {
             return;
           }
           JsonWriter json = new JsonWriter();
-          new LabelledPins(service.store(), owners)
+          new LabelledPins(store, owners)
               .forEach(
                   labels,
                   pin -> {
@@ -302,7 +305,7 @@ public final class ClusterApi {
   }
 
   private void allocation(Exchange exchange) {
-    Pin pin = service.store().cachedPin(cid(exchange));
+    Pin pin = store.cachedPin(cid(exchange));
     if (pin == null || pin.isReleased()) {
       throw new ProblemException(
           Problem.of(Problem.Kind.NOT_FOUND, "not_pinned", "pin is not part of the pinset"));
@@ -316,7 +319,7 @@ public final class ClusterApi {
   private void status(Exchange exchange) {
     Cid cid = cid(exchange);
     exchange.mayBeKept(ReadCache.ofPin(cid));
-    exchange.json(info(local.selected(exchange)).document(cid, service.store().cachedPin(cid)));
+    exchange.json(info(local.selected(exchange)).document(cid, store.cachedPin(cid)));
   }
 
   /// @param peer the one peer to show; null for all
@@ -336,7 +339,7 @@ public final class ClusterApi {
     }
     ExtensionFilter labels = PinOptions.filter(exchange.query());
     PinInfo info = new PinInfo(peers, wanted, local.selected(exchange), clock.instant());
-    Set<PlacementStatus> queued = info.queued(service.store());
+    Set<PlacementStatus> queued = info.queued(store);
     if (queued != null) {
       unsettled(exchange, info, labels, queued);
       return;
@@ -363,7 +366,7 @@ public final class ClusterApi {
         sink -> {
           for (int from = 0; from < cids.size(); from += PinStreams.PINS) {
             List<Cid> some = cids.subList(from, Math.min(cids.size(), from + PinStreams.PINS));
-            List<@Nullable Pin> pins = service.store().pins(some);
+            List<@Nullable Pin> pins = store.pins(some);
             for (int i = 0; i < some.size(); i++) {
               sink.item(info.document(some.get(i), pins.get(i)));
             }
@@ -384,7 +387,7 @@ public final class ClusterApi {
             PinStore.PinPage page =
                 statuses.isEmpty()
                     ? new PinStore.PinPage(List.of(), null)
-                    : service.store().unsettled(statuses, PAGE, token);
+                    : store.unsettled(statuses, PAGE, token);
             for (Pin pin : page.pins()) {
               if (info.matches(pin) && labels.matches(pin.spec())) {
                 sink.item(info.document(pin.cid(), pin));
@@ -425,7 +428,7 @@ public final class ClusterApi {
 
   private void recover(Exchange exchange) {
     Cid cid = cid(exchange);
-    Pin pin = service.store().pin(cid);
+    Pin pin = store.pin(cid);
     String peer = local.selected(exchange);
     Pin recovered = pin == null ? null : recovery.recover(cid, peer);
     exchange.json(info(peer).document(cid, recovered));
@@ -449,8 +452,8 @@ public final class ClusterApi {
           do {
             PinStore.PinPage page =
                 peer == null
-                    ? service.store().unsettled(failed, PAGE, token)
-                    : service.store().unsettled(peer, failed, PAGE, token);
+                    ? store.unsettled(failed, PAGE, token)
+                    : store.unsettled(peer, failed, PAGE, token);
             for (Pin pin : page.pins()) {
               sink.item(info.document(pin.cid(), service.recover(pin.cid(), peer)));
             }

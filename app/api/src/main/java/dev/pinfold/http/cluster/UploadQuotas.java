@@ -23,12 +23,14 @@ final class UploadQuotas {
   private static final long REFRESH_BYTES = 16 << 20;
 
   private final PinService service;
+  private final ByteQuotas byteQuotas;
 
   /// The bytes reserved by running uploads, by owner number. Synchronize on the map.
   private final Map<Integer, Long> reserved = new HashMap<>();
 
-  UploadQuotas(PinService service) {
+  UploadQuotas(PinService service, ByteQuotas byteQuotas) {
     this.service = service;
+    this.byteQuotas = byteQuotas;
   }
 
   /// Admits an upload, and returns its body. The caller must close the result, which leaves `body`
@@ -40,7 +42,7 @@ final class UploadQuotas {
     service.checkMayAdd(owner);
     Body limited = new Body(owner, body);
     if (limited.remaining == 0) {
-      throw new ProblemException(service.byteQuotas().reject(owner, length));
+      throw new ProblemException(byteQuotas.reject(owner, length));
     }
     limited.reserve(length);
     return limited;
@@ -61,7 +63,7 @@ final class UploadQuotas {
     private Body(Owner owner, InputStream in) {
       this.owner = owner;
       this.in = in;
-      this.remaining = service.byteQuotas().remaining(owner);
+      this.remaining = byteQuotas.remaining(owner);
     }
 
     private void reserve(long length) {
@@ -79,7 +81,7 @@ final class UploadQuotas {
           return;
         }
       }
-      throw new ProblemException(service.byteQuotas().reject(owner, length));
+      throw new ProblemException(byteQuotas.reject(owner, length));
     }
 
     @Override
@@ -95,7 +97,7 @@ final class UploadQuotas {
         read += count;
         if (read - refreshed >= REFRESH_BYTES) {
           refreshed = read;
-          remaining = service.byteQuotas().remaining(owner);
+          remaining = byteQuotas.remaining(owner);
         }
         reserve(read);
       }

@@ -11,10 +11,12 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SurplusRule;
+import dev.pinfold.pins.service.ByteQuotas;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
@@ -67,6 +69,7 @@ public final class Uploads implements AutoCloseable {
   static final Duration GRACE_PERIOD = Duration.ofMinutes(10);
 
   private final PinService service;
+  private final PinStore store;
   private final Peers peers;
   private final Registry registry;
   private final IpfsDaemon daemon;
@@ -93,12 +96,19 @@ public final class Uploads implements AutoCloseable {
       Thread.ofPlatform().name("uploads").daemon().unstarted(Threads.restarting(this::run));
 
   public Uploads(
-      PinService service, Peers peers, Registry registry, IpfsDaemon daemon, Clock clock) {
+      PinService service,
+      PinStore store,
+      ByteQuotas byteQuotas,
+      Peers peers,
+      Registry registry,
+      IpfsDaemon daemon,
+      Clock clock) {
     this.service = service;
+    this.store = store;
     this.peers = peers;
     this.registry = registry;
     this.daemon = daemon;
-    this.quotas = new UploadQuotas(service);
+    this.quotas = new UploadQuotas(service, byteQuotas);
     this.clock = clock;
   }
 
@@ -309,7 +319,7 @@ public final class Uploads implements AutoCloseable {
     void process(SortedMap<String, byte[]> page) {
       names.addAll(subjects(page, NAME_KEY));
       List<Cid> roots = subjects(page, ROOT_KEY).stream().map(Cid::parse).toList();
-      List<@Nullable Pin> pins = PinBatches.abridged(service.store(), roots);
+      List<@Nullable Pin> pins = PinBatches.abridged(store, roots);
       for (int i = 0; i < roots.size(); i++) {
         Cid root = roots.get(i);
         Pin pin = pins.get(i);
@@ -376,7 +386,7 @@ public final class Uploads implements AutoCloseable {
       String key = key(ROOT_KEY, daemonId, root);
       pinning.writeLock().lock();
       try {
-        Pin pin = service.store().pin(root);
+        Pin pin = store.pin(root);
         // The content may have been uploaded again in the meantime.
         if (!mayRelease(root, pin, RecordKind.SERVER.get(registry, key))) {
           return;
@@ -384,7 +394,7 @@ public final class Uploads implements AutoCloseable {
         if (!isAllocatedHere(pin)) {
           daemon.unpin(root);
           // The agent may have been assigned the CID just now, and found it already pinned.
-          if (isAllocatedHere(service.store().pin(root))) {
+          if (isAllocatedHere(store.pin(root))) {
             daemon.pin(root);
           }
         }

@@ -9,9 +9,11 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.QuotaFailures;
 import dev.pinfold.pins.service.Withdrawal;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +25,13 @@ import org.jspecify.annotations.Nullable;
 final class OwnRequests {
 
   private final PinService service;
+  private final PinStore store;
+  private final QuotaFailures quotaFailures;
 
-  OwnRequests(PinService service) {
+  OwnRequests(PinService service, PinStore store, QuotaFailures quotaFailures) {
     this.service = service;
+    this.store = store;
+    this.quotaFailures = quotaFailures;
   }
 
   /// Parses a request ID. IPFS Cluster uses CIDs as request IDs, so a CID stands for the owner's
@@ -54,7 +60,7 @@ final class OwnRequests {
     } catch (ProblemException _) {
       return Optional.empty();
     }
-    Pin pin = service.store().pin(cid);
+    Pin pin = store.pin(cid);
     if (pin == null) {
       return Optional.empty();
     }
@@ -69,7 +75,7 @@ final class OwnRequests {
   PinRequest find(Owner owner, String text) {
 
     RequestId id = id(owner, text);
-    PinRequest request = id.owner() == owner.number() ? service.store().request(id) : null;
+    PinRequest request = id.owner() == owner.number() ? store.request(id) : null;
     if (request == null) {
       throw Refusals.unknownRequest(text);
     }
@@ -80,12 +86,12 @@ final class OwnRequests {
   /// still exists.
   PinRequest made(Outcome.Done done) {
     PinRequest made = Objects.requireNonNull(done.request(), "request");
-    PinRequest present = done.repeated() ? service.store().request(made.id()) : null;
+    PinRequest present = done.repeated() ? store.request(made.id()) : null;
     return present == null ? made : present;
   }
 
   boolean isDone(@Nullable Operation operation) {
-    return operation != null && service.store().outcomeOf(operation) != null;
+    return operation != null && store.outcomeOf(operation) != null;
   }
 
   /// Removes a request, unless this operation has already removed it.
@@ -96,7 +102,7 @@ final class OwnRequests {
       PinRequest request = service.request(owner, id);
       if (request != null) {
         release(owner, List.of(request), operation).getFirst().orThrow();
-      } else if (!service.quotaFailures().remove(owner, id)) {
+      } else if (!quotaFailures.remove(owner, id)) {
         throw Refusals.unknownRequest(text);
       }
     }
@@ -135,7 +141,7 @@ final class OwnRequests {
   /// @throws ProblemException `cid_not_pinned`
   PinRequest newest(Owner owner, Cid cid) {
     RequestQuery query = RequestQuery.of(owner.number()).withCids(List.of(cid));
-    List<PinRequest> newest = service.store().requests(query, 1, null).requests();
+    List<PinRequest> newest = store.requests(query, 1, null).requests();
     if (newest.isEmpty()) {
       throw Refusals.unpinnedCid(cid);
     }

@@ -11,8 +11,9 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.Outages;
-import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.QuotaFailures;
 import java.time.Instant;
 import java.util.HashMap;
@@ -27,11 +28,13 @@ final class PinStatusJson {
 
   private static final int ERRORS_MAX = 3;
 
-  private final PinService service;
+  private final PinStore store;
+  private final Peers peers;
   private final Delegates delegates;
 
-  PinStatusJson(PinService service, Delegates delegates) {
-    this.service = service;
+  PinStatusJson(PinStore store, Peers peers, Delegates delegates) {
+    this.store = store;
+    this.peers = peers;
     this.delegates = delegates;
   }
 
@@ -86,7 +89,7 @@ final class PinStatusJson {
 
   private void write(PinRequest request, Map<Cid, Pin> pins, JsonWriter json) {
     Pin pin = pins.get(request.cid());
-    Outages outages = service.outages();
+    Outages outages = peers.outages();
     PinStatus status = request.status();
     String error = status == PinStatus.PINNED ? "" : details(pin, status);
     if (status == PinStatus.PINNED && pin != null && outages.isUnavailable(pin)) {
@@ -142,7 +145,7 @@ final class PinStatusJson {
       return Map.of();
     }
     Map<Cid, Pin> pins = new HashMap<>();
-    for (Pin pin : PinBatches.abridged(service.store(), cids)) {
+    for (Pin pin : PinBatches.abridged(store, cids)) {
       if (pin != null) {
         pins.put(pin.cid(), pin);
       }

@@ -28,6 +28,7 @@ import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
@@ -91,6 +92,8 @@ public final class PinningApi {
               a -> refusing(e -> a.bulk.tell(e, () -> a.owner(e.principalNow()))));
 
   private final PinService service;
+  private final PinStore store;
+  private final QuotaFailures quotaFailures;
   private final Owners owners;
   private final OwnRequests requests;
   private final PinStatusJson json;
@@ -110,6 +113,8 @@ public final class PinningApi {
   /// @throws ProblemException `invalid_multiaddr`
   public PinningApi(
       PinService service,
+      PinStore store,
+      QuotaFailures quotaFailures,
       Owners owners,
       Peers peers,
       List<String> delegates,
@@ -122,11 +127,13 @@ public final class PinningApi {
     this.published = published;
     this.console = console;
     this.service = service;
+    this.store = store;
+    this.quotaFailures = quotaFailures;
     this.owners = owners;
-    this.json = new PinStatusJson(service, new Delegates(delegates, peers, clock));
-    this.requests = new OwnRequests(service);
+    this.json = new PinStatusJson(store, peers, new Delegates(delegates, peers, clock));
+    this.requests = new OwnRequests(service, store, quotaFailures);
     this.bulk = new BulkPins(service, requests, json, highest);
-    this.counts = new PageCounts(service.store());
+    this.counts = new PageCounts(store);
     this.highest = highest;
   }
 
@@ -137,7 +144,7 @@ public final class PinningApi {
     exchange.hold(PinStreams.HELD_BYTES);
     Listing page =
         Listing.read(
-            service.store(),
+            store,
             counts,
             ListParameters.read(exchange.query(), owner.number()),
             exchange::takeTurn);
@@ -163,9 +170,9 @@ public final class PinningApi {
     Owner owner = owner(exchange);
     String text = exchange.path("requestid");
     RequestId id = requests.id(owner, text);
-    PinRequest request = id.owner() == owner.number() ? service.store().cachedRequest(id) : null;
+    PinRequest request = id.owner() == owner.number() ? store.cachedRequest(id) : null;
     if (request == null) {
-      QuotaFailures.Failed failed = service.quotaFailures().find(owner, id);
+      QuotaFailures.Failed failed = quotaFailures.find(owner, id);
       if (failed == null) {
         throw Refusals.unknownRequest(text);
       }

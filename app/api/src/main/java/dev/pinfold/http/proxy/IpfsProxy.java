@@ -17,6 +17,7 @@ import dev.pinfold.http.Routes;
 import dev.pinfold.http.cluster.Collecting;
 import dev.pinfold.http.cluster.UploadHandler;
 import dev.pinfold.model.Cid;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
@@ -46,6 +47,7 @@ public final class IpfsProxy {
   /// @param authorizing whether the clients' `Authorization` header is forwarded
   public IpfsProxy(
       PinService service,
+      PinStore store,
       Owners owners,
       Peers peers,
       UploadHandler uploads,
@@ -55,7 +57,7 @@ public final class IpfsProxy {
       boolean authorizing) {
     this.owners = owners;
     this.forwarder = new Forwarder(daemon, authorizing);
-    this.pins = new PinCommands(service, this::owner, resolver);
+    this.pins = new PinCommands(service, store, this::owner, resolver);
     this.content = new ContentCommands(forwarder, uploads, this::owner);
     this.repo = new RepoCommands(forwarder, peers, collecting);
   }

@@ -41,6 +41,7 @@ final class PinCommands {
   private static final int STREAMS_MAX = 16;
 
   private final PinService service;
+  private final PinStore store;
   private final PinStreams streams;
   private final Function<Exchange, Owner> owners;
   private final Function<String, Cid> resolver;
@@ -48,9 +49,13 @@ final class PinCommands {
   /// @param owners returns the owner of a request's pins
   /// @param resolver resolves a path to a CID
   PinCommands(
-      PinService service, Function<Exchange, Owner> owners, Function<String, Cid> resolver) {
+      PinService service,
+      PinStore store,
+      Function<Exchange, Owner> owners,
+      Function<String, Cid> resolver) {
     this.service = service;
-    this.streams = new PinStreams(service.store(), STREAMS_MAX);
+    this.store = store;
+    this.streams = new PinStreams(store, STREAMS_MAX);
     this.owners = owners;
     this.resolver = resolver;
   }
@@ -255,7 +260,7 @@ final class PinCommands {
   private List<Pin> pinned(List<String> paths, Listed listed) {
     List<Pin> pins = new ArrayList<>();
     for (String path : paths) {
-      Pin pin = service.store().pin(cid(path));
+      Pin pin = store.pin(cid(path));
       if (pin == null || !listed.has(pin)) {
         throw Failure.of(500, "not_pinned", "path '" + path + "' is not pinned").raise();
       }

@@ -18,6 +18,7 @@ import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
@@ -29,6 +30,7 @@ import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.ServiceSettings;
+import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Sweeps;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -59,6 +61,7 @@ public final class TestCluster implements AutoCloseable {
   public final DocumentPinStore store;
   public final Peers peers;
   public final PinService service;
+  private final Services services;
   public final GarbageCollections collections;
   public final Registry registry;
   private final Database database;
@@ -75,8 +78,17 @@ public final class TestCluster implements AutoCloseable {
     SecureRandom random = new SecureRandom();
     registry = new DocumentRegistry(database);
     store = new DocumentPinStore(database, new PinRules(RetryPolicy.DEFAULT), clock);
-    peers = new Peers(registry, ServiceSettings.DEFAULT, clock);
-    service = new PinService(store, peers, ServiceSettings.DEFAULT, clock, random);
+    services =
+        Services.over(
+            store,
+            registry,
+            ReadCache.NONE,
+            ServiceSettings.DEFAULT,
+            Duration.ofDays(1),
+            clock,
+            random);
+    peers = services.peers();
+    service = services.pins();
     collections = new GarbageCollections(registry, clock);
     owners = new Owners(registry, clock, random);
     daemon = ipfs == null ? null : new IpfsDaemon(ipfs, null);
@@ -84,6 +96,7 @@ public final class TestCluster implements AutoCloseable {
     ClusterApi cluster =
         new ClusterApi(
             service,
+            store,
             owners,
             peers,
             new Sweeps(service, peers, registry),
@@ -107,7 +120,14 @@ public final class TestCluster implements AutoCloseable {
 
   /// Returns an upload tracker that knows only the stored records, as after a restart.
   Uploads restartedUploads() {
-    return new Uploads(service, peers, registry, Objects.requireNonNull(daemon), clock);
+    return new Uploads(
+        service,
+        store,
+        services.byteQuotas(),
+        peers,
+        registry,
+        Objects.requireNonNull(daemon),
+        clock);
   }
 
   /// Runs enough rounds of the upload tracker to remove every pin that is no longer needed.

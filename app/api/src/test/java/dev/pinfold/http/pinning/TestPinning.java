@@ -23,6 +23,7 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.Priority;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.rules.PinRules;
@@ -34,6 +35,7 @@ import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.ServiceSettings;
+import dev.pinfold.pins.service.Services;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -124,17 +126,28 @@ final class TestPinning implements AutoCloseable {
     RetryPolicy once = new RetryPolicy(Duration.ofSeconds(10), Duration.ofHours(1), 1);
     store = new DocumentPinStore(database, new PinRules(once), clock);
     owners = new Owners(registry, clock, random);
-    peers = new Peers(registry, ServiceSettings.DEFAULT, clock);
-    service = new PinService(store, peers, ServiceSettings.DEFAULT, clock, random);
+    Services services =
+        Services.over(
+            store,
+            registry,
+            ReadCache.NONE,
+            ServiceSettings.DEFAULT,
+            Duration.ofDays(1),
+            clock,
+            random);
+    peers = services.peers();
+    service = services.pins();
     pinning =
         new PinningApi(
             service,
+            store,
+            services.quotaFailures(),
             owners,
             peers,
             delegates,
             Priority.HIGH,
             new TokenHandler(null),
-            new PublishedPinsets(registry, service.store()),
+            new PublishedPinsets(registry, store),
             null,
             clock);
     api =

@@ -46,6 +46,7 @@ final class TestProxy implements AutoCloseable {
     IpfsProxy proxy =
         new IpfsProxy(
             cluster.service,
+            cluster.store,
             owners,
             cluster.peers,
             new UploadHandler(cluster.uploads(), cluster.clock),

@@ -133,7 +133,7 @@ final class KuboDemo implements AutoCloseable {
 
   /// Returns the names of the peers that have pinned a file.
   private List<String> holders(Server server, String name) {
-    Pin pin = server.service().store().pin(Objects.requireNonNull(files.get(name)));
+    Pin pin = server.services().store().pin(Objects.requireNonNull(files.get(name)));
     return server.peers().all().stream()
         .filter(
             peer -> {

@@ -78,7 +78,7 @@ final class SamplePins {
       }
     }
     while (true) {
-      Map<PinStatus, Long> counts = server.service().store().requestCounts(owner.number());
+      Map<PinStatus, Long> counts = server.services().store().requestCounts(owner.number());
       long pinned = counts.getOrDefault(PinStatus.PINNED, 0L);
       long all = counts.values().stream().mapToLong(Long::longValue).sum();
       if (pinned == all || interruption.await(POLL_INTERVAL)) {

@@ -68,7 +68,7 @@ class BackupCommandsTest {
 
   private static Set<List<Object>> requests(RunningServer running) {
     RequestQuery all = RequestQuery.of(running.server().owners().require("alice").number());
-    return running.server().service().store().requests(all, 10, null).requests().stream()
+    return running.server().services().store().requests(all, 10, null).requests().stream()
         .map(request -> List.<Object>of(request.cid(), request.keyed(), request.spec()))
         .collect(Collectors.toSet());
   }
@@ -103,7 +103,8 @@ class BackupCommandsTest {
       wanted = requests(running);
       before = Instant.now().toString();
       assertSays(0, archive(), running.run("backup", "status"));
-      for (RequestRef request : service.store().pin(Cid.parse(DELETED)).requests()) {
+      for (RequestRef request :
+          running.server().services().store().pin(Cid.parse(DELETED)).requests()) {
         service
             .release(alice, List.of(new Withdrawal(Cid.parse(DELETED), request.id(), null, null)))
             .forEach(Outcome::orThrow);

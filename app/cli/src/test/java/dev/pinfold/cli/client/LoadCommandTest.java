@@ -79,7 +79,7 @@ class LoadCommandTest {
 
   /// All that does not depend on when it was made.
   private static List<Object> content(RunningServer running) {
-    PinStore store = running.server().service().store();
+    PinStore store = running.server().services().store();
     RequestQuery all = RequestQuery.of(running.server().owners().require("cluster").number());
     Map<Cid, Object> requests = new TreeMap<>();
     store
@@ -140,10 +140,12 @@ class LoadCommandTest {
       assertSays(3, "600 pins imported", imported.run("import", export, later, table));
       assertEquals(content(imported), content(loaded));
       assertSays(0, "import_ended", loaded.run("events"));
-      long before = Objects.requireNonNull(loaded.server().service().store().pin(cid(1))).version();
+      long before =
+          Objects.requireNonNull(loaded.server().services().store().pin(cid(1))).version();
       assertSays(0, "", loaded.run("pin", "rm", cid(1).toString()));
       assertTrue(
-          Objects.requireNonNull(loaded.server().service().store().pin(cid(1))).version() > before);
+          Objects.requireNonNull(loaded.server().services().store().pin(cid(1))).version()
+              > before);
     }
     assertSays(4, "use pinfold import to add", CommandRun.of(words(export)));
   }
@@ -164,7 +166,7 @@ class LoadCommandTest {
             "true");
     List<Object> before;
     try (RunningServer running = RunningServer.start(data(), backup, 0)) {
-      PinStore store = running.server().service().store();
+      PinStore store = running.server().services().store();
       assertEquals(PINS, store.requestCounts(1).get(PinStatus.PINNED));
       assertEquals(
           List.of(cid(PINS)),

@@ -136,7 +136,7 @@ class ClusterCommandsTest {
     until("m1", "cluster", "remove", "m2");
     stopAll();
     try (RunningServer alone = alone("m1")) {
-      assertEquals(501, alone.server().service().store().pinCount());
+      assertEquals(501, alone.server().services().store().pinCount());
       assertTrue(said(0, alone.run("events")).contains("removed m2"));
     }
   }

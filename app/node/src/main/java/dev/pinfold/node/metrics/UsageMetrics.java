@@ -29,7 +29,7 @@ public final class UsageMetrics implements MultiCollector {
     scrape.counter(
         "pinfold_byte_quota_rejections",
         "Requests, uploads and fetches that were rejected or stopped by a byte quota.",
-        services.pins().byteQuotas().rejections());
+        services.byteQuotas().rejections());
     scrape.gauge(
         "pinfold_size_disputed_peers",
         "Peers that have reported a size that other reports contradict.",

@@ -102,7 +102,7 @@ public record Leader(
     }
 
     // 4. Background work.
-    HealthMonitor health = services.pins().health();
+    HealthMonitor health = services.health();
     health.configure(
         scratch.apply("health"),
         HealthMonitor.CACHED_MAX,
@@ -139,7 +139,13 @@ public record Leader(
     closing.add("IPFS daemon", daemon::close);
     Uploads uploads =
         new Uploads(
-            services.pins(), services.peers(), services.registry(), daemon, services.clock());
+            services.pins(),
+            services.store(),
+            services.byteQuotas(),
+            services.peers(),
+            services.registry(),
+            daemon,
+            services.clock());
     closing.add("uploads", uploads::close);
     uploads.start();
     return uploads;

@@ -85,6 +85,7 @@ public record RoleApis(Apis policies, Map<String, Api> byName) {
               ClusterApi.ROUTES.bind(
                   new ClusterApi(
                       services.pins(),
+                      services.store(),
                       services.owners(),
                       services.peers(),
                       services.sweeps(),
@@ -104,6 +105,8 @@ public record RoleApis(Apis policies, Map<String, Api> byName) {
               PinningApi.ROUTES.bind(
                   new PinningApi(
                       services.pins(),
+                      services.store(),
+                      services.quotaFailures(),
                       services.owners(),
                       services.peers(),
                       config.pinning().delegates(),
@@ -146,6 +149,7 @@ public record RoleApis(Apis policies, Map<String, Api> byName) {
               IpfsProxy.ROUTES.bind(
                   new IpfsProxy(
                       services.pins(),
+                      services.store(),
                       services.owners(),
                       services.peers(),
                       new UploadHandler(uploads, services.clock()),

@@ -57,7 +57,7 @@ public record Store(
             clock,
             new SecureRandom());
     if (!config.countHealth()) {
-      services.pins().health().disable();
+      services.health().disable();
     }
     services.peers().restrictAllocation(config.allocation()::allows);
     serving.onSwitch(services.work()::storeSwitched);

@@ -57,7 +57,7 @@ public final class WebhooksPart implements Part {
     context.closing().add("webhooks", dispatcher::close);
     dispatcher.start();
     Webhooks webhooks = new Webhooks(services, stores, transport);
-    services.pins().quotaEvents().listen(webhooks::quotaExceeded);
+    services.quotaEvents().listen(webhooks::quotaExceeded);
     return new Running(
         WebhooksResource.ROUTES.bind(
             new WebhooksResource(webhooks, services.owners(), context.audit())),

@@ -137,7 +137,7 @@ class DeliveryTest {
             new SecureRandom());
     transport = new HttpTransport(new AddressPolicy(allowed), Duration.ofMinutes(5));
     webhooks = new Webhooks(services, () -> active, transport);
-    services.pins().quotaEvents().listen(webhooks::quotaExceeded);
+    services.quotaEvents().listen(webhooks::quotaExceeded);
     receiver = new Receiver();
     alice = services.owners().ensure("alice");
     hook = subscribe(alice, receiver);
@@ -582,7 +582,7 @@ class DeliveryTest {
         () -> {
           clock.shift = clock.shift.plusMillis(200);
           List.of(live).forEach(this::heartbeat);
-          services.pins().health().step();
+          services.health().step();
           return cidsOf(type).size() >= count;
         });
   }
@@ -610,7 +610,7 @@ class DeliveryTest {
             Duration.ofDays(1),
             clock,
             new SecureRandom());
-    services.pins().health().step();
+    services.health().step();
     start(SOON);
   }
 
@@ -658,7 +658,7 @@ class DeliveryTest {
   @Test
   void lossesBeyondTheLimitOfAnOwnerAreReportedAsMissed() throws Exception {
     IntStream.range(0, 10_300).forEach(n -> pin(alice, n));
-    while (services.pins().health().step()) {
+    while (services.health().step()) {
       // Each step reads one page.
     }
     clock.shift = Duration.ofMinutes(1);
@@ -688,7 +688,7 @@ class DeliveryTest {
             Duration.ofDays(1),
             clock,
             new SecureRandom());
-    other.pins().health().disable();
+    other.health().disable();
     DeliveryPolicy policy = new DeliveryPolicy(SOON, 1_000);
     try (Dispatcher standby = new Dispatcher(other, () -> active, () -> true, transport, policy)) {
       standby.start();

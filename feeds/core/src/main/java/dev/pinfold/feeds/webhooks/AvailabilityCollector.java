@@ -67,7 +67,7 @@ final class AvailabilityCollector {
 
   AvailabilityCollector(Services services, EventCollector.Recipients recipients) {
     this.services = services;
-    this.health = services.pins().health();
+    this.health = services.health();
     this.recipients = recipients;
     this.announced = new AnnouncedLosses(services.registry());
     announced.all().stream().filter(loss -> !loss.queued()).forEach(this::announce);

@@ -107,7 +107,7 @@ public final class Dispatcher implements AutoCloseable {
                     RecordKind.WEBHOOK_LEASE.update(registry, LEASE_ID, change::apply)),
             DispatcherStatus.class,
             timing);
-    if (!services.pins().health().isEnabled()) {
+    if (!services.health().isEnabled()) {
       // This server cannot send availability events.
       lease.standBy();
     }

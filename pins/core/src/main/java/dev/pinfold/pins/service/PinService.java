@@ -106,21 +106,25 @@ public final class PinService {
   }
 
   /// The store, for reading.
+  ///
+  /// @deprecated Use [Services#store].
+  @Deprecated
   public PinStore store() {
     return store;
   }
 
   /// Returns the peers that cannot serve content now.
+  ///
+  /// @deprecated Use [Peers#outages].
+  @Deprecated
   public Outages outages() {
     return peers.outages();
   }
 
-  /// Returns the health of the pins. [Services#housekeeping] keeps its counts current.
-  public HealthMonitor health() {
-    return wiring.health();
-  }
-
   /// Returns the channel for reporting exceeded quotas.
+  ///
+  /// @deprecated Use [Services#quotaEvents].
+  @Deprecated
   public QuotaEvents quotaEvents() {
     return quotaEvents;
   }
@@ -147,10 +151,18 @@ public final class PinService {
     }
   }
 
+  /// Returns the owners' limits on stored bytes.
+  ///
+  /// @deprecated Use [Services#byteQuotas].
+  @Deprecated
   public ByteQuotas byteQuotas() {
     return byteQuotas;
   }
 
+  /// Returns the requests that were removed because of a byte quota.
+  ///
+  /// @deprecated Use [Services#quotaFailures].
+  @Deprecated
   public QuotaFailures quotaFailures() {
     return wiring.quotaFailures();
   }

@@ -126,7 +126,7 @@ class ImportedPinsTest {
     stage.sweep();
     assertEquals(Map.of(), stage.pin(ROOT).placements());
     assertEquals(List.of(), stage.pin(ROOT).allocations());
-    assertEquals(PinStatus.PINNED, stage.service.outages().status(stage.pin(ROOT)));
+    assertEquals(PinStatus.PINNED, stage.peers.outages().status(stage.pin(ROOT)));
     assertEquals(List.of("a"), stage.pin(cid(2)).allocations());
   }
 

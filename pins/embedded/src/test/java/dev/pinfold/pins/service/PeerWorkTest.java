@@ -347,7 +347,7 @@ class PeerWorkTest {
   @Test
   void afterARestoreNothingIsUnpinnedUntilAnyNodeIsTold() throws Exception {
     want(0, 2);
-    long epoch = stage.service.store().pin(Stage.cid(0)).placements().get("a").epoch();
+    long epoch = stage.store.pin(Stage.cid(0)).placements().get("a").epoch();
     List<Command.Acknowledge> pinned =
         List.of(new Command.Acknowledge(Stage.cid(0), "a", epoch, Observation.PINNED, "", 1));
     stage.work.acknowledge(pinned);

@@ -61,7 +61,7 @@ abstract class ReportsContract extends ContractSection {
     startServer();
     limited = services.owners().create("limited", Quota.UNLIMITED);
     unlimited = services.owners().create("unlimited", Quota.UNLIMITED);
-    services.pins().byteQuotas().set(limited, QUOTA);
+    services.byteQuotas().set(limited, QUOTA);
   }
 
   /// Continues on a server with empty caches, as after a failover or behind a load balancer.

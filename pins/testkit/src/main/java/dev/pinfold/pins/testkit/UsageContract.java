@@ -85,7 +85,6 @@ abstract class UsageContract extends ContractSection {
             clock,
             new SecureRandom());
     services
-        .pins()
         .quotaEvents()
         .listen((owner, resource, _, _) -> exceeded.add(owner.name() + " " + resource));
     ledger = new UsageLedger(services);
@@ -135,7 +134,7 @@ abstract class UsageContract extends ContractSection {
   }
 
   private void limit(Owner owner, long bytes) {
-    services.pins().byteQuotas().set(owner, bytes);
+    services.byteQuotas().set(owner, bytes);
   }
 
   private Usage usage(Owner owner) {
@@ -281,7 +280,7 @@ abstract class UsageContract extends ContractSection {
         new Command.Acknowledge(A, "q", placement(A, "q").epoch(), Observation.PINNED, "", 300));
     assertEquals(PinStatus.PINNED, request(other).status());
     assertEquals(List.of(Usage.ZERO, new Usage(1, 300)), List.of(usage(alice), usage(bob)));
-    QuotaFailures failures = services.pins().quotaFailures();
+    QuotaFailures failures = services.quotaFailures();
     assertEquals(OverQuota.error(300), Objects.requireNonNull(failures.find(alice, id)).reason());
     assertNull(failures.find(bob, id));
 
@@ -337,6 +336,6 @@ abstract class UsageContract extends ContractSection {
     limit(alice, 100);
     pinned(A, 5_000).orThrow();
     assertEquals(PinStatus.PINNED, request(id).status());
-    assertEquals(0, services.pins().byteQuotas().remaining(alice));
+    assertEquals(0, services.byteQuotas().remaining(alice));
   }
 }

@@ -157,7 +157,7 @@ final class Convergence {
   }
 
   private void checkHealth(Servers.Server server) {
-    HealthMonitor monitor = server.services().pins().health();
+    HealthMonitor monitor = server.services().health();
     List<PinHealth> all = new ArrayList<>();
     for (Pin pin : world.servers.store.page(null, Contents.ROOTS.size())) {
       Block root = Contents.of(pin.cid());

@@ -46,7 +46,7 @@ record SearchResource(Services services, Feeds feeds) {
         found == null
             ? services.search().list(query, limit, behind)
             : new RequestSearch.Page(found.requests(), found.next());
-    PinJson pins = new PinJson(services.pins(), services.owners());
+    PinJson pins = new PinJson(services.store(), services.peers(), services.owners());
     exchange.json(
         json -> {
           json.beginObject().beginArray("pins");

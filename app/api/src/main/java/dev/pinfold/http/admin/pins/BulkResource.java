@@ -23,9 +23,11 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
+import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Wish;
 import dev.pinfold.pins.service.Withdrawal;
@@ -43,11 +45,15 @@ import org.jspecify.annotations.Nullable;
 public final class BulkResource {
 
   private final PinService service;
+  private final PinStore store;
+  private final Peers peers;
   private final Owners owners;
   private final PinSpecJson wishes;
 
-  public BulkResource(PinService service, Owners owners, Clock clock) {
+  public BulkResource(PinService service, PinStore store, Peers peers, Owners owners, Clock clock) {
     this.service = service;
+    this.store = store;
+    this.peers = peers;
     this.owners = owners;
     this.wishes = new PinSpecJson(clock);
   }
@@ -103,7 +109,7 @@ public final class BulkResource {
 
           @Override
           public List<Consumer<JsonWriter>> answers(Owner owner, List<Cid> asked) {
-            List<@Nullable Pin> pins = service.store().pins(asked);
+            List<@Nullable Pin> pins = store.pins(asked);
             List<Consumer<JsonWriter>> answers = new ArrayList<>();
             for (int i = 0; i < asked.size(); i++) {
               Cid cid = asked.get(i);
@@ -223,7 +229,7 @@ public final class BulkResource {
       return;
     }
     RequestRef keyed = OwnedPinsResource.keyed(pin, owner);
-    Outages outages = service.outages();
+    Outages outages = peers.outages();
     json.text("status", outages.status(pin).word())
         .number("size_bytes", pin.size())
         .text("id", keyed == null ? null : keyed.id().toString());

@@ -17,8 +17,10 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
+import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Wish;
 import dev.pinfold.pins.service.Withdrawal;
@@ -36,15 +38,18 @@ public final class OwnedPinsResource {
   private static final Pattern VERSION = Pattern.compile("\"?([0-9]{1,18})\"?");
 
   private final PinService service;
+  private final PinStore store;
   private final Owners owners;
   private final PinSpecJson wishes;
   private final PinJson pins;
 
-  public OwnedPinsResource(PinService service, Owners owners, Clock clock) {
+  public OwnedPinsResource(
+      PinService service, PinStore store, Peers peers, Owners owners, Clock clock) {
     this.service = service;
+    this.store = store;
     this.owners = owners;
     this.wishes = new PinSpecJson(clock);
-    this.pins = new PinJson(service, owners);
+    this.pins = new PinJson(store, peers, owners);
   }
 
   private Owner owner(Exchange exchange) {
@@ -55,9 +60,9 @@ public final class OwnedPinsResource {
     Parameters.of(exchange);
     Owner owner = owner(exchange);
     Cid cid = PinsResource.cid(exchange);
-    Pin pin = service.store().pin(cid);
+    Pin pin = store.pin(cid);
     RequestRef ref = pin == null ? null : keyed(pin, owner);
-    PinRequest request = ref == null ? null : service.store().request(ref.id());
+    PinRequest request = ref == null ? null : store.request(ref.id());
     if (request == null) {
       throw Scope.notPinned(cid);
     }

@@ -58,9 +58,9 @@ public final class PinsResource {
     this.search = services.search();
     this.store = services.store();
     this.owners = services.owners();
-    this.pins = new PinJson(services.pins(), owners);
+    this.pins = new PinJson(services.store(), services.peers(), owners);
     this.scrubs = services.peers().scrubs();
-    this.health = services.pins().health();
+    this.health = services.health();
   }
 
   static Cid cid(Exchange exchange) {

@@ -100,6 +100,8 @@ public record RequestsResource(Services services, EditJson edits) {
     PinRequest request = Objects.requireNonNull(outcome.orThrow().request());
     exchange.json(
         Json.document(
-            json -> new PinJson(services.pins(), services.owners()).request(request, json)));
+            json ->
+                new PinJson(services.store(), services.peers(), services.owners())
+                    .request(request, json)));
   }
 }

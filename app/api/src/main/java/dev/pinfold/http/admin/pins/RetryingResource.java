@@ -46,7 +46,7 @@ public record RetryingResource(Services services) {
     List<RequestId> ids = rest.stream().limit(limit).toList();
     String next = limit > 0 && rest.size() > limit ? ids.getLast().toString() : null;
     PinStore store = services.store();
-    PinJson pins = new PinJson(services.pins(), services.owners());
+    PinJson pins = new PinJson(services.store(), services.peers(), services.owners());
     exchange.json(
         json -> {
           json.beginObject()

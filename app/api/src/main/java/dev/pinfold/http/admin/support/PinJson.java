@@ -14,11 +14,12 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.Tally;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Owners;
-import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.Scrubs;
 import java.time.Instant;
 import java.util.List;
@@ -32,11 +33,13 @@ import org.jspecify.annotations.Nullable;
 /// Writes pins, requests and events in the admin API's JSON format.
 public final class PinJson {
 
-  private final PinService service;
+  private final PinStore store;
+  private final Peers peers;
   private final Owners owners;
 
-  public PinJson(PinService service, Owners owners) {
-    this.service = service;
+  public PinJson(PinStore store, Peers peers, Owners owners) {
+    this.store = store;
+    this.peers = peers;
     this.owners = owners;
   }
 
@@ -49,7 +52,7 @@ public final class PinJson {
   ///
   /// @param details the additional fields to show, by CID
   public void requests(List<PinRequest> requests, Map<Cid, PinDetails> details, JsonWriter json) {
-    Outages outages = service.outages();
+    Outages outages = peers.outages();
     for (int from = 0; from < requests.size(); from += PinStreams.PINS) {
       List<PinRequest> some =
           requests.subList(from, Math.min(requests.size(), from + PinStreams.PINS));
@@ -76,7 +79,7 @@ public final class PinJson {
             .map(PinRequest::cid)
             .distinct()
             .toList();
-    return PinBatches.abridged(service.store(), cids).stream()
+    return PinBatches.abridged(store, cids).stream()
         .filter(Objects::nonNull)
         .filter(outages::isUnavailable)
         .collect(Collectors.toMap(Pin::cid, pin -> pin));
@@ -129,7 +132,7 @@ public final class PinJson {
   /// Writes a pin with its placements, and some of its requests.
   public void pin(
       Pin pin, PinHealth health, Stream<PinRequest> requests, Scrubs scrubs, JsonWriter json) {
-    Outages outages = service.outages();
+    Outages outages = peers.outages();
     PinStatus status = outages.status(pin);
     json.beginObject()
         .text("cid", pin.cid().toString())
@@ -160,7 +163,7 @@ public final class PinJson {
         .text("peer", matching.getFirst().getKey())
         .name("placement");
     placement(
-        service.outages().placement(matching.getFirst().getKey(), matching.getFirst().getValue()),
+        peers.outages().placement(matching.getFirst().getKey(), matching.getFirst().getValue()),
         null,
         json);
     json.endObject();

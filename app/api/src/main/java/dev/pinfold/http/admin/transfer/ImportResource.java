@@ -12,6 +12,7 @@ import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.exchange.ClusterLine;
 import dev.pinfold.http.exchange.PinLists;
 import dev.pinfold.http.limit.FairShareLimiter;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.PinService;
@@ -30,6 +31,7 @@ public final class ImportResource {
   private static final Set<String> ENCODINGS = Set.of("identity", "gzip", "x-gzip");
 
   private final PinService service;
+  private final PinStore store;
   private final Owners owners;
   private final @Nullable String defaultOwner;
   private final Clock clock;
@@ -39,8 +41,14 @@ public final class ImportResource {
 
   /// @param defaultOwner the owner to use if the query names no owner; null to require one
   public ImportResource(
-      PinService service, Owners owners, @Nullable String defaultOwner, Clock clock, Audit audit) {
+      PinService service,
+      PinStore store,
+      Owners owners,
+      @Nullable String defaultOwner,
+      Clock clock,
+      Audit audit) {
     this.service = service;
+    this.store = store;
     this.owners = owners;
     this.defaultOwner = defaultOwner;
     this.clock = clock;
@@ -89,7 +97,11 @@ public final class ImportResource {
           new PinLists(body, new ClusterLine(overrides, clock), nameFrom, exchange::hold);
       ImportStep step =
           new ImportStep(
-              service, () -> owner == null ? null : owners.require(owner.name()), dryRun, clock);
+              service,
+              store,
+              () -> owner == null ? null : owners.require(owner.name()),
+              dryRun,
+              clock);
       ItemSource lines =
           sink ->
               new ImportRun(

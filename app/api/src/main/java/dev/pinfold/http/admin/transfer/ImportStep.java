@@ -12,6 +12,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.AdmissionPreview;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.PinService;
@@ -34,6 +35,7 @@ final class ImportStep {
   private static final long PAUSE_MILLIS = 50;
 
   private final PinService service;
+  private final PinStore store;
   private final Supplier<@Nullable Owner> owner;
   private final boolean dryRun;
   private final AdmissionPreview preview;
@@ -42,8 +44,14 @@ final class ImportStep {
   /// @param owner supplies the current state of the owner; null in a dry run if it does not exist
   ///     yet
   /// @param dryRun whether to leave the store unchanged
-  ImportStep(PinService service, Supplier<@Nullable Owner> owner, boolean dryRun, Clock clock) {
+  ImportStep(
+      PinService service,
+      PinStore store,
+      Supplier<@Nullable Owner> owner,
+      boolean dryRun,
+      Clock clock) {
     this.service = service;
+    this.store = store;
     this.owner = owner;
     this.dryRun = dryRun;
     this.preview = service.preview();
@@ -85,9 +93,7 @@ final class ImportStep {
     Owner whose = owner.get();
     return whose == null
         ? 0
-        : service.store().requestCounts(whose.number()).values().stream()
-            .mapToLong(Long::longValue)
-            .sum();
+        : store.requestCounts(whose.number()).values().stream().mapToLong(Long::longValue).sum();
   }
 
   /// Applies pin and change entries.
@@ -265,10 +271,9 @@ final class ImportStep {
       return Collections.nCopies(entries.size(), null);
     }
     List<@Nullable PinRequest> present = new ArrayList<>(entries.size());
-    for (Pin pin :
-        PinBatches.abridged(service.store(), entries.stream().map(ImportStep::cid).toList())) {
+    for (Pin pin : PinBatches.abridged(store, entries.stream().map(ImportStep::cid).toList())) {
       RequestRef ref = pin == null ? null : OwnedPinsResource.keyed(pin, whose);
-      present.add(ref == null ? null : service.store().request(ref.id()));
+      present.add(ref == null ? null : store.request(ref.id()));
     }
     return present;
   }
