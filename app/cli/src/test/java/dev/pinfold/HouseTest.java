@@ -1,11 +1,19 @@
 package dev.pinfold;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.move.Move;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.state.StateImport;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +33,11 @@ import org.w3c.dom.NodeList;
 class HouseTest {
 
   private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
+
+  private static final JavaClasses PRODUCT =
+      new ClassFileImporter()
+          .withImportOption(new ImportOption.DoNotIncludeTests())
+          .importPackages("dev.pinfold");
 
   /// The top-level directories, from the lowest layer to the highest.
   private static final List<String> WINGS =
@@ -72,14 +85,35 @@ class HouseTest {
   @Test
   @DisplayName("no package depends on itself by way of others")
   void noCircles() {
-    slices()
-        .matching("dev.pinfold.(**)")
+    slices().matching("dev.pinfold.(**)").should().beFreeOfCycles().check(PRODUCT);
+  }
+
+  /// `Move` and `StateImport` copy the kinds that their input names.
+  @Test
+  void registry_outsideRecordKind_isNotAccessed() {
+    noClasses()
+        .that()
+        .areNotAssignableTo(Registry.class)
+        .and()
+        .doNotBelongToAnyOf(RecordKind.class, Move.class, StateImport.class)
+        .and()
+        .resideOutsideOfPackage("..testkit..")
         .should()
-        .beFreeOfCycles()
-        .check(
-            new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages("dev.pinfold"));
+        .accessTargetWhere(
+            DescribedPredicate.describe(
+                "a record is accessed without a RecordKind",
+                access ->
+                    access.getTargetOwner().isAssignableTo(Registry.class)
+                        && access.getName().matches("get|put|update|remove|list|forEach")))
+        .check(PRODUCT);
+  }
+
+  @Test
+  void recordKinds_declaredCodecs_exist() {
+    List<String> classes = PRODUCT.stream().map(JavaClass::getSimpleName).toList();
+    for (RecordKind kind : RecordKind.values()) {
+      assertTrue(!kind.codecs().isEmpty() && classes.containsAll(kind.codecs()), kind.name());
+    }
   }
 
   @Test

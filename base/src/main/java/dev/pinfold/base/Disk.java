@@ -77,8 +77,8 @@ public final class Disk {
         Problem.of(
             Problem.Kind.UNAVAILABLE,
             String.valueOf(cause.getMessage()).contains("No space left")
-                ? "disk_full"
-                : "storage_failed",
+                ? ErrorCodes.DISK_FULL
+                : ErrorCodes.STORAGE_FAILED,
             "could not " + doing + ": " + cause),
         cause);
   }

@@ -32,7 +32,8 @@ public class Operation {
       public @Nullable RuntimeException cancellation() {
         return Thread.currentThread().isInterrupted()
             ? new ProblemException(
-                Problem.of(Problem.Kind.CANCELLED, "interrupted", "The request was interrupted."))
+                Problem.of(
+                    Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The request was interrupted."))
             : null;
       }
     };

@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.blocks.BlockChecker;
 import dev.pinfold.content.kubo.DaemonProblem;
@@ -78,8 +79,8 @@ final class LocalPins {
       batching = true;
       return Result.PINNED;
     } catch (ProblemException e) {
-      if (!DaemonProblem.is(e, DaemonProblem.FAILED)
-          && !DaemonProblem.is(e, DaemonProblem.TIMEOUT)) {
+      if (!DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED)
+          && !DaemonProblem.is(e, ErrorCodes.DAEMON_TIMEOUT)) {
         throw e;
       }
       batching = false;

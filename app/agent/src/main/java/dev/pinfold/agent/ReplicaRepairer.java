@@ -1,6 +1,7 @@
 package dev.pinfold.agent;
 
 import dev.pinfold.agent.verify.DamageLedger;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.blocks.BlockChecker;
@@ -103,7 +104,10 @@ final class ReplicaRepairer {
   private static ProblemException cancelled(InterruptedException cause) {
     Thread.currentThread().interrupt();
     return new ProblemException(
-        Problem.of(Problem.Kind.CANCELLED, "daemon_call_cancelled", "The IPFS call was cancelled."),
+        Problem.of(
+            Problem.Kind.CANCELLED,
+            ErrorCodes.DAEMON_CALL_CANCELLED,
+            "The IPFS call was cancelled."),
         cause);
   }
 
@@ -113,7 +117,8 @@ final class ReplicaRepairer {
     Damage left = checker.visit(damage.block());
     if (left != null) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.UNAVAILABLE, "replica_damaged", "The replica is damaged.")
+          Problem.of(
+                  Problem.Kind.UNAVAILABLE, ErrorCodes.REPLICA_DAMAGED, "The replica is damaged.")
               .with("said", left + (failure == null ? "" : "; " + failure)));
     }
     ledger.forgetBlock(damage.block());

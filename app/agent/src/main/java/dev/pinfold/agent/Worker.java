@@ -8,6 +8,7 @@ import dev.pinfold.agent.session.DaemonMonitor;
 import dev.pinfold.agent.session.Outbox;
 import dev.pinfold.agent.verify.Canaries;
 import dev.pinfold.agent.verify.DamageLedger;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
@@ -142,7 +143,7 @@ final class Worker {
           throw new ProblemException(
               Problem.of(
                   Problem.Kind.CONFLICT,
-                  "unpin_disabled",
+                  ErrorCodes.UNPIN_DISABLED,
                   "ipfs unpinning is disallowed by configuration on this peer"));
         }
         canaries.remove(item.cid());
@@ -196,9 +197,9 @@ final class Worker {
       daemon.pinUpdate(from, item.cid());
       return true;
     } catch (ProblemException e) {
-      if (DaemonProblem.is(e, DaemonProblem.FAILED)
-          || DaemonProblem.is(e, DaemonProblem.NOT_PINNED)
-          || DaemonProblem.is(e, DaemonProblem.TIMEOUT)) {
+      if (DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED)
+          || DaemonProblem.is(e, ErrorCodes.NOT_PINNED)
+          || DaemonProblem.is(e, ErrorCodes.DAEMON_TIMEOUT)) {
         return daemon.holds(item.cid(), true);
       }
       throw e;
@@ -215,7 +216,7 @@ final class Worker {
     if (stop == Run.Stop.PREEMPTED) {
       return run.stage;
     }
-    boolean unreachable = DaemonProblem.is(failure, DaemonProblem.UNREACHABLE);
+    boolean unreachable = DaemonProblem.is(failure, ErrorCodes.DAEMON_UNREACHABLE);
     if (unreachable) {
       watch.lost(failure);
     }
@@ -230,7 +231,8 @@ final class Worker {
     }
     boolean fetching = run.stage == Stage.SEARCH || run.stage == Stage.TRANSFER;
     boolean stalled =
-        stop == Run.Stop.STALLED || (fetching && DaemonProblem.is(failure, DaemonProblem.TIMEOUT));
+        stop == Run.Stop.STALLED
+            || (fetching && DaemonProblem.is(failure, ErrorCodes.DAEMON_TIMEOUT));
     String reason = stalled ? run.describe() : DaemonProblem.text(failure);
     failed(run, fetching && damage.has(run.item.cid()) ? DAMAGED + reason : reason);
     return null;

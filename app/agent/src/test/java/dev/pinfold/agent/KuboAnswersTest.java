@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.kubo.ApiSecret;
 import dev.pinfold.content.kubo.DaemonProblem;
@@ -99,7 +100,7 @@ final class KuboAnswersTest {
           }
         });
     try (KuboClient client = client(Duration.ofMillis(300))) {
-      assertEquals(DaemonProblem.TIMEOUT, code(() -> client.pinAdd("Qm", true, _ -> {})));
+      assertEquals(ErrorCodes.DAEMON_TIMEOUT, code(() -> client.pinAdd("Qm", true, _ -> {})));
     }
   }
 
@@ -135,12 +136,12 @@ final class KuboAnswersTest {
     try (KuboClient client = client(LONG)) {
       ProblemException full =
           assertThrows(ProblemException.class, () -> client.pinAdd("Qm", true, _ -> {}));
-      assertEquals(DaemonProblem.FAILED, full.problem().code());
+      assertEquals(ErrorCodes.DAEMON_FAILED, full.problem().code());
       assertEquals("write /srv/données/x: no space left on device", DaemonProblem.text(full));
       List<KuboClient.HeldPin> seen = new ArrayList<>();
       ProblemException late =
           assertThrows(ProblemException.class, () -> client.pinLs(PinKind.RECURSIVE, seen::add));
-      assertEquals(DaemonProblem.TIMEOUT, late.problem().code());
+      assertEquals(ErrorCodes.DAEMON_TIMEOUT, late.problem().code());
       assertEquals("context deadline exceeded", DaemonProblem.text(late));
       assertEquals(List.of(new KuboClient.HeldPin("Qm1", PinKind.RECURSIVE)), seen);
     }
@@ -151,7 +152,7 @@ final class KuboAnswersTest {
     AtomicInteger calls = new AtomicInteger();
     kubo.script("pin/add", _ -> calls.incrementAndGet());
     try (KuboClient client = client(LONG)) {
-      assertEquals(DaemonProblem.UNREACHABLE, code(() -> client.pinAdd("Qm", true, _ -> {})));
+      assertEquals(ErrorCodes.DAEMON_UNREACHABLE, code(() -> client.pinAdd("Qm", true, _ -> {})));
     }
     assertEquals(1, calls.get());
   }
@@ -172,7 +173,7 @@ final class KuboAnswersTest {
     try (KuboClient client = client(LONG);
         KuboClient known = new KuboClient(kubo.api(), secret, KuboTimeouts.DEFAULT)) {
       ProblemException failure = assertThrows(ProblemException.class, client::id);
-      assertEquals(DaemonProblem.FORBIDDEN, failure.problem().code());
+      assertEquals(ErrorCodes.DAEMON_FORBIDDEN, failure.problem().code());
       String text = DaemonProblem.text(failure);
       assertTrue(text.contains("--ipfs-authorization-file"), text);
       assertEquals("alice's", known.id().peerId());
@@ -212,7 +213,7 @@ final class KuboAnswersTest {
   void progressWithoutAPinIsNoSuccess() {
     kubo.script("pin/add", exchange -> exchange.send(200, "{\"Progress\":1}\n"));
     try (KuboClient client = client(LONG)) {
-      assertEquals(DaemonProblem.FAILED, code(() -> client.pinAdd("Qm", true, _ -> {})));
+      assertEquals(ErrorCodes.DAEMON_FAILED, code(() -> client.pinAdd("Qm", true, _ -> {})));
     }
   }
 
@@ -251,8 +252,8 @@ final class KuboAnswersTest {
     kubo.script("repo/stat", exchange -> exchange.send(200, "{\"V\":\"" + "x".repeat(2 << 20)));
     kubo.script("pin/ls", exchange -> exchange.send(200, "{\"C\":\"" + "x".repeat(1 << 17)));
     try (KuboClient client = client(LONG)) {
-      assertEquals(DaemonProblem.FAILED, code(client::repoStat));
-      assertEquals(DaemonProblem.FAILED, code(() -> client.pinLs(PinKind.DIRECT, _ -> {})));
+      assertEquals(ErrorCodes.DAEMON_FAILED, code(client::repoStat));
+      assertEquals(ErrorCodes.DAEMON_FAILED, code(() -> client.pinLs(PinKind.DIRECT, _ -> {})));
     }
   }
 
@@ -261,7 +262,7 @@ final class KuboAnswersTest {
     kubo.script("repo/stat", exchange -> exchange.send(200, "<html>"));
     kubo.script("id", exchange -> exchange.send(502, "<html>bad gateway</html>"));
     try (KuboClient client = client(LONG)) {
-      assertEquals(DaemonProblem.FAILED, code(client::repoStat));
+      assertEquals(ErrorCodes.DAEMON_FAILED, code(client::repoStat));
       ProblemException failure = assertThrows(ProblemException.class, client::id);
       assertEquals("<html>bad gateway</html>", DaemonProblem.text(failure));
     }

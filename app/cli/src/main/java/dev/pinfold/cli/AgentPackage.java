@@ -1,5 +1,6 @@
 package dev.pinfold.cli;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.VersionCommand;
@@ -41,7 +42,7 @@ public final class AgentPackage {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "not_in_agent_package",
+                  ErrorCodes.NOT_IN_AGENT_PACKAGE,
                   "the package pinfold-agent has only the commands agent, doctor, follow and version")
               .with(NextStep.DETAIL, "install the package pinfold for the other commands"));
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.cli;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.backup.BackupCommand;
@@ -162,7 +163,7 @@ public final class Pinfold implements RootCommand, Runnable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "unreadable_argument",
+                  ErrorCodes.UNREADABLE_ARGUMENT,
                   "an argument contains characters that are invalid in the locale's encoding "
                       + encoding)
               .with(NextStep.DETAIL, "run the command with LC_ALL=C.UTF-8"));

@@ -1,5 +1,6 @@
 package dev.pinfold.console;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Handler;
 import dev.pinfold.http.error.Failure;
@@ -28,7 +29,7 @@ public final class Console implements Handler {
   public void handle(Exchange exchange) {
     Asset asset = find(exchange);
     if (asset == null) {
-      throw Failure.of(404, "not_found", "not found").raise();
+      throw Failure.of(404, ErrorCodes.NOT_FOUND, "not found").raise();
     }
     exchange.setHeader("Content-Security-Policy", POLICY);
     exchange.setHeader("X-Content-Type-Options", "nosniff");

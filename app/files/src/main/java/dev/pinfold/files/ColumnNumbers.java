@@ -1,5 +1,6 @@
 package dev.pinfold.files;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.files.TableRows.Cell;
@@ -75,7 +76,7 @@ final class ColumnNumbers {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.INVALID,
-                "ambiguous_number",
+                ErrorCodes.AMBIGUOUS_NUMBER,
                 value
                     + " may have decimals or thousands; use --decimal-mark point or --decimal-mark comma"));
       }

@@ -1,5 +1,6 @@
 package dev.pinfold.files;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -25,12 +26,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Not thread-safe.
 public final class JsonDocuments {
-
-  /// Problem of a document that is longer than allowed.
-  public static final String TOO_LONG = "json_document_too_long";
-
-  /// Problem of a document that the end of the stream cuts off.
-  public static final String CUT_OFF = "json_document_cut_off";
 
   /// The names of wrapper fields, which contain documents but are not documents themselves.
   ///
@@ -142,8 +137,10 @@ public final class JsonDocuments {
 
   /// Returns the next document, or null at the end of the stream.
   ///
-  /// @throws ProblemException [#TOO_LONG] if the document is too long, in which case the next call
-  ///     continues after it; [#CUT_OFF] if the stream ends inside it; `input_unreadable` if the
+  /// @throws ProblemException `json_document_too_long` if the document is too long, in which case
+  /// the next call
+  ///     continues after it; `json_document_cut_off` if the stream ends inside it;
+  /// `input_unreadable` if the
   ///     stream cannot be read. Each includes the line number.
   public @Nullable Document next() {
     while (skipSpace()) {
@@ -229,7 +226,11 @@ public final class JsonDocuments {
     byte[] bytes = kept();
     if (tooLong) {
       throw problem(
-          TOO_LONG, "The document exceeds the size limit.", begin, "allowed", documentBytesMax);
+          ErrorCodes.JSON_DOCUMENT_TOO_LONG,
+          "The document exceeds the size limit.",
+          begin,
+          "allowed",
+          documentBytesMax);
     }
     if (scan == Scan.CUT) {
       throw cutOff();
@@ -241,7 +242,7 @@ public final class JsonDocuments {
   private ProblemException cutOff() {
     around.clear();
     return problem(
-        CUT_OFF,
+        ErrorCodes.JSON_DOCUMENT_CUT_OFF,
         "The input ends in the middle of a JSON document.",
         begin,
         "ended_on_line",
@@ -517,7 +518,12 @@ public final class JsonDocuments {
       count = in.read(buffer, 0, buffer.length);
     } catch (IOException e) {
       throw new ProblemException(
-          problem("input_unreadable", "The input cannot be read.", line, "reason", e.toString())
+          problem(
+                  ErrorCodes.INPUT_UNREADABLE,
+                  "The input cannot be read.",
+                  line,
+                  "reason",
+                  e.toString())
               .problem(),
           e);
     }

@@ -2,6 +2,7 @@ package dev.pinfold.files;
 
 import com.github.luben.zstd.ZstdIOException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -43,12 +44,6 @@ import org.tukaani.xz.XZInputStream;
 ///
 /// Not thread-safe.
 public final class PlainInput extends InputStream {
-
-  /// Problem of a file that is compressed in a way that is not read.
-  public static final String COMPRESSED = "unknown_compression";
-
-  /// Problem of a file that exceeds the limits on compression.
-  public static final String TOO_COMPRESSED = "too_compressed";
 
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int HEAD_BYTES = 8;
@@ -202,7 +197,7 @@ public final class PlainInput extends InputStream {
   private static Problem tooCompressed() {
     return Problem.of(
             Problem.Kind.LIMIT,
-            TOO_COMPRESSED,
+            ErrorCodes.TOO_COMPRESSED,
             "The file is compressed too many times or expands too much.")
         .with("next", "decompress the file first");
   }
@@ -295,7 +290,9 @@ public final class PlainInput extends InputStream {
   private ProblemException compressed(String command) {
     return new ProblemException(
         Problem.of(
-                Problem.Kind.INVALID, COMPRESSED, "The file's compression format is not supported.")
+                Problem.Kind.INVALID,
+                ErrorCodes.UNKNOWN_COMPRESSION,
+                "The file's compression format is not supported.")
             .with("next", command + " FILE | " + reader));
   }
 
@@ -402,7 +399,8 @@ public final class PlainInput extends InputStream {
 
     private static ProblemException refused(String message, String next) {
       return new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "unusable_archive", message).with("next", next));
+          Problem.of(Problem.Kind.INVALID, ErrorCodes.UNUSABLE_ARCHIVE, message)
+              .with("next", next));
     }
   }
 

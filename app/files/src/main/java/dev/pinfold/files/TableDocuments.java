@@ -3,6 +3,7 @@ package dev.pinfold.files;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.files.TableRows.Cell;
@@ -115,14 +116,16 @@ public final class TableDocuments {
       List<String> path = name.isEmpty() ? List.of() : List.of(name.split("\\.", DEPTH_MAX + 1));
       if (path.size() > DEPTH_MAX) {
         throw invalid(
-            "invalid_header", row.line(), "a column name has more than " + DEPTH_MAX + " levels");
+            ErrorCodes.INVALID_HEADER,
+            row.line(),
+            "a column name has more than " + DEPTH_MAX + " levels");
       }
       if (names.size() == TableRows.CELLS_MAX) {
         throw invalid(
-            "invalid_header", row.line(), "more than " + TableRows.CELLS_MAX + " columns");
+            ErrorCodes.INVALID_HEADER, row.line(), "more than " + TableRows.CELLS_MAX + " columns");
       }
       if (!path.isEmpty() && !seen.add(name)) {
-        throw invalid("invalid_header", row.line(), "duplicate column name " + name);
+        throw invalid(ErrorCodes.INVALID_HEADER, row.line(), "duplicate column name " + name);
       }
       names.add(path.contains("") ? List.of(name) : path);
     }
@@ -172,7 +175,7 @@ public final class TableDocuments {
   private record Value(int column, Cell cell) {}
 
   private static ProblemException invalidRow(String what) {
-    return new ProblemException(Problem.of(Problem.Kind.INVALID, "invalid_row", what));
+    return new ProblemException(Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_ROW, what));
   }
 
   @SuppressWarnings("unchecked")

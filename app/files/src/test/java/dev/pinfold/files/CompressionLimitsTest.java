@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.github.luben.zstd.Zstd;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
 import java.io.ByteArrayInputStream;
@@ -55,13 +56,13 @@ class CompressionLimitsTest {
   @Test
   void layersAreLimited() throws IOException {
     assertArrayEquals(TEXT, open(gzip(TEXT, 8)).readAllBytes());
-    assertEquals(PlainInput.TOO_COMPRESSED, failure(gzip(TEXT, 9)));
+    assertEquals(ErrorCodes.TOO_COMPRESSED, failure(gzip(TEXT, 9)));
   }
 
   @Test
   void expansionIsLimited() throws IOException {
     byte[] twoGibibytes = repeated(Zstd.compress(new byte[1 << 20]), 2 << 10).toByteArray();
-    assertEquals(PlainInput.TOO_COMPRESSED, failure(gzip(twoGibibytes, 1)));
+    assertEquals(ErrorCodes.TOO_COMPRESSED, failure(gzip(twoGibibytes, 1)));
   }
 
   @Test

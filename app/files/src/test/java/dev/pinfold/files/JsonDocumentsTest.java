@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.files.JsonDocuments.Document;
 import java.io.ByteArrayInputStream;
@@ -129,7 +130,7 @@ class JsonDocumentsTest {
     JsonDocuments documents = of("{}\n\n{\"a\":\n[1,");
     assertEquals(1, documents.next().line());
     ProblemException cut = assertThrows(ProblemException.class, documents::next);
-    assertEquals(JsonDocuments.CUT_OFF, cut.problem().code());
+    assertEquals(ErrorCodes.JSON_DOCUMENT_CUT_OFF, cut.problem().code());
     assertEquals(3L, cut.problem().details().get("line"));
     assertEquals(4L, cut.problem().details().get("ended_on_line"));
     assertEquals(3, documents.documentLine());
@@ -142,7 +143,7 @@ class JsonDocumentsTest {
     JsonDocuments documents = of("[" + longest + "]\n[" + longest + ",1]\n{}");
     assertEquals(BYTES_MAX, documents.next().bytes().length);
     ProblemException tooLong = assertThrows(ProblemException.class, documents::next);
-    assertEquals(JsonDocuments.TOO_LONG, tooLong.problem().code());
+    assertEquals(ErrorCodes.JSON_DOCUMENT_TOO_LONG, tooLong.problem().code());
     assertEquals(2L, tooLong.problem().details().get("line"));
     assertEquals(3, documents.next().line());
     assertNull(documents.next());

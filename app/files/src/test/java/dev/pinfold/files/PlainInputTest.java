@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.github.luben.zstd.ZstdOutputStream;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -89,7 +90,7 @@ class PlainInputTest {
   void namesTheCommandThatUnpacks() {
     ProblemException refused =
         assertThrows(ProblemException.class, () -> read(new byte[] {'B', 'Z', 'h', '9', 1}));
-    assertEquals(PlainInput.COMPRESSED, refused.problem().code());
+    assertEquals(ErrorCodes.UNKNOWN_COMPRESSION, refused.problem().code());
     assertEquals("bzip2 -dc FILE | pinfold import -", refused.problem().details().get("next"));
   }
 }

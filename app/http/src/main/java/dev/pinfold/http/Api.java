@@ -1,5 +1,6 @@
 package dev.pinfold.http;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
@@ -168,7 +169,7 @@ public final class Api {
         fail(
             transport,
             progress,
-            Failure.of(429, "too_many_requests", "too many requests")
+            Failure.of(429, ErrorCodes.TOO_MANY_REQUESTS, "too many requests")
                 .header("Retry-After", Long.toString(seconds)));
         return;
       }
@@ -177,7 +178,10 @@ public final class Api {
       fail(
           transport,
           progress,
-          Failure.of(400, "malformed_path", "The request path contains invalid percent-encoding."));
+          Failure.of(
+              400,
+              ErrorCodes.MALFORMED_PATH,
+              "The request path contains invalid percent-encoding."));
       return;
     }
     String shorter = withoutTrailingSlash(transport, segments);
@@ -189,7 +193,7 @@ public final class Api {
     }
     switch (found) {
       case Router.Found.Nothing _ ->
-          fail(transport, progress, Failure.of(404, "not_found", "not found"));
+          fail(transport, progress, Failure.of(404, ErrorCodes.NOT_FOUND, "not found"));
       case Router.Found.OtherMethods other -> {
         progress.route = other.pattern();
         transport.setHeader("Allow", other.allow());
@@ -277,7 +281,7 @@ public final class Api {
   }
 
   private static Failure unauthorized(Authentication.Refused refused) {
-    Failure failure = Failure.of(401, "unauthorized", refused.message());
+    Failure failure = Failure.of(401, ErrorCodes.UNAUTHORIZED, refused.message());
     for (String challenge : refused.challenges()) {
       failure = failure.header("WWW-Authenticate", challenge);
     }
@@ -289,12 +293,14 @@ public final class Api {
     Access access = match.route().access();
     if (principal.confined() && !access.admitsOwners()) {
       return Failure.of(
-          403, "right_missing", "An owner's token cannot be used for this operation.");
+          403, ErrorCodes.RIGHT_MISSING, "An owner's token cannot be used for this operation.");
     }
     return access.permits(principal, match.path().values().get("peer"))
         ? null
         : Failure.of(
-                403, "right_missing", "The token lacks the permission required for this operation.")
+                403,
+                ErrorCodes.RIGHT_MISSING,
+                "The token lacks the permission required for this operation.")
             .with("needed", access.needs().word())
             .with("given", principal.right().word());
   }

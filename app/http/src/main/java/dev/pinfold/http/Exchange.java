@@ -1,5 +1,6 @@
 package dev.pinfold.http;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.error.ErrorText;
 import dev.pinfold.http.error.Failure;
@@ -259,7 +260,7 @@ public final class Exchange {
   }
 
   private static FailureException tooLong(int bytesMax) {
-    return Failure.of(413, "body_too_long", "The request body is too large.")
+    return Failure.of(413, ErrorCodes.BODY_TOO_LONG, "The request body is too large.")
         .with("bytes_max", bytesMax)
         .raise();
   }

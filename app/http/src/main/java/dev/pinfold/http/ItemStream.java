@@ -1,5 +1,6 @@
 package dev.pinfold.http;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.transport.Transport;
@@ -75,7 +76,9 @@ final class ItemStream implements ItemSink {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "interrupted", "The request was interrupted."), e);
+          Problem.of(
+              Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The request was interrupted."),
+          e);
     } finally {
       lock.unlock();
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.http;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
@@ -140,7 +141,7 @@ public final class LineBatches implements AutoCloseable {
       return new Line(lines.number(), bytes, null);
     } catch (FailureException e) {
       Failure failure = e.failure();
-      if (!failure.code().equals(Lines.TOO_LONG)) {
+      if (!failure.code().equals(ErrorCodes.LINE_TOO_LONG)) {
         throw e;
       }
       return new Line(
@@ -171,7 +172,9 @@ public final class LineBatches implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "interrupted", "The request was interrupted."), e);
+          Problem.of(
+              Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The request was interrupted."),
+          e);
     }
   }
 

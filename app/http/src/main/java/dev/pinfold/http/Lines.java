@@ -1,5 +1,6 @@
 package dev.pinfold.http;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.limit.RequestPermit;
 import dev.pinfold.http.transport.Transport;
@@ -16,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// Lines count against the request's memory from their arrival until [LineBatches] releases them or
 /// the request ends.
 public final class Lines implements Iterator<byte[]> {
-
-  /// The error code for a line that is too long.
-  static final String TOO_LONG = "line_too_long";
 
   private final Transport transport;
   private final RequestPermit permit;
@@ -95,7 +93,7 @@ public final class Lines implements Iterator<byte[]> {
         skipping = true;
         number++;
         permit.release(line.size());
-        throw Failure.of(413, TOO_LONG, "A line in the request body is too long.")
+        throw Failure.of(413, ErrorCodes.LINE_TOO_LONG, "A line in the request body is too long.")
             .with("line", number)
             .with("bytes_max", lineBytesMax)
             .raise();

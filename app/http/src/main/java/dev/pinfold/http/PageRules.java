@@ -1,5 +1,6 @@
 package dev.pinfold.http;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.transport.Transport;
 import java.util.Locale;
@@ -35,14 +36,14 @@ record PageRules(Cors cors, @Nullable Set<String> names) {
     if (open && !host.isEmpty() && !leadsHere(PORT.matcher(host).replaceFirst(""))) {
       return Failure.of(
               403,
-              "unknown_host",
+              ErrorCodes.UNKNOWN_HOST,
               "This host name is not allowed, because the API has no authentication. Add the"
                   + " name to host-names.")
           .with("host", host);
     }
     String origin = lower(transport.header("Origin"));
     if (isForeign(transport, origin, host) && !cors.lets(origin, transport.method())) {
-      return Failure.of(403, "foreign_page", "This cross-origin request is not allowed.")
+      return Failure.of(403, ErrorCodes.FOREIGN_PAGE, "This cross-origin request is not allowed.")
           .with("origin", origin);
     }
     return null;

@@ -1,5 +1,6 @@
 package dev.pinfold.http;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.error.Failure;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -50,7 +51,9 @@ public final class Query {
     String decoded = PercentCode.decode(text, PercentCode.Plus.IS_SPACE);
     if (decoded == null) {
       throw Failure.of(
-              400, "malformed_query", "The query string contains invalid percent-encoding.")
+              400,
+              ErrorCodes.MALFORMED_QUERY,
+              "The query string contains invalid percent-encoding.")
           .with("parameter", pair)
           .raise();
     }

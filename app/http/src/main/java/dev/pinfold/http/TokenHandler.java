@@ -1,5 +1,6 @@
 package dev.pinfold.http;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.auth.SignedTokens;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.json.Json;
@@ -20,14 +21,14 @@ public final class TokenHandler implements Handler {
   public void handle(Exchange exchange) {
     String user = exchange.principal().user();
     if (tokens == null || user == null) {
-      throw Failure.of(401, "unauthorized", "unauthorized").raise();
+      throw Failure.of(401, ErrorCodes.UNAUTHORIZED, "unauthorized").raise();
     }
     String token;
     try {
       token = tokens.issue(user);
     } catch (IllegalArgumentException e) {
       // A configuration reload has just removed the user.
-      throw Failure.of(401, "unauthorized", "unauthorized").raise();
+      throw Failure.of(401, ErrorCodes.UNAUTHORIZED, "unauthorized").raise();
     }
     exchange.json(Json.document(out -> out.beginObject().text("token", token).endObject()));
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.node;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.load.LoadOptions;
@@ -74,7 +75,7 @@ public final class Load {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "store_not_embedded",
+                  ErrorCodes.STORE_NOT_EMBEDDED,
                   "bulk loading requires the embedded or the CQL store; use `pinfold import`, or"
                       + " load an embedded store and then convert it to a cluster")
               .with("store", config.store().word()));
@@ -111,7 +112,7 @@ public final class Load {
           throw new ProblemException(
               Problem.of(
                       Problem.Kind.CONFLICT,
-                      "target_not_empty",
+                      ErrorCodes.TARGET_NOT_EMPTY,
                       "the keyspace already contains pins, or recently removed ones")
                   .with("keyspace", config.cql().session().keyspace()));
         }

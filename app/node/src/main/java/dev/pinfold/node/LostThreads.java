@@ -1,5 +1,6 @@
 package dev.pinfold.node;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +34,7 @@ public final class LostThreads implements Thread.UncaughtExceptionHandler, AutoC
       failure =
           Problem.of(
                   Problem.Kind.UNAVAILABLE,
-                  "background_work_ended",
+                  ErrorCodes.BACKGROUND_WORK_ENDED,
                   "a background thread terminated with a fatal error")
               .with("thread", thread.getName())
               .with("error", thrown.toString());

@@ -2,6 +2,7 @@ package dev.pinfold.node;
 
 import dev.pinfold.agent.InstantPeer;
 import dev.pinfold.agent.protocol.HttpCoordinator;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.node.config.Endpoint;
@@ -151,7 +152,7 @@ public final class Server implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "admin_api_disabled",
+              ErrorCodes.ADMIN_API_DISABLED,
               "Peers inside the server need the admin API. Set admin.enabled to true."));
     }
     InetAddress bound = new InetSocketAddress(address.getHostString(), 0).getAddress();

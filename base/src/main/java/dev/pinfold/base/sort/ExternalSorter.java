@@ -1,6 +1,7 @@
 package dev.pinfold.base.sort;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -93,7 +94,7 @@ public final class ExternalSorter implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "storage_failed",
+              ErrorCodes.STORAGE_FAILED,
               "an earlier write to " + path + " has failed"));
     }
   }

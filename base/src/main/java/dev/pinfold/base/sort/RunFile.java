@@ -1,5 +1,6 @@
 package dev.pinfold.base.sort;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.EOFException;
@@ -149,7 +150,7 @@ final class RunFile implements AutoCloseable {
     return new ProblemException(
         Problem.of(
             Problem.Kind.CORRUPT,
-            "storage_corrupt",
+            ErrorCodes.STORAGE_CORRUPT,
             path + " is damaged: delete " + path.getParent() + " and restart the load"));
   }
 

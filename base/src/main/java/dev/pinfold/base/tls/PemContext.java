@@ -1,5 +1,6 @@
 package dev.pinfold.base.tls;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.ByteArrayInputStream;
@@ -200,7 +201,9 @@ public final class PemContext {
   private static ProblemException unusable(Path file, String reason, @Nullable Throwable cause) {
     return new ProblemException(
         Problem.of(
-                Problem.Kind.INVALID, "unusable_tls_files", "Cannot load a TLS certificate or key.")
+                Problem.Kind.INVALID,
+                ErrorCodes.UNUSABLE_TLS_FILES,
+                "Cannot load a TLS certificate or key.")
             .with("file", file.toString())
             .with("reason", reason),
         cause);

@@ -1,5 +1,6 @@
 package dev.pinfold.documents;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.lock.LockView;
@@ -97,7 +98,9 @@ public abstract class Database implements AutoCloseable {
     if (!isIn(directory)) {
       throw new ProblemException(
           Problem.of(
-                  Problem.Kind.NOT_FOUND, "database_not_found", "no database found in " + directory)
+                  Problem.Kind.NOT_FOUND,
+                  ErrorCodes.DATABASE_NOT_FOUND,
+                  "no database found in " + directory)
               .with("directory", directory.toString()));
     }
   }

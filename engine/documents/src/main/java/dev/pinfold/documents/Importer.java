@@ -1,5 +1,6 @@
 package dev.pinfold.documents;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.transaction.IdMember;
@@ -261,7 +262,8 @@ public final class Importer {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "cancelled", "the import was interrupted"), e);
+          Problem.of(Problem.Kind.CANCELLED, ErrorCodes.CANCELLED, "the import was interrupted"),
+          e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RuntimeException cause) {
         throw cause;
@@ -341,7 +343,9 @@ public final class Importer {
   private static ProblemException noId(String what) {
     return new ProblemException(
         Problem.of(
-            Problem.Kind.INVALID, "invalid_id", what + "; every line must have an id field"));
+            Problem.Kind.INVALID,
+            ErrorCodes.INVALID_ID,
+            what + "; every line must have an id field"));
   }
 
   /// Generates an id that grows with time (UUID version 7, RFC 9562).

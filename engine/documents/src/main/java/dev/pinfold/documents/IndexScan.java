@@ -1,5 +1,6 @@
 package dev.pinfold.documents;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.index.IndexEntry;
@@ -264,7 +265,8 @@ public final class IndexScan {
   }
 
   private static ProblemException wrong(String what) {
-    return new ProblemException(Problem.of(Problem.Kind.INVALID, "invalid_index_scan", what));
+    return new ProblemException(
+        Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_INDEX_SCAN, what));
   }
 
   /// A description for display.

@@ -1,5 +1,6 @@
 package dev.pinfold.documents;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.storage.LoadDirectory;
@@ -271,7 +272,7 @@ public final class Loader implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "cancelled", "the load was interrupted"), e);
+          Problem.of(Problem.Kind.CANCELLED, ErrorCodes.CANCELLED, "the load was interrupted"), e);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.pinfold.documents;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.transaction.CommittedChanges;
@@ -27,7 +28,7 @@ final class LocalChangeReader implements ChangeReader {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_change_position",
+              ErrorCodes.INVALID_CHANGE_POSITION,
               "the change feed position is malformed or belongs to another kind of database"));
     }
     return new LocalChangeReader(database, HexFormat.fromHexDigitsToLong(position));
@@ -44,7 +45,7 @@ final class LocalChangeReader implements ChangeReader {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.NOT_FOUND,
-                "changes_gone",
+                ErrorCodes.CHANGES_GONE,
                 "the changes since " + time + " are no longer retained"));
       }
       return new LocalChangeReader(database, 0);

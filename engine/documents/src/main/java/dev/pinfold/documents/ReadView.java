@@ -1,5 +1,6 @@
 package dev.pinfold.documents;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.query.DocumentSource;
@@ -114,7 +115,7 @@ public abstract class ReadView implements AutoCloseable {
     throw new ProblemException(
         Problem.of(
                 Problem.Kind.NOT_FOUND,
-                "index_not_found",
+                ErrorCodes.INDEX_NOT_FOUND,
                 "collection " + collection + " has no index " + index)
             .with("index", index));
   }

@@ -1,6 +1,7 @@
 package dev.pinfold.documents;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.storage.Envelope;
@@ -87,7 +88,7 @@ public final class Replica implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "database_replicated",
+              ErrorCodes.DATABASE_REPLICATED,
               "the database in "
                   + directory
                   + " is a replica and can be modified only through its cluster"));

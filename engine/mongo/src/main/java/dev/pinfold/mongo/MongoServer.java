@@ -1,5 +1,6 @@
 package dev.pinfold.mongo;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -97,7 +98,7 @@ public final class MongoServer implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "open_listener",
+                  ErrorCodes.OPEN_LISTENER,
                   "a MongoDB listener on a non-loopback address requires a TLS certificate and a password")
               .with("address", host.getHostAddress()));
     }
@@ -120,7 +121,7 @@ public final class MongoServer implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "cannot_listen",
+              ErrorCodes.CANNOT_LISTEN,
               "cannot listen on "
                   + options.address().getHostString()
                   + ":"

@@ -1,5 +1,6 @@
 package dev.pinfold.replication;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.replication.link.Wire;
@@ -66,14 +67,14 @@ public final class Administration {
                   (other, at) -> {
                     if (other.equals(name) != at.equals(address)) {
                       throw ReplicationErrors.conflict(
-                          "member_exists",
+                          ErrorCodes.MEMBER_EXISTS,
                           other + " is already a member at " + at + ": remove it first");
                     }
                   });
           Charter more = charter.with(name, address);
           if (more.members().size() > MemberOptions.MEMBERS_MAX) {
             throw ReplicationErrors.conflict(
-                "too_many_members",
+                ErrorCodes.TOO_MANY_MEMBERS,
                 "a cluster can have at most " + MemberOptions.MEMBERS_MAX + " members");
           }
           return more;
@@ -94,7 +95,7 @@ public final class Administration {
                   + (isSelf(name) ? 0 : 1);
           if (there * 2 <= rest.size()) {
             throw ReplicationErrors.conflict(
-                "majority_needed",
+                ErrorCodes.MAJORITY_NEEDED,
                 "cannot remove "
                     + name
                     + ": only "
@@ -130,7 +131,7 @@ public final class Administration {
             .orElseThrow(
                 () ->
                     ReplicationErrors.conflict(
-                        "no_successor",
+                        ErrorCodes.NO_SUCCESSOR,
                         name == null
                             ? "cannot transfer leadership: no follower is available"
                             : "cannot transfer leadership: "
@@ -186,7 +187,7 @@ public final class Administration {
                   .address()
                   .equals(machine.charter().members().get(application.name()))) {
             throw ReplicationErrors.conflict(
-                "member_not_found",
+                ErrorCodes.MEMBER_NOT_FOUND,
                 "the cluster has no member " + application.name() + " at " + application.address());
           }
           Map<String, String> voters = without(application.name());
@@ -234,7 +235,7 @@ public final class Administration {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.NOT_FOUND,
-                  "member_not_found",
+                  ErrorCodes.MEMBER_NOT_FOUND,
                   "member not found; the members are: " + String.join(", ", names))
               .with("member", name));
     }

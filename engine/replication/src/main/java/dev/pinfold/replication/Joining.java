@@ -2,6 +2,7 @@ package dev.pinfold.replication;
 
 import static dev.pinfold.replication.ReplicationErrors.waits;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -43,7 +44,7 @@ record Joining(Context context, Tenant tenant, AtomicLong received, Consumer<Str
     }
     if (context.home().holds() == Report.Holds.DATABASE || isOfAnother(leader)) {
       throw ReplicationErrors.conflict(
-          "member_has_data",
+          ErrorCodes.MEMBER_HAS_DATA,
           context.options().database()
               + " contains a database that does not belong to "
               + leader.name()
@@ -116,7 +117,7 @@ record Joining(Context context, Tenant tenant, AtomicLong received, Consumer<Str
     if (!options.address().equals(leader.charter().members().get(options.name()))) {
       String member = options.name() + "=" + options.address();
       throw ReplicationErrors.conflict(
-          ReplicationErrors.REMOVED,
+          ErrorCodes.MEMBER_REMOVED,
           member
               + " is not a member of the cluster; add it with `pinfold cluster add "
               + member
@@ -143,7 +144,7 @@ record Joining(Context context, Tenant tenant, AtomicLong received, Consumer<Str
             });
     if (withData.size() > 1) {
       throw ReplicationErrors.conflict(
-          "member_has_data",
+          ErrorCodes.MEMBER_HAS_DATA,
           String.join(" and ", withData)
               + " each have an existing database, but a cluster can be bootstrapped from only one: move the others elsewhere");
     }
@@ -179,7 +180,7 @@ record Joining(Context context, Tenant tenant, AtomicLong received, Consumer<Str
     if (!other.name().equals(name)
         || !other.charter().members().equals(context.options().members())) {
       throw ReplicationErrors.conflict(
-          "members_differ",
+          ErrorCodes.MEMBERS_DIFFER,
           "the member at "
               + address
               + " is "
@@ -229,7 +230,7 @@ record Joining(Context context, Tenant tenant, AtomicLong received, Consumer<Str
       copy.checkFiles(
           damage -> {
             throw ReplicationErrors.unavailable(
-                "checkpoint_damaged",
+                ErrorCodes.CHECKPOINT_DAMAGED,
                 "the checkpoint from " + source.name() + " is damaged: " + damage);
           });
     }

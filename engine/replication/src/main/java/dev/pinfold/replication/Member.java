@@ -1,5 +1,6 @@
 package dev.pinfold.replication;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.replication.link.ClusterPort;
@@ -114,7 +115,7 @@ public final class Member implements AutoCloseable {
   public void start() {
     if (home.recovery() != null) {
       throw ReplicationErrors.conflict(
-          "recovery_interrupted",
+          ErrorCodes.RECOVERY_INTERRUPTED,
           "the recovery of "
               + options.database()
               + " was interrupted: run `pinfold cluster recover` again to finish it");
@@ -125,7 +126,7 @@ public final class Member implements AutoCloseable {
       String address = self.position().charter().members().get(name);
       if (!name.equals(options.name()) || (address != null && !address.equals(options.address()))) {
         throw ReplicationErrors.conflict(
-            "member_renamed",
+            ErrorCodes.MEMBER_RENAMED,
             options.directory()
                 + " belongs to member "
                 + name

@@ -3,6 +3,7 @@ package dev.pinfold.replication;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.Replica;
 import dev.pinfold.documents.transaction.Engine;
@@ -93,7 +94,8 @@ final class MemberDirectory implements AutoCloseable {
     try {
       if (!tryLock()) {
         throw ReplicationErrors.conflict(
-            "directory_in_use", "another member is running in " + directory + ": stop it first");
+            ErrorCodes.DIRECTORY_IN_USE,
+            "another member is running in " + directory + ": stop it first");
       }
       membership = read();
       recovery = readRecovery(RECOVERING);
@@ -132,7 +134,7 @@ final class MemberDirectory implements AutoCloseable {
     Membership found = Wire.decode(json, Membership.class);
     if (found.version() > VERSION) {
       throw ReplicationErrors.conflict(
-          "format_newer",
+          ErrorCodes.FORMAT_NEWER,
           file
               + " has format "
               + found.version()

@@ -1,5 +1,6 @@
 package dev.pinfold.replication;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.Replica;
 import java.nio.file.Path;
@@ -68,7 +69,7 @@ public final class Readership extends Tenure {
     while (replica.last().number() < end) {
       if (hasEnded() || System.nanoTime() - start > TIMEOUT.toNanos()) {
         throw ReplicationErrors.unavailable(
-            "member_stale", "this member is lagging behind the leader");
+            ErrorCodes.MEMBER_STALE, "this member is lagging behind the leader");
       }
       LockSupport.parkNanos(LOOK.toNanos());
     }

@@ -1,19 +1,13 @@
 package dev.pinfold.replication;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.replication.log.Group;
 import java.io.IOException;
 
 /// The error codes of replication, and factories for its errors.
 final class ReplicationErrors {
-
-  static final String DIFFERS = "member_differs";
-  static final String REMOVED = "member_removed";
-  static final String WAITS = "member_waits";
-  static final String CONFLICT = "clusters_conflict";
-  static final String FULL = "disk_full";
 
   private ReplicationErrors() {}
 
@@ -26,12 +20,12 @@ final class ReplicationErrors {
   }
 
   static ProblemException waits(String what) {
-    return unavailable(WAITS, "waiting for " + what);
+    return unavailable(ErrorCodes.MEMBER_WAITS, "waiting for " + what);
   }
 
   static ProblemException notLeader() {
     return unavailable(
-        Group.NOT_LEADER,
+        ErrorCodes.NOT_LEADER,
         "this member is no longer the leader; a change that was in flight may or may not have been committed");
   }
 
@@ -49,12 +43,13 @@ final class ReplicationErrors {
       return new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              reason.contains("No space left") ? FULL : "storage_failed",
+              reason.contains("No space left") ? ErrorCodes.DISK_FULL : ErrorCodes.STORAGE_FAILED,
               reason),
           thrown);
     }
     Problem.Kind kind =
         cause instanceof InterruptedException ? Problem.Kind.CANCELLED : Problem.Kind.INTERNAL;
-    return new ProblemException(Problem.of(kind, "member_failed", cause.toString()), thrown);
+    return new ProblemException(
+        Problem.of(kind, ErrorCodes.MEMBER_FAILED, cause.toString()), thrown);
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.replication;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
 import dev.pinfold.documents.Replica;
@@ -74,7 +75,7 @@ final class RoleManager implements AutoCloseable {
       resign(own);
       if (own.hasStalled()) {
         throw ReplicationErrors.unavailable(
-            "member_stalled",
+            ErrorCodes.MEMBER_STALLED,
             "the leader stepped down because its writes stalled: its disk may be hanging");
       }
     } else if (own == null && group.leads()) {
@@ -124,7 +125,7 @@ final class RoleManager implements AutoCloseable {
     try {
       return tenant.begin(tenure);
     } catch (ProblemException e) {
-      if (tenure.hasEnded() || e.problem().code().equals(Group.NOT_LEADER)) {
+      if (tenure.hasEnded() || e.problem().code().equals(ErrorCodes.NOT_LEADER)) {
         return null;
       }
       throw e;

@@ -1,5 +1,6 @@
 package dev.pinfold.replication;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
@@ -202,15 +203,15 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
     }
     if (group.hasLostVote()) {
       throw ReplicationErrors.unavailable(
-          ReplicationErrors.FULL, "the member cannot store its Raft term: its disk may be full");
+          ErrorCodes.DISK_FULL, "the member cannot store its Raft term: its disk may be full");
     }
     if (!group.isRunning()) {
-      throw ReplicationErrors.unavailable("member_failed", "the Raft server has stopped");
+      throw ReplicationErrors.unavailable(ErrorCodes.MEMBER_FAILED, "the Raft server has stopped");
     }
     if (comparison.isOutvoted(context.poller().in(self.cluster()), group.voters().size())) {
       context.home().differs(true);
       throw ReplicationErrors.conflict(
-          ReplicationErrors.DIFFERS, "the member's database differs from the majority's");
+          ErrorCodes.MEMBER_DIFFERS, "the member's database differs from the majority's");
     }
     // Elections and failed admissions only interrupt the count: neither shows any progress.
     if (index != lastIndex || (leader != null && !behind)) {

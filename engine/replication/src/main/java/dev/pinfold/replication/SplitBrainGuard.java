@@ -1,5 +1,6 @@
 package dev.pinfold.replication;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.replication.link.Dialer;
 import dev.pinfold.replication.link.ForeignCallers;
@@ -180,7 +181,7 @@ final class SplitBrainGuard implements AutoCloseable {
 
   private ProblemException fence(String reason) {
     return ReplicationErrors.conflict(
-        ReplicationErrors.CONFLICT,
+        ErrorCodes.CLUSTERS_CONFLICT,
         "it has stopped serving to prevent a split brain: "
             + reason
             + ". To join that cluster, move this member's data directory aside and restart it"

@@ -1,12 +1,12 @@
 package dev.pinfold.replication;
 
 import dev.pinfold.base.Backoff;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
 import dev.pinfold.base.Threads;
 import dev.pinfold.documents.Replica;
-import dev.pinfold.replication.log.LogFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -28,7 +28,11 @@ final class Supervisor implements AutoCloseable {
 
   /// The error codes, other than corruption, that a checkpoint repairs.
   private static final Set<String> REPAIRED_BY_CHECKPOINT =
-      Set.of("member_behind", "journal_out_of_order", "journal_missing", ReplicationErrors.DIFFERS);
+      Set.of(
+          ErrorCodes.MEMBER_BEHIND,
+          ErrorCodes.JOURNAL_OUT_OF_ORDER,
+          ErrorCodes.JOURNAL_MISSING,
+          ErrorCodes.MEMBER_DIFFERS);
 
   /// The state of a member that is outside the Raft group, and the reason.
   record Absence(Report.State state, String reason) {}
@@ -108,17 +112,17 @@ final class Supervisor implements AutoCloseable {
 
   private void repair(Problem problem) throws IOException {
     MemberOptions options = context.options();
-    if (problem.code().equals(LogFiles.DAMAGED)
-        || problem.code().equals(ReplicationErrors.REMOVED)) {
+    if (problem.code().equals(ErrorCodes.MEMBER_LOG_DAMAGED)
+        || problem.code().equals(ErrorCodes.MEMBER_REMOVED)) {
       joining.rejoin(problem);
     } else if (problem.kind() == Problem.Kind.CORRUPT
         || REPAIRED_BY_CHECKPOINT.contains(problem.code())) {
       joining.replace(problem);
-    } else if (problem.code().equals(ReplicationErrors.FULL)) {
+    } else if (problem.code().equals(ErrorCodes.DISK_FULL)) {
       long room = ROOM + 2 * options.engine().engine().store().writeBufferBytes();
       if (options.directory().toFile().getUsableSpace() < room) {
         throw ReplicationErrors.unavailable(
-            ReplicationErrors.FULL,
+            ErrorCodes.DISK_FULL,
             "the disk is full; the member rejoins when " + (room >> 20) + " MiB are free");
       }
     }
@@ -182,12 +186,12 @@ final class Supervisor implements AutoCloseable {
     home.log().prepare(self.position(), self.foreign());
     if (home.differs() || home.holds() == Report.Holds.NOTHING) {
       throw ReplicationErrors.conflict(
-          ReplicationErrors.DIFFERS,
+          ErrorCodes.MEMBER_DIFFERS,
           "the member's database is missing or differs from the majority's");
     }
     if (home.holds() == Report.Holds.DATABASE && self.position().index() >= 0) {
       throw ReplicationErrors.conflict(
-          "member_has_data",
+          ErrorCodes.MEMBER_HAS_DATA,
           options.database()
               + " contains a database that replaced this member's own: move it elsewhere");
     }
@@ -195,7 +199,7 @@ final class Supervisor implements AutoCloseable {
     if (replica.last().number() < self.position().entry()) {
       replica.close();
       throw ReplicationErrors.conflict(
-          ReplicationErrors.DIFFERS,
+          ErrorCodes.MEMBER_DIFFERS,
           "the member's database is older than its last applied log position");
     }
     return replica;
@@ -214,8 +218,8 @@ final class Supervisor implements AutoCloseable {
     }
     Report.State state =
         switch (problem.code()) {
-          case ReplicationErrors.WAITS -> Report.State.JOINING;
-          case ReplicationErrors.REMOVED -> Report.State.REMOVED;
+          case ErrorCodes.MEMBER_WAITS -> Report.State.JOINING;
+          case ErrorCodes.MEMBER_REMOVED -> Report.State.REMOVED;
           default -> Report.State.OUT;
         };
     tell(state, problem.message());

@@ -1,5 +1,6 @@
 package dev.pinfold.replication;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -7,7 +8,6 @@ import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.Replica;
 import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.replication.log.JournalMachine;
-import dev.pinfold.replication.log.LogFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -45,7 +45,7 @@ public final class Survivor implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.NOT_FOUND,
-              "no_member",
+              ErrorCodes.NO_MEMBER,
               database + " is not the database of a cluster member"));
     }
     this.database = database;
@@ -118,7 +118,8 @@ public final class Survivor implements AutoCloseable {
               });
       return home.differs() ? "its database differed from that of the majority" : "";
     } catch (ProblemException e) {
-      if (!Set.of(LogFiles.DAMAGED, "journal_out_of_order").contains(e.problem().code())) {
+      if (!Set.of(ErrorCodes.MEMBER_LOG_DAMAGED, ErrorCodes.JOURNAL_OUT_OF_ORDER)
+          .contains(e.problem().code())) {
         throw e;
       }
       return e.problem().message();

@@ -1,5 +1,6 @@
 package dev.pinfold.shards;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -70,7 +71,7 @@ public final class Cluster implements AutoCloseable {
     return new ProblemException(
         Problem.of(
             Problem.Kind.UNAVAILABLE,
-            "cluster_unreachable",
+            ErrorCodes.CLUSTER_UNREACHABLE,
             "cannot fetch the shard map from any node: "
                 + nodes.stream()
                     .map(node -> node + ": " + found.failures().getOrDefault(node, unjoined))

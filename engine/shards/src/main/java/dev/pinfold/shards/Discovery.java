@@ -1,5 +1,6 @@
 package dev.pinfold.shards;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.map.ShardMap;
@@ -62,7 +63,7 @@ record Discovery(Map<String, ShardMap> maps, Map<String, String> failures) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "clusters_differ",
+              ErrorCodes.CLUSTERS_DIFFER,
               "the nodes belong to different clusters ("
                   + maps.entrySet().stream()
                       .map(node -> node.getKey() + " to " + node.getValue().header().cluster())

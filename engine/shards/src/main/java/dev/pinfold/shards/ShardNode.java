@@ -1,5 +1,6 @@
 package dev.pinfold.shards;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -176,7 +177,7 @@ public final class ShardNode implements AutoCloseable {
           throw new ProblemException(
               Problem.of(
                   Problem.Kind.CONFLICT,
-                  "node_renamed",
+                  ErrorCodes.NODE_RENAMED,
                   options.directory()
                       + " belongs to node "
                       + stored.node()
@@ -188,7 +189,7 @@ public final class ShardNode implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "storage_failed",
+              ErrorCodes.STORAGE_FAILED,
               SavedMap.file(options)
                   + " cannot be read (if other nodes of the cluster are running, move this file aside to fetch the shard map from them): "
                   + e.getMessage()),
@@ -304,7 +305,7 @@ public final class ShardNode implements AutoCloseable {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.CONFLICT,
-                "map_lost",
+                ErrorCodes.MAP_LOST,
                 "cannot bootstrap a new cluster: this node has replicas but no shard map; list a node of the existing cluster"));
       }
     } catch (IOException e) {

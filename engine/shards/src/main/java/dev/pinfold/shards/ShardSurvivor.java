@@ -1,6 +1,7 @@
 package dev.pinfold.shards;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -49,7 +50,9 @@ public final class ShardSurvivor {
       if (found == null) {
         throw new ProblemException(
             Problem.of(
-                Problem.Kind.NOT_FOUND, "no_member", options.directory() + " has no shard map"));
+                Problem.Kind.NOT_FOUND,
+                ErrorCodes.NO_MEMBER,
+                options.directory() + " has no shard map"));
       }
       this.saved = found;
       findReplicas();
@@ -105,7 +108,7 @@ public final class ShardSurvivor {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "recovery_interrupted",
+              ErrorCodes.RECOVERY_INTERRUPTED,
               "the recovery of "
                   + options.directory()
                   + " was interrupted: run `pinfold cluster recover` again to finish it"));

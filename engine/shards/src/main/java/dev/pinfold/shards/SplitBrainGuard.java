@@ -3,6 +3,7 @@ package dev.pinfold.shards;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.replication.link.ForeignCallers;
@@ -172,7 +173,7 @@ final class SplitBrainGuard {
   private Problem problem(String reason) {
     return Problem.of(
         Problem.Kind.CONFLICT,
-        "clusters_conflict",
+        ErrorCodes.CLUSTERS_CONFLICT,
         "this node has stopped serving to prevent a split brain: "
             + reason
             + ". To join that cluster, move this node's data aside and restart it empty. To keep"

@@ -1,5 +1,6 @@
 package dev.pinfold.pins;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,7 +23,7 @@ public interface Allocator {
     try {
       return allocate(demand.current(), demand.min(), demand.max(), demand.preferred());
     } catch (ProblemException e) {
-      if (demand.strict() || !e.problem().code().equals("not_enough_peers")) {
+      if (demand.strict() || !e.problem().code().equals(ErrorCodes.NOT_ENOUGH_PEERS)) {
         throw e;
       }
       return demand.current();

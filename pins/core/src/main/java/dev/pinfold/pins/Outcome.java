@@ -1,5 +1,6 @@
 package dev.pinfold.pins;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Pin;
@@ -45,7 +46,7 @@ public sealed interface Outcome {
           throw new ProblemException(
               Problem.of(
                       Problem.Kind.CONFLICT,
-                      "stale_acknowledgement",
+                      ErrorCodes.STALE_ACKNOWLEDGEMENT,
                       "the acknowledgement is for an assignment that has been superseded")
                   .with("now", now)
                   .with("epoch", epoch));

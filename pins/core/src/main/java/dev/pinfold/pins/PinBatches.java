@@ -1,5 +1,6 @@
 package dev.pinfold.pins;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
@@ -159,7 +160,7 @@ public final class PinBatches {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
-                  "pin_too_large",
+                  ErrorCodes.PIN_TOO_LARGE,
                   "the requests for one CID need more memory than is available; increase the heap,"
                       + " or remove some of the requests")
               .with("cid", pin.cid())

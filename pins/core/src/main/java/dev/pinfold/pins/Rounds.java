@@ -1,5 +1,6 @@
 package dev.pinfold.pins;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -123,7 +124,8 @@ public final class Rounds {
   public static void checkSize(int size, String what) {
     if (size > PinStore.BATCH_MAX) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.LIMIT, "batch_too_large", "the batch has too many " + what)
+          Problem.of(
+                  Problem.Kind.LIMIT, ErrorCodes.BATCH_TOO_LARGE, "the batch has too many " + what)
               .with("found", size)
               .with("allowed", PinStore.BATCH_MAX));
     }

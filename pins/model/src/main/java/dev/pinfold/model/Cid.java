@@ -1,5 +1,6 @@
 package dev.pinfold.model;
 
+import dev.pinfold.base.ErrorCodes;
 import java.util.Arrays;
 import java.util.HexFormat;
 
@@ -54,7 +55,7 @@ public final class Cid implements Comparable<Cid> {
     try {
       return read(text);
     } catch (Malformed e) {
-      throw e.problem("invalid_cid", "cid", text);
+      throw e.problem(ErrorCodes.INVALID_CID, "cid", text);
     }
   }
 
@@ -65,7 +66,7 @@ public final class Cid implements Comparable<Cid> {
     try {
       check(bytes);
     } catch (Malformed e) {
-      throw e.problem("invalid_cid", "cid", HexFormat.of().formatHex(bytes));
+      throw e.problem(ErrorCodes.INVALID_CID, "cid", HexFormat.of().formatHex(bytes));
     }
     return new Cid(bytes.clone());
   }
@@ -77,7 +78,7 @@ public final class Cid implements Comparable<Cid> {
     if (multihash.code() != Multihash.SHA2_256 || multihash.digestLength() != V0_DIGEST_BYTES) {
       throw new Malformed(
               "invalid hash for cidv0 " + multihash.code() + "-" + multihash.digestLength())
-          .problem("invalid_cid", "cid", multihash.toString());
+          .problem(ErrorCodes.INVALID_CID, "cid", multihash.toString());
     }
     return new Cid(multihash.encode());
   }

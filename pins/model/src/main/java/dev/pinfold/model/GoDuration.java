@@ -1,5 +1,6 @@
 package dev.pinfold.model;
 
+import dev.pinfold.base.ErrorCodes;
 import java.time.Duration;
 
 /// Parses durations in Go's format, such as `72h`, `1h15m30.5s`, `-1.5h` and `300ms`.
@@ -34,7 +35,7 @@ public final class GoDuration {
     try {
       return Duration.ofNanos(new GoDuration(text).nanos());
     } catch (Malformed e) {
-      throw e.problem("invalid_duration", "duration", text);
+      throw e.problem(ErrorCodes.INVALID_DURATION, "duration", text);
     }
   }
 

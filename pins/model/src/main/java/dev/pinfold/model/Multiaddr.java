@@ -1,5 +1,6 @@
 package dev.pinfold.model;
 
+import dev.pinfold.base.ErrorCodes;
 import org.jspecify.annotations.Nullable;
 
 /// A multiaddress, such as `/ip4/192.0.2.1/tcp/4001/p2p/12D3KooW…`.
@@ -30,7 +31,7 @@ public final class Multiaddr {
     try {
       return read(text);
     } catch (Malformed e) {
-      throw e.problem("invalid_multiaddr", "multiaddr", text);
+      throw e.problem(ErrorCodes.INVALID_MULTIADDR, "multiaddr", text);
     }
   }
 

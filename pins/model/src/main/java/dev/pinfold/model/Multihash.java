@@ -1,5 +1,6 @@
 package dev.pinfold.model;
 
+import dev.pinfold.base.ErrorCodes;
 import java.util.Arrays;
 import java.util.HexFormat;
 
@@ -39,7 +40,7 @@ public final class Multihash {
       }
       checkLength(code, digest.length);
     } catch (Malformed e) {
-      throw e.problem("invalid_multihash", "multihash", HexFormat.of().formatHex(digest));
+      throw e.problem(ErrorCodes.INVALID_MULTIHASH, "multihash", HexFormat.of().formatHex(digest));
     }
     return new Multihash(code, digest.clone());
   }
@@ -52,7 +53,7 @@ public final class Multihash {
     try {
       checkWhole(bytes);
     } catch (Malformed e) {
-      throw e.problem("invalid_multihash", "multihash", HexFormat.of().formatHex(bytes));
+      throw e.problem(ErrorCodes.INVALID_MULTIHASH, "multihash", HexFormat.of().formatHex(bytes));
     }
     return read(bytes, 0);
   }
@@ -68,7 +69,7 @@ public final class Multihash {
       }
       return decode(DigitBase.BASE58_BTC.decode(text, 0));
     } catch (Malformed e) {
-      throw e.problem("invalid_multihash", "multihash", text);
+      throw e.problem(ErrorCodes.INVALID_MULTIHASH, "multihash", text);
     }
   }
 

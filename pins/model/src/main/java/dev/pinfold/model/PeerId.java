@@ -1,5 +1,6 @@
 package dev.pinfold.model;
 
+import dev.pinfold.base.ErrorCodes;
 import java.util.Arrays;
 
 /// A libp2p peer ID, which is the multihash of the peer's public key.
@@ -27,7 +28,7 @@ public final class PeerId implements Comparable<PeerId> {
     try {
       return read(text);
     } catch (Malformed e) {
-      throw e.problem("invalid_peer_id", "peer_id", text);
+      throw e.problem(ErrorCodes.INVALID_PEER_ID, "peer_id", text);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.pinfold.model;
 
+import dev.pinfold.base.ErrorCodes;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -46,7 +47,7 @@ public final class Rfc3339 {
     try {
       return read(text);
     } catch (Malformed e) {
-      throw e.problem("invalid_time", "time", text);
+      throw e.problem(ErrorCodes.INVALID_TIME, "time", text);
     }
   }
 

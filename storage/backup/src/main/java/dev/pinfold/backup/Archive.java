@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.backup.targets.Target;
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -96,7 +97,7 @@ public final class Archive implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "backup_of_another_database",
+              ErrorCodes.BACKUP_OF_ANOTHER_DATABASE,
               location()
                   + " contains the backup of another database: restore that backup, or choose another location"));
     }
@@ -108,7 +109,7 @@ public final class Archive implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "backup_target_unsuitable",
+              ErrorCodes.BACKUP_TARGET_UNSUITABLE,
               location()
                   + " ignores If-None-Match, so it cannot prevent concurrent writers: use a store with conditional writes"));
     }
@@ -208,7 +209,7 @@ public final class Archive implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "backup_unreachable",
+              ErrorCodes.BACKUP_UNREACHABLE,
               "cannot access the backup at " + location() + ": " + Disk.reason(e)),
           e);
     }
@@ -222,7 +223,8 @@ public final class Archive implements AutoCloseable {
 
   static ProblemException damaged(String how) {
     return new ProblemException(
-        Problem.of(Problem.Kind.CORRUPT, "backup_damaged", "the backup is damaged: " + how));
+        Problem.of(
+            Problem.Kind.CORRUPT, ErrorCodes.BACKUP_DAMAGED, "the backup is damaged: " + how));
   }
 
   @Override

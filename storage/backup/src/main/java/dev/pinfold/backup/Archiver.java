@@ -1,5 +1,6 @@
 package dev.pinfold.backup;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.storage.Envelope;
@@ -166,7 +167,7 @@ public final class Archiver implements AutoCloseable {
   }
 
   private static void requireGap(ProblemException e) {
-    if (!Set.of("journal_gone", "journal_damaged").contains(e.problem().code())) {
+    if (!Set.of(ErrorCodes.JOURNAL_GONE, ErrorCodes.JOURNAL_DAMAGED).contains(e.problem().code())) {
       throw e;
     }
   }

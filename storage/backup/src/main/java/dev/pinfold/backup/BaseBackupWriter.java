@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.luben.zstd.Zstd;
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Throttle;
@@ -175,7 +176,7 @@ final class BaseBackupWriter {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CORRUPT,
-              "storage_corrupt",
+              ErrorCodes.STORAGE_CORRUPT,
               "the database is damaged: " + damage.getFirst()));
     }
     return end;

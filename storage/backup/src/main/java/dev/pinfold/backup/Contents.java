@@ -1,5 +1,6 @@
 package dev.pinfold.backup;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Collection;
@@ -134,7 +135,7 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
     return new ProblemException(
         Problem.of(
             Problem.Kind.INVALID,
-            "backup_newer",
+            ErrorCodes.BACKUP_NEWER,
             "a newer version of Pinfold wrote this backup: upgrade Pinfold to read it"));
   }
 

@@ -1,5 +1,6 @@
 package dev.pinfold.backup;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -170,7 +171,7 @@ public record DocumentBackup(LongConsumer progress) {
 
   private static ProblemException foreign(String why) {
     return new ProblemException(
-        Problem.of(Problem.Kind.CONFLICT, "backup_of_another_database", why));
+        Problem.of(Problem.Kind.CONFLICT, ErrorCodes.BACKUP_OF_ANOTHER_DATABASE, why));
   }
 
   /// Names a new backup after the current time, but always so that it sorts after all others,

@@ -1,5 +1,6 @@
 package dev.pinfold.backup;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.ChangeReader;
@@ -55,14 +56,14 @@ record DocumentCut(Database database, ReadView view, Contents contents, String f
 
   /// Returns whether an error is worth another attempt with a new view at once.
   static boolean isTransient(ProblemException e) {
-    return Set.of("catalog_changed", "view_lost").contains(e.problem().code());
+    return Set.of(ErrorCodes.CATALOG_CHANGED, ErrorCodes.VIEW_LOST).contains(e.problem().code());
   }
 
   static ProblemException catalogChanged() {
     return new ProblemException(
         Problem.of(
             Problem.Kind.BUSY,
-            "catalog_changed",
+            ErrorCodes.CATALOG_CHANGED,
             "collections or indexes were changed while the backup was reading them"));
   }
 
@@ -115,7 +116,7 @@ record DocumentCut(Database database, ReadView view, Contents contents, String f
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "shard_unavailable",
+              ErrorCodes.SHARD_UNAVAILABLE,
               "the change feed has stalled before its end"));
     }
     LockSupport.parkNanos(LOOK.toNanos());

@@ -2,6 +2,7 @@ package dev.pinfold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -49,7 +50,7 @@ public record Export(
       throw new ProblemException(
           Problem.of(
               Problem.Kind.NOT_FOUND,
-              "backup_missing",
+              ErrorCodes.BACKUP_MISSING,
               archive.location()
                   + (all.isEmpty()
                       ? " contains no backup of a keyspace"

@@ -1,6 +1,7 @@
 package dev.pinfold.backup;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -47,7 +48,7 @@ public final class ExportWriter {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "backup_of_another_database",
+              ErrorCodes.BACKUP_OF_ANOTHER_DATABASE,
               archive.location()
                   + " contains the backups of another keyspace or database: choose another"
                   + " location. A restored keyspace also needs a new one"));

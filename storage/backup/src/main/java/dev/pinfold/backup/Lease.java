@@ -2,6 +2,7 @@ package dev.pinfold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.time.Duration;
@@ -154,7 +155,7 @@ public final class Lease {
     return new ProblemException(
         Problem.of(
             Problem.Kind.BUSY,
-            "backup_in_use",
+            ErrorCodes.BACKUP_IN_USE,
             "another server is writing to "
                 + archive.location()
                 + " ("

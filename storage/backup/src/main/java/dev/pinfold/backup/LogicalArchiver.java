@@ -2,6 +2,7 @@ package dev.pinfold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -57,7 +58,7 @@ public final class LogicalArchiver implements AutoCloseable {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.BUSY,
-                "backup_in_use",
+                ErrorCodes.BACKUP_IN_USE,
                 "the journal in " + archive.location() + " was interrupted or has another writer"));
       }
     }
@@ -108,12 +109,12 @@ public final class LogicalArchiver implements AutoCloseable {
         now.journal.append(false);
         return;
       } catch (ProblemException e) {
-        boolean gap = e.problem().code().equals("changes_gone");
+        boolean gap = e.problem().code().equals(ErrorCodes.CHANGES_GONE);
         if (gap) {
           term = afterGap(now.journal.term() + 1, archive.timeline());
         }
         if (attempt == ATTEMPTS || !(gap || DocumentCut.isTransient(e))) {
-          unreadable = e.problem().code().equals("shard_unavailable");
+          unreadable = e.problem().code().equals(ErrorCodes.SHARD_UNAVAILABLE);
           throw e;
         }
       }

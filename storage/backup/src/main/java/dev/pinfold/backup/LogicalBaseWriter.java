@@ -1,5 +1,6 @@
 package dev.pinfold.backup;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DocumentCursor;
@@ -56,7 +57,8 @@ record LogicalBaseWriter(
         return step.get();
       } catch (ProblemException e) {
         if (attempt == ATTEMPTS
-            || !(DocumentCut.isTransient(e) || e.problem().code().equals("shard_unavailable"))) {
+            || !(DocumentCut.isTransient(e)
+                || e.problem().code().equals(ErrorCodes.SHARD_UNAVAILABLE))) {
           throw e;
         }
       }

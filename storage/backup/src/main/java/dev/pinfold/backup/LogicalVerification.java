@@ -3,6 +3,7 @@ package dev.pinfold.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.SipHash;
@@ -146,6 +147,8 @@ public record LogicalVerification(Restoration restoration, Path scratch) {
   private static ProblemException notReady(String why) {
     return new ProblemException(
         Problem.of(
-            Problem.Kind.CONFLICT, "backup_not_ready", "cannot verify the backup now: " + why));
+            Problem.Kind.CONFLICT,
+            ErrorCodes.BACKUP_NOT_READY,
+            "cannot verify the backup now: " + why));
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.backup;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.checkpoint.Retention;
@@ -169,7 +170,7 @@ public final class Pruning {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.BUSY,
-              "backup_held",
+              ErrorCodes.BACKUP_HELD,
               "cannot prune while a restore or base backup is in progress; if one was killed, its hold expires within 15 minutes"));
     }
     // Delete the newest segment first and chunks last, so that whatever is listed stays restorable.

@@ -2,6 +2,7 @@ package dev.pinfold.backup;
 
 import com.github.luben.zstd.Zstd;
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -118,7 +119,7 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
           throw new ProblemException(
               Problem.of(
                   Problem.Kind.CONFLICT,
-                  "directory_not_empty",
+                  ErrorCodes.DIRECTORY_NOT_EMPTY,
                   "cannot restore into "
                       + directory
                       + ", which is not empty: move it elsewhere, or choose another directory"));

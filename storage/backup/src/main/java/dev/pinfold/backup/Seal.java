@@ -2,6 +2,7 @@ package dev.pinfold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.nio.ByteBuffer;
@@ -86,7 +87,7 @@ final class Seal {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "backup_newer",
+                  ErrorCodes.BACKUP_NEWER,
                   "a newer version of Pinfold wrote this backup: upgrade Pinfold to read it")
               .with("format", object[0]));
     }
@@ -125,6 +126,6 @@ final class Seal {
   }
 
   private static ProblemException wrongKey(String message) {
-    return new ProblemException(Problem.of(Problem.Kind.INVALID, "backup_key", message));
+    return new ProblemException(Problem.of(Problem.Kind.INVALID, ErrorCodes.BACKUP_KEY, message));
   }
 }

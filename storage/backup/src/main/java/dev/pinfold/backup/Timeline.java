@@ -1,5 +1,6 @@
 package dev.pinfold.backup;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.time.Instant;
@@ -158,7 +159,7 @@ public final class Timeline {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.NOT_FOUND,
-              "backup_missing",
+              ErrorCodes.BACKUP_MISSING,
               all.isEmpty()
                   ? "there is no backup at " + location
                   : "the backup does not cover that time; it starts at " + all.getFirst().from()));
@@ -166,7 +167,7 @@ public final class Timeline {
     throw new ProblemException(
         Problem.of(
             Problem.Kind.CORRUPT,
-            "backup_incomplete",
+            ErrorCodes.BACKUP_INCOMPLETE,
             "the backup's journal has a gap before that time; the last restore point before the gap is "
                 + earlier.getLast().to()));
   }

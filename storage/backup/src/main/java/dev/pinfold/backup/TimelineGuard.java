@@ -1,5 +1,6 @@
 package dev.pinfold.backup;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.HexFormat;
@@ -61,7 +62,7 @@ public final class TimelineGuard {
     return new ProblemException(
         Problem.of(
             Problem.Kind.CONFLICT,
-            "backup_of_another_timeline",
+            ErrorCodes.BACKUP_OF_ANOTHER_TIMELINE,
             "another server is writing, or has written, a different copy of this database to "
                 + archive.location()
                 + ". If this server is a test copy, remove its backup.to. If it replaces the other"

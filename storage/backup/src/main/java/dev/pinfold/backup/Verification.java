@@ -3,6 +3,7 @@ package dev.pinfold.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -106,7 +107,7 @@ public record Verification(Restoration restoration, Path scratch) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CORRUPT,
-              "backup_inconsistent",
+              ErrorCodes.BACKUP_INCONSISTENT,
               "the restored database failed its consistency check: "
                   + report.findings().getFirst()));
     }
@@ -120,7 +121,7 @@ public record Verification(Restoration restoration, Path scratch) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.LIMIT,
-              "backup_no_room",
+              ErrorCodes.BACKUP_NO_ROOM,
               "a test restore needs "
                   + (bytes >> 20)
                   + " MiB in "

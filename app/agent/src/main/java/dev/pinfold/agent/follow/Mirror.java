@@ -1,5 +1,6 @@
 package dev.pinfold.agent.follow;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.http.Deadline;
 import dev.pinfold.content.kubo.DaemonProblem;
@@ -154,7 +155,8 @@ public final class Mirror {
       tally.finished(pin, daemon.pin(pin.cid(), pin.recursive()));
       retries.remove(pin.cid());
     } catch (ProblemException e) {
-      if (!Set.of(DaemonProblem.FAILED, DaemonProblem.TIMEOUT).contains(e.problem().code())) {
+      if (!Set.of(ErrorCodes.DAEMON_FAILED, ErrorCodes.DAEMON_TIMEOUT)
+          .contains(e.problem().code())) {
         // The daemon is at fault, and would fail every other pin too.
         throw e;
       }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.TlsFailure;
@@ -93,7 +94,7 @@ public final class RemotePinset implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "pinset_unavailable",
+              ErrorCodes.PINSET_UNAVAILABLE,
               "cannot download the pinset at " + url + ": " + reason(e)),
           e);
     }
@@ -124,7 +125,9 @@ public final class RemotePinset implements AutoCloseable {
           case 404 ->
               throw new ProblemException(
                   Problem.of(
-                      Problem.Kind.NOT_FOUND, "not_published", "no pinset is published at " + url));
+                      Problem.Kind.NOT_FOUND,
+                      ErrorCodes.NOT_PUBLISHED,
+                      "no pinset is published at " + url));
           default -> {
             if (response.status() == 304 && version != null) {
               return;
@@ -196,7 +199,7 @@ public final class RemotePinset implements AutoCloseable {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.LIMIT,
-                "pinset_too_large",
+                ErrorCodes.PINSET_TOO_LARGE,
                 "the pinset does not fit into the Java heap; follow fewer tags, or raise -Xmx in"
                     + " PINFOLD_JAVA_OPTS"));
       }

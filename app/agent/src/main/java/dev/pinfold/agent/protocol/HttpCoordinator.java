@@ -2,6 +2,7 @@ package dev.pinfold.agent.protocol;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PathSegment;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
@@ -274,21 +275,26 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
       return reader.read(answer);
     } catch (SocketTimeoutException e) {
       throw problem(
-          request, Kind.UNAVAILABLE, "server_timeout", "The server did not respond in time.", e);
+          request,
+          Kind.UNAVAILABLE,
+          ErrorCodes.SERVER_TIMEOUT,
+          "The server did not respond in time.",
+          e);
     } catch (InterruptedIOException e) {
-      throw problem(request, Kind.CANCELLED, "server_call_cancelled", "The call was cancelled.", e);
+      throw problem(
+          request, Kind.CANCELLED, ErrorCodes.SERVER_CALL_CANCELLED, "The call was cancelled.", e);
     } catch (JsonLines.BadAnswerException e) {
       throw problem(
           request,
           Kind.UNAVAILABLE,
-          "server_answer_invalid",
+          ErrorCodes.SERVER_ANSWER_INVALID,
           "The server sent an invalid response.",
           e);
     } catch (IOException e) {
       throw problem(
           request,
           Kind.UNAVAILABLE,
-          "server_unreachable",
+          ErrorCodes.SERVER_UNREACHABLE,
           "The connection to the server failed.",
           e);
     }
@@ -309,7 +315,7 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
     Problem problem =
         Problem.of(
                 kind,
-                never ? "server_refused" : "server_failed",
+                never ? ErrorCodes.SERVER_REFUSED : ErrorCodes.SERVER_FAILED,
                 never ? "The server rejected the request." : "The server returned an error.")
             .with("request", request.method() + " " + request.target().split("\\?", -1)[0])
             .with("status", status)

@@ -5,6 +5,7 @@ import dev.pinfold.agent.protocol.Digests;
 import dev.pinfold.agent.protocol.Drift;
 import dev.pinfold.agent.protocol.Placement;
 import dev.pinfold.agent.session.AgentOptions;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
@@ -204,7 +205,7 @@ public final class Verification {
       daemon.pinLs(kind, consumer);
     } catch (ProblemException e) {
       truncated = true;
-      if (!DaemonProblem.is(e, DaemonProblem.FAILED)) {
+      if (!DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED)) {
         throw e;
       }
       LOG.log(Level.WARNING, "the daemon's pin list ended with an error: " + DaemonProblem.text(e));

@@ -7,6 +7,7 @@ import dev.pinfold.agent.session.DaemonMonitor;
 import dev.pinfold.agent.session.ServerOutageLog;
 import dev.pinfold.agent.session.Signal;
 import dev.pinfold.base.Backoff;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.LogText;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.kubo.DaemonProblem;
@@ -174,7 +175,7 @@ public final class Verifier {
       LOG.log(Level.ERROR, "internal error during verification", failure);
     } else if (problem.problem().code().startsWith("server_")) {
       server.failed(ServerOutageLog.Call.VERIFICATION, problem);
-    } else if (DaemonProblem.is(problem, DaemonProblem.UNREACHABLE)) {
+    } else if (DaemonProblem.is(problem, ErrorCodes.DAEMON_UNREACHABLE)) {
       watch.lost(problem);
     } else {
       LOG.log(Level.WARNING, "verification failed and will be retried: " + LogText.line(problem));

@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.auth.Principal;
@@ -26,7 +27,7 @@ record SessionResource(Sessions sessions) {
     if (token == null || SessionCookie.read(exchange::headers) != null) {
       throw Failure.of(
               400,
-              "token_needed",
+              ErrorCodes.TOKEN_NEEDED,
               "Starting a session requires a bearer token and no existing session.")
           .raise();
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.http.cluster;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Query;
 import dev.pinfold.http.error.Failure;
 import java.net.URLEncoder;
@@ -109,6 +110,6 @@ record AddOptions(
   }
 
   private static RuntimeException invalid(String name) {
-    return Failure.of(400, "invalid_parameter", "parameter " + name + " invalid").raise();
+    return Failure.of(400, ErrorCodes.INVALID_PARAMETER, "parameter " + name + " invalid").raise();
   }
 }

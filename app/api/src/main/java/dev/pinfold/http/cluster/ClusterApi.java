@@ -13,6 +13,7 @@ import static dev.pinfold.http.limit.BodyLimit.NONE;
 import static dev.pinfold.http.limit.BodyLimit.STREAM;
 import static dev.pinfold.http.limit.BodyLimit.kib;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.ApiDescription;
@@ -224,7 +225,7 @@ public final class ClusterApi {
       } catch (ProblemException e) {
         throw Failure.of(
                 400,
-                "invalid_path",
+                ErrorCodes.INVALID_PATH,
                 "error parsing path: invalid path \""
                     + path
                     + "\": invalid cid: "
@@ -236,7 +237,7 @@ public final class ClusterApi {
     if (known == null) {
       throw Failure.of(
               501,
-              "no_ipfs_daemon",
+              ErrorCodes.NO_IPFS_DAEMON,
               "cannot resolve " + path + ": no IPFS daemon is configured (set ipfs.add-api)")
           .raise();
     }
@@ -299,7 +300,7 @@ public final class ClusterApi {
       }
     }
     if (types.isEmpty()) {
-      throw Failure.of(400, "invalid_filter", "invalid filter value").raise();
+      throw Failure.of(400, ErrorCodes.INVALID_FILTER, "invalid filter value").raise();
     }
     return types;
   }
@@ -308,7 +309,8 @@ public final class ClusterApi {
     Pin pin = store.cachedPin(cid(exchange));
     if (pin == null || pin.isReleased()) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.NOT_FOUND, "not_pinned", "pin is not part of the pinset"));
+          Problem.of(
+              Problem.Kind.NOT_FOUND, ErrorCodes.NOT_PINNED, "pin is not part of the pinset"));
     }
     exchange.mayBeKept(ReadCache.ofPin(pin.cid()));
     exchange.json(ClusterJson.pin(pin));
@@ -335,7 +337,7 @@ public final class ClusterApi {
     }
     Set<TrackerStatus> wanted = TrackerStatus.filter(exchange.query().first("filter", ""));
     if (wanted == null) {
-      throw Failure.of(400, "invalid_filter", "invalid filter value").raise();
+      throw Failure.of(400, ErrorCodes.INVALID_FILTER, "invalid filter value").raise();
     }
     ExtensionFilter labels = PinOptions.filter(exchange.query());
     PinInfo info = new PinInfo(peers, wanted, local.selected(exchange), clock.instant());

@@ -1,5 +1,6 @@
 package dev.pinfold.http.cluster;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
@@ -29,15 +30,15 @@ final class ClusterFailures {
     Problem problem = e.problem();
     return switch (problem.code()) {
       // IPFS Cluster detects these after its API layer and reports them as server errors.
-      case "expired_already",
-          "invalid_replication",
-          "pinned_recursively",
-          "not_enough_peers",
-          "other_pin_type",
-          "part_of_sharded_pin",
-          "sharded_pin_not_updatable" ->
+      case ErrorCodes.EXPIRED_ALREADY,
+          ErrorCodes.INVALID_REPLICATION,
+          ErrorCodes.PINNED_RECURSIVELY,
+          ErrorCodes.NOT_ENOUGH_PEERS,
+          ErrorCodes.OTHER_PIN_TYPE,
+          ErrorCodes.PART_OF_SHARDED_PIN,
+          ErrorCodes.SHARDED_PIN_NOT_UPDATABLE ->
           Failure.of(500, problem.code(), problem.message()).raise();
-      case "not_pinned" -> Failure.of(404, problem.code(), problem.message()).raise();
+      case ErrorCodes.NOT_PINNED -> Failure.of(404, problem.code(), problem.message()).raise();
       default -> e;
     };
   }
@@ -48,7 +49,9 @@ final class ClusterFailures {
       return Cid.parse(text);
     } catch (ProblemException e) {
       throw Failure.of(
-              400, "invalid_cid", "error decoding Cid: invalid cid: " + e.problem().message())
+              400,
+              ErrorCodes.INVALID_CID,
+              "error decoding Cid: invalid cid: " + e.problem().message())
           .raise();
     }
   }
@@ -59,7 +62,8 @@ final class ClusterFailures {
     try {
       return PeerId.parse(text).toString();
     } catch (ProblemException e) {
-      throw Failure.of(400, "invalid_peer_id", "error decoding Peer ID: " + e.problem().message())
+      throw Failure.of(
+              400, ErrorCodes.INVALID_PEER_ID, "error decoding Peer ID: " + e.problem().message())
           .raise();
     }
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.http.cluster;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.WhenEmpty;
@@ -140,19 +141,19 @@ final class ClusterPeers {
       JsonValue body = Json.parse(exchange.bytes());
       text = body instanceof JsonValue.JsonObject object ? object.required("peer_id").asText() : "";
     } catch (ProblemException e) {
-      throw Failure.of(400, "invalid_body", "error decoding request body").raise();
+      throw Failure.of(400, ErrorCodes.INVALID_BODY, "error decoding request body").raise();
     }
     String id;
     try {
       id = PeerId.parse(text).toString();
     } catch (ProblemException e) {
-      throw Failure.of(400, "invalid_peer_id", "error decoding peer_id").raise();
+      throw Failure.of(400, ErrorCodes.INVALID_PEER_ID, "error decoding peer_id").raise();
     }
     Peer peer = peers.find(id);
     if (peer == null) {
       throw Failure.of(
               500,
-              "peers_join_by_themselves",
+              ErrorCodes.PEERS_JOIN_BY_THEMSELVES,
               "peers register automatically: start \"pinfold agent\" next to the IPFS daemon of "
                   + id)
           .raise();
@@ -163,7 +164,7 @@ final class ClusterPeers {
   void remove(Exchange exchange) {
     String id = ClusterFailures.peer(exchange);
     if (peers.find(id) == null) {
-      throw Failure.of(404, "peer_not_found", "peer not found: " + id).raise();
+      throw Failure.of(404, ErrorCodes.PEER_NOT_FOUND, "peer not found: " + id).raise();
     }
     peers.remove(id);
     sweeps.removed(id);

@@ -1,6 +1,7 @@
 package dev.pinfold.http.cluster;
 
 import dev.pinfold.base.Backoff;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.error.Failure;
@@ -65,7 +66,7 @@ public final class Collecting {
     if (known == null) {
       throw Failure.of(
               501,
-              "no_ipfs_daemon",
+              ErrorCodes.NO_IPFS_DAEMON,
               "cannot collect garbage: no IPFS daemon is configured (set ipfs.add-api)")
           .raise();
     }
@@ -109,7 +110,9 @@ public final class Collecting {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "interrupted", "The request was interrupted."), e);
+          Problem.of(
+              Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The request was interrupted."),
+          e);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.pinfold.http.cluster;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.error.Failure;
@@ -48,7 +49,7 @@ final class LocalPeer {
     if (peer == null && configured != null) {
       throw Failure.of(
               503,
-              "local_peer_unknown",
+              ErrorCodes.LOCAL_PEER_UNKNOWN,
               "no peer has the ID or name "
                   + configured
                   + ": start its agent, or correct ipfs.local-peer")

@@ -1,5 +1,6 @@
 package dev.pinfold.http.cluster;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Query;
 import dev.pinfold.http.error.Failure;
@@ -94,7 +95,7 @@ final class PinOptions {
     } catch (NumberFormatException _) {
       // Reported below, like a negative size.
     }
-    throw bad("invalid_parameter", "parameter shard_size is invalid");
+    throw bad(ErrorCodes.INVALID_PARAMETER, "parameter shard_size is invalid");
   }
 
   private List<String> userAllocations() {
@@ -119,7 +120,7 @@ final class PinOptions {
         Instant time = Rfc3339.parse(at);
         return time.equals(Rfc3339.ZERO) ? null : time;
       } catch (ProblemException e) {
-        throw bad("invalid_time", "expire-at cannot be parsed: " + e.problem().message());
+        throw bad(ErrorCodes.INVALID_TIME, "expire-at cannot be parsed: " + e.problem().message());
       }
     }
     if (in.isEmpty()) {
@@ -129,10 +130,11 @@ final class PinOptions {
     try {
       duration = GoDuration.parse(in);
     } catch (ProblemException e) {
-      throw bad("invalid_duration", "expire-in cannot be parsed: " + e.problem().message());
+      throw bad(
+          ErrorCodes.INVALID_DURATION, "expire-in cannot be parsed: " + e.problem().message());
     }
     if (duration.compareTo(EXPIRE_IN_MIN) < 0) {
-      throw bad("invalid_duration", "expire-in duration too short");
+      throw bad(ErrorCodes.INVALID_DURATION, "expire-in duration too short");
     }
     return clock.instant().plus(duration);
   }
@@ -146,7 +148,7 @@ final class PinOptions {
       return Cid.parse(text);
     } catch (ProblemException e) {
       throw bad(
-          "invalid_cid",
+          ErrorCodes.INVALID_CID,
           "error decoding update option parameter: invalid cid: " + e.problem().message());
     }
   }
@@ -161,10 +163,11 @@ final class PinOptions {
       try {
         address = Multiaddr.parse(part);
       } catch (ProblemException e) {
-        throw bad("invalid_multiaddr", "error decoding multiaddress: " + e.problem().message());
+        throw bad(
+            ErrorCodes.INVALID_MULTIADDR, "error decoding multiaddress: " + e.problem().message());
       }
       if (!address.hasPeerId()) {
-        throw bad("invalid_multiaddr", "multiaddress does not contain peer ID: " + part);
+        throw bad(ErrorCodes.INVALID_MULTIADDR, "multiaddress does not contain peer ID: " + part);
       }
       origins.add(address.toString());
     }
@@ -182,7 +185,7 @@ final class PinOptions {
     public List<String> repeated(String name, int max) {
       List<String> values = query.all(name).stream().distinct().toList();
       if (values.size() > max) {
-        throw bad("invalid_parameter", "too many " + name + " parameters");
+        throw bad(ErrorCodes.INVALID_PARAMETER, "too many " + name + " parameters");
       }
       return values;
     }
@@ -199,7 +202,7 @@ final class PinOptions {
   }
 
   private static RuntimeException invalid(String name) {
-    return bad("invalid_parameter", "parameter " + name + " invalid");
+    return bad(ErrorCodes.INVALID_PARAMETER, "parameter " + name + " invalid");
   }
 
   private static RuntimeException bad(String code, String message) {

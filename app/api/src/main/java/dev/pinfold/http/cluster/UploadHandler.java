@@ -1,8 +1,8 @@
 package dev.pinfold.http.cluster;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.car.CarScanner;
-import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboContent;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.WhenEmpty;
@@ -169,7 +169,7 @@ public final class UploadHandler {
     if (uploads == null) {
       throw Failure.of(
               501,
-              "no_ipfs_daemon",
+              ErrorCodes.NO_IPFS_DAEMON,
               "cannot add content because no IPFS daemon is configured: set ipfs.add-api, or add"
                   + " the content to a daemon yourself and pin its CID")
           .raise();
@@ -182,7 +182,7 @@ public final class UploadHandler {
     if (!contentType(exchange).startsWith("multipart/")) {
       throw Failure.of(
               400,
-              "not_multipart",
+              ErrorCodes.NOT_MULTIPART,
               "error creating multipart reader: request Content-Type isn't multipart/form-data")
           .raise();
     }
@@ -263,7 +263,7 @@ public final class UploadHandler {
               });
     } catch (ProblemException e) {
       // The daemon sends its error message after all other lines.
-      if (e.problem().code().equals(DaemonProblem.FAILED) && !options.reencoded()) {
+      if (e.problem().code().equals(ErrorCodes.DAEMON_FAILED) && !options.reencoded()) {
         upload.allRootsKnown();
       }
       throw e;
@@ -297,12 +297,12 @@ public final class UploadHandler {
                 }
               });
     } catch (ProblemException e) {
-      if (!e.problem().code().equals(DaemonProblem.NO_SUCH_COMMAND)) {
+      if (!e.problem().code().equals(ErrorCodes.DAEMON_LACKS_COMMAND)) {
         throw e;
       }
       throw Failure.of(
               501,
-              "car_not_supported",
+              ErrorCodes.CAR_NOT_SUPPORTED,
               "the IPFS daemon does not support CAR files: import them on another daemon with"
                   + " \"ipfs dag import\", and pin their roots")
           .raise();
@@ -310,7 +310,7 @@ public final class UploadHandler {
     if (!errors.isEmpty()) {
       throw Failure.of(
               KuboContent.isDaemonFault(errors.getFirst()) ? 503 : 400,
-              DaemonProblem.FAILED,
+              ErrorCodes.DAEMON_FAILED,
               "cannot pin a root of the CAR file: " + errors.getFirst())
           .raise();
     }
@@ -319,7 +319,8 @@ public final class UploadHandler {
     List<Cid> roots =
         Stream.concat(fileNames.keySet().stream(), pinned.stream()).distinct().toList();
     if (roots.isEmpty()) {
-      throw Failure.of(400, "no_roots", "the CAR file has no root, so there is nothing to pin")
+      throw Failure.of(
+              400, ErrorCodes.NO_ROOTS, "the CAR file has no root, so there is nothing to pin")
           .raise();
     }
     checkRootCount(roots.size(), PinStore.BATCH_MAX);
@@ -336,7 +337,7 @@ public final class UploadHandler {
     if (count > max) {
       throw Failure.of(
               400,
-              "too_many_roots",
+              ErrorCodes.TOO_MANY_ROOTS,
               "an upload can have at most "
                   + max
                   + " roots: split it, or put the files into a directory (wrap-with-directory)")

@@ -1,5 +1,6 @@
 package dev.pinfold.http.cluster;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
@@ -198,7 +199,7 @@ public final class Uploads implements AutoCloseable {
     private static boolean isRejection(Problem problem) {
       return switch (problem.kind()) {
         case INVALID, NOT_FOUND, CONFLICT, LIMIT -> true;
-        case UNAVAILABLE -> problem.code().equals("not_enough_peers");
+        case UNAVAILABLE -> problem.code().equals(ErrorCodes.NOT_ENOUGH_PEERS);
         case BUSY, CORRUPT, CANCELLED, INTERNAL -> false;
       };
     }

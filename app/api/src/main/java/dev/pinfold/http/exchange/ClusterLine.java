@@ -1,5 +1,6 @@
 package dev.pinfold.http.exchange;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.fields.ExtensionFields;
@@ -65,7 +66,7 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
     Cid cid = cid(pin, "cid");
     if (cid == null) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "missing_json_member", "The pin has no CID.")
+          Problem.of(Problem.Kind.INVALID, ErrorCodes.MISSING_JSON_MEMBER, "The pin has no CID.")
               .with("place", "$.cid"));
     }
     List<String> allocations =
@@ -196,7 +197,7 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_replication",
+                  ErrorCodes.INVALID_REPLICATION,
                   "The replication factors are inconsistent.")
               .with("replication_factor_min", min)
               .with("replication_factor_max", max)
@@ -210,7 +211,7 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_replication",
+                  ErrorCodes.INVALID_REPLICATION,
                   "A replication factor is out of range.")
               .with("field", field)
               .with("found", factor)
@@ -221,7 +222,10 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
   private static List<String> peers(String field, List<String> ids) {
     if (ids.size() > ALLOCATIONS_MAX) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_allocations", "The pin lists too many peers.")
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  ErrorCodes.INVALID_ALLOCATIONS,
+                  "The pin lists too many peers.")
               .with("field", field)
               .with("found", ids.size())
               .with("allowed", ALLOCATIONS_MAX));
@@ -293,7 +297,7 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "invalid_json_member",
+                ErrorCodes.INVALID_JSON_MEMBER,
                 "A field of the pin has an invalid value.")
             .with("place", value.place())
             .with("allowed", allowed));

@@ -1,5 +1,6 @@
 package dev.pinfold.http.exchange;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.exchange.Listed.Change;
@@ -66,13 +67,14 @@ record ListedJson(ClusterLine cluster) {
     Imported either = after == null ? before : after;
     if (either == null) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "missing_json_member", "The entry has no CID."));
+          Problem.of(
+              Problem.Kind.INVALID, ErrorCodes.MISSING_JSON_MEMBER, "The entry has no CID."));
     }
     if (before != null && !before.cid().equals(either.cid())) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_change",
+                  ErrorCodes.INVALID_CHANGE,
                   "The before and after pins of the change have different CIDs.")
               .with("before", before.cid())
               .with("after", either.cid()));
@@ -115,7 +117,8 @@ record ListedJson(ClusterLine cluster) {
     }
     if (cid.isEmpty()) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "missing_json_member", "The entry has no CID."));
+          Problem.of(
+              Problem.Kind.INVALID, ErrorCodes.MISSING_JSON_MEMBER, "The entry has no CID."));
     }
     return Cid.parse(cid.endsWith("/") ? cid.substring(0, cid.length() - 1) : cid);
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.http.exchange;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.service.Peer;
@@ -15,7 +16,7 @@ public final class PeerIdRule {
   public static String check(String field, String id) {
     if (!Peer.isId(id)) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_peer", "Invalid peer ID.")
+          Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_PEER, "Invalid peer ID.")
               .with("field", field)
               .with("found", id.length() > 200 ? id.substring(0, 200) + "..." : id)
               .with("allowed", Peer.IDS));

@@ -1,5 +1,6 @@
 package dev.pinfold.http.exchange;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -34,9 +35,9 @@ public final class PinLists implements AutoCloseable {
   /// Replacements for parser messages that refer to HTTP requests.
   private static final Map<String, String> MESSAGES =
       Map.of(
-          "malformed_json", "The entry is not well-formed JSON.",
-          "unexpected_json_value", "A value has the wrong type.",
-          "missing_json_member", "The entry has no CID.");
+          ErrorCodes.MALFORMED_JSON, "The entry is not well-formed JSON.",
+          ErrorCodes.UNEXPECTED_JSON_VALUE, "A value has the wrong type.",
+          ErrorCodes.MISSING_JSON_MEMBER, "The entry has no CID.");
 
   /// The maximum size of one pin.
   public static final int PIN_BYTES_MAX = 1 << 20;
@@ -159,7 +160,7 @@ public final class PinLists implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "no_columns",
+                  ErrorCodes.NO_COLUMNS,
                   "A name column was specified, but the input is not a table.")
               .with("found", wish.form().words()));
     }
@@ -186,7 +187,7 @@ public final class PinLists implements AutoCloseable {
     try {
       document = text.next();
     } catch (ProblemException e) {
-      if (!e.problem().code().equals(JsonDocuments.TOO_LONG)) {
+      if (!e.problem().code().equals(ErrorCodes.JSON_DOCUMENT_TOO_LONG)) {
         throw e;
       }
       text.settleTable(ready);
@@ -239,7 +240,7 @@ public final class PinLists implements AutoCloseable {
   /// Returns an invalid entry, with a message that refers to the file and not to a request.
   static Unusable unusable(long line, String cid, Problem problem) {
     String message = MESSAGES.getOrDefault(problem.code(), problem.message());
-    if (problem.code().equals("invalid_cid")) {
+    if (problem.code().equals(ErrorCodes.INVALID_CID)) {
       message = "Invalid CID: " + message;
     }
     return new Unusable(

@@ -1,5 +1,6 @@
 package dev.pinfold.http.exchange;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -101,7 +102,7 @@ public final class PinStreams {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.BUSY,
-                  "too_many_streams",
+                  ErrorCodes.TOO_MANY_STREAMS,
                   "Too many full listings of the pinset are running. Retry when one has"
                       + " finished.")
               .with("allowed", max));
@@ -129,7 +130,8 @@ public final class PinStreams {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "interrupted", "The stream was interrupted."), e);
+          Problem.of(Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The stream was interrupted."),
+          e);
     } finally {
       readers.forEach(Thread::interrupt);
       readers.forEach(Threads::join);

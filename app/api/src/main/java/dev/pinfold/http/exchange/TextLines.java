@@ -1,5 +1,6 @@
 package dev.pinfold.http.exchange;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.files.JsonDocuments;
@@ -181,7 +182,7 @@ final class TextLines {
       Problem problem =
           Problem.of(
               Problem.Kind.INVALID,
-              "not_utf8",
+              ErrorCodes.NOT_UTF8,
               "The line is not valid UTF-8. Save the file as UTF-8 (in a spreadsheet, as"
                   + " \"CSV UTF-8\").");
       to.add(PinLists.unusable(document.line(), "", problem));
@@ -207,7 +208,7 @@ final class TextLines {
       return;
     }
     if (amongJson) {
-      to.add(unusable(row, Problem.of(Problem.Kind.INVALID, "malformed_json", "")));
+      to.add(unusable(row, Problem.of(Problem.Kind.INVALID, ErrorCodes.MALFORMED_JSON, "")));
       return;
     }
     above.add(row);
@@ -416,7 +417,7 @@ final class TextLines {
         row,
         Problem.of(
             Problem.Kind.INVALID,
-            "unknown_line_format",
+            ErrorCodes.UNKNOWN_LINE_FORMAT,
             "The line is not a CID, a CID and a name, a table row, or the output of a known command."));
   }
 
@@ -529,7 +530,8 @@ final class TextLines {
       return Integer.parseInt(wanted) - 1;
     }
     throw new ProblemException(
-        Problem.of(Problem.Kind.INVALID, "unknown_column", "Column not found in the table.")
+        Problem.of(
+                Problem.Kind.INVALID, ErrorCodes.UNKNOWN_COLUMN, "Column not found in the table.")
             .with("column", wanted)
             .with(
                 "columns",

@@ -1,5 +1,6 @@
 package dev.pinfold.http.idempotency;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.error.FailureException;
@@ -36,7 +37,7 @@ public final class IdempotencyKey {
     String text = values.getFirst();
     boolean visible = text.chars().allMatch(c -> c > ' ' && c < 0x7F);
     if (values.size() > 1 || text.isEmpty() || text.length() > CHARS_MAX || !visible) {
-      throw Failure.of(400, "invalid_idempotency_key", "The idempotency key is not valid.")
+      throw Failure.of(400, ErrorCodes.INVALID_IDEMPOTENCY_KEY, "The idempotency key is not valid.")
           .with("header", HEADER)
           .with("allowed", "one key of 1 to " + CHARS_MAX + " visible ASCII characters")
           .raise();

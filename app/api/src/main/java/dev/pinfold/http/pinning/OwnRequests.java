@@ -1,5 +1,6 @@
 package dev.pinfold.http.pinning;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
@@ -126,7 +127,7 @@ final class OwnRequests {
       Outcome outcome = outcomes.get(i);
       boolean gone =
           outcome instanceof Outcome.Refused(Problem problem)
-              && problem.code().equals("not_pinned");
+              && problem.code().equals(ErrorCodes.NOT_PINNED);
       told.add(
           gone
               ? new Outcome.Refused(

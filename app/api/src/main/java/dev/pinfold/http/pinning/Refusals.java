@@ -1,5 +1,6 @@
 package dev.pinfold.http.pinning;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Handler;
@@ -15,9 +16,6 @@ final class Refusals {
 
   /// Error format of this API.
   static final ErrorShape SHAPE = ErrorShape.pinningService();
-
-  private static final String QUOTA_EXCEEDED = "quota_exceeded";
-  private static final String OWNER_SUSPENDED = "owner_suspended";
 
   private static final int SHOWN_CHARS_MAX = 100;
 
@@ -36,7 +34,8 @@ final class Refusals {
   }
 
   private static boolean hasOwnWords(Problem problem) {
-    return problem.code().equals(QUOTA_EXCEEDED) || problem.code().equals(OWNER_SUSPENDED);
+    return problem.code().equals(ErrorCodes.QUOTA_EXCEEDED)
+        || problem.code().equals(ErrorCodes.OWNER_SUSPENDED);
   }
 
   /// Maps a problem to this API's failure.
@@ -46,16 +45,17 @@ final class Refusals {
     }
     return switch (problem.code()) {
       // The specification's reason for an exceeded quota.
-      case QUOTA_EXCEEDED ->
+      case ErrorCodes.QUOTA_EXCEEDED ->
           new Failure(409, "insufficient_funds", problem.message(), problem.details(), List.of());
-      case OWNER_SUSPENDED -> Failure.of(problem, 403);
+      case ErrorCodes.OWNER_SUSPENDED -> Failure.of(problem, 403);
       default -> Failure.of(problem, SHAPE.status(problem.kind()));
     };
   }
 
   /// An invalid parameter or header.
   static Failure parameter(String name, String found, String allowed) {
-    return Failure.of(400, "invalid_parameter", "A request parameter has an invalid value.")
+    return Failure.of(
+            400, ErrorCodes.INVALID_PARAMETER, "A request parameter has an invalid value.")
         .with("parameter", name)
         .with("found", shown(found))
         .with("allowed", allowed);
@@ -64,7 +64,10 @@ final class Refusals {
   /// An invalid value in a document.
   static ProblemException value(JsonValue value, String found, String allowed) {
     return new ProblemException(
-        Problem.of(Problem.Kind.INVALID, "invalid_value", "A JSON field has an invalid value.")
+        Problem.of(
+                Problem.Kind.INVALID,
+                ErrorCodes.INVALID_VALUE,
+                "A JSON field has an invalid value.")
             .with("place", shown(value.place()))
             .with("found", shown(found))
             .with("allowed", allowed));
@@ -73,19 +76,24 @@ final class Refusals {
   /// The request does not exist or belongs to another owner. The two cases look the same.
   static ProblemException unknownRequest(String id) {
     return new ProblemException(
-        Problem.of(Problem.Kind.NOT_FOUND, "request_not_found", "Pin request not found.")
+        Problem.of(Problem.Kind.NOT_FOUND, ErrorCodes.REQUEST_NOT_FOUND, "Pin request not found.")
             .with("requestid", shown(id)));
   }
 
   /// The caller is authenticated, but its owner does not exist.
   static FailureException noOwner(String name) {
-    return Failure.of(403, "owner_unknown", "Owner not found.").with("owner", name).raise();
+    return Failure.of(403, ErrorCodes.OWNER_UNKNOWN, "Owner not found.")
+        .with("owner", name)
+        .raise();
   }
 
   /// The owner has no request on a CID.
   static ProblemException unpinnedCid(Cid cid) {
     return new ProblemException(
-        Problem.of(Problem.Kind.NOT_FOUND, "cid_not_pinned", "No pin request exists for this CID.")
+        Problem.of(
+                Problem.Kind.NOT_FOUND,
+                ErrorCodes.CID_NOT_PINNED,
+                "No pin request exists for this CID.")
             .with("cid", shown(cid.toString())));
   }
 

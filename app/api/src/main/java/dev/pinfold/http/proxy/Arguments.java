@@ -1,5 +1,6 @@
 package dev.pinfold.http.proxy;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Query;
 import dev.pinfold.http.error.Failure;
@@ -96,6 +97,6 @@ final class Arguments {
   }
 
   static RuntimeException invalid(String message) {
-    return Failure.of(400, "invalid_argument", message).raise();
+    return Failure.of(400, ErrorCodes.INVALID_ARGUMENT, message).raise();
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.http.proxy;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Handler;
 import dev.pinfold.http.ItemSink;
@@ -189,6 +190,6 @@ final class ContentCommands {
   }
 
   private static RuntimeException failed(String said) {
-    return Failure.of(500, "daemon_failed", said).raise();
+    return Failure.of(500, ErrorCodes.DAEMON_FAILED, said).raise();
   }
 }

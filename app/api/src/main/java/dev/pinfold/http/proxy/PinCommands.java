@@ -2,6 +2,7 @@ package dev.pinfold.http.proxy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
@@ -129,7 +130,7 @@ final class PinCommands {
 
   private static void translated(Outcome outcome, String notPinned) {
     if (outcome instanceof Outcome.Refused(Problem problem)
-        && problem.code().equals("not_pinned")) {
+        && problem.code().equals(ErrorCodes.NOT_PINNED)) {
       throw Failure.of(500, problem.code(), notPinned).raise();
     }
     outcome.orThrow();
@@ -162,7 +163,9 @@ final class PinCommands {
         return Cid.parse(root);
       } catch (ProblemException e) {
         throw Failure.of(
-                500, "invalid_path", "invalid path \"" + path + "\": " + e.problem().message())
+                500,
+                ErrorCodes.INVALID_PATH,
+                "invalid path \"" + path + "\": " + e.problem().message())
             .raise();
       }
     }
@@ -200,7 +203,7 @@ final class PinCommands {
         default ->
             throw Failure.of(
                     500,
-                    "invalid_type",
+                    ErrorCodes.INVALID_TYPE,
                     "invalid type '"
                         + type
                         + "', must be one of {direct, indirect, recursive, all}")
@@ -262,7 +265,7 @@ final class PinCommands {
     for (String path : paths) {
       Pin pin = store.pin(cid(path));
       if (pin == null || !listed.has(pin)) {
-        throw Failure.of(500, "not_pinned", "path '" + path + "' is not pinned").raise();
+        throw Failure.of(500, ErrorCodes.NOT_PINNED, "path '" + path + "' is not pinned").raise();
       }
       pins.add(pin);
     }

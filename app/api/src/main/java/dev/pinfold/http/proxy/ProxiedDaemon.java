@@ -1,5 +1,6 @@
 package dev.pinfold.http.proxy;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.http.Deadline;
@@ -49,7 +50,10 @@ public final class ProxiedDaemon implements AutoCloseable {
       return new Answer(http.send(request, Deadline.whileWanted(POLL_INTERVAL, wanted)));
     } catch (IllegalArgumentException e) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_target", "The URI of the request is malformed.")
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  ErrorCodes.INVALID_TARGET,
+                  "The URI of the request is malformed.")
               .with("target", request.target()),
           e);
     } catch (IOException e) {

@@ -2,6 +2,7 @@ package dev.pinfold.http.proxy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.ItemSink;
 import dev.pinfold.http.WhenEmpty;
@@ -61,7 +62,8 @@ final class RepoCommands {
     for (int length = answer.read(part); length >= 0; length = answer.read(part)) {
       body.write(part, 0, length);
       if (body.size() > ANSWER_BYTES_MAX) {
-        throw Failure.of(500, "daemon_failed", "the IPFS daemon's response is too long").raise();
+        throw Failure.of(500, ErrorCodes.DAEMON_FAILED, "the IPFS daemon's response is too long")
+            .raise();
       }
     }
     return body.toByteArray();
@@ -169,7 +171,7 @@ final class RepoCommands {
       if (!failed.isEmpty()) {
         throw Failure.of(
                 500,
-                "collection_failed",
+                ErrorCodes.COLLECTION_FAILED,
                 errors ? "encountered errors during gc run" : String.join("; ", failed))
             .raise();
       }

@@ -1,5 +1,6 @@
 package dev.pinfold.http.published;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.json.Json;
@@ -31,7 +32,7 @@ public record Publications(Registry registry) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_publication",
+              ErrorCodes.INVALID_PUBLICATION,
               "a pinset's name must consist of 1 to 64 letters, digits, '.', '_' or '-', and begin"
                   + " with a letter or digit"));
     }
@@ -40,7 +41,7 @@ public record Publications(Registry registry) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
-                  "too_many_publications",
+                  ErrorCodes.TOO_MANY_PUBLICATIONS,
                   "the maximum number of pinsets are published; remove one first")
               .with("allowed", COUNT_MAX));
     }
@@ -59,7 +60,9 @@ public record Publications(Registry registry) {
   static ProblemException notPublished() {
     return new ProblemException(
         Problem.of(
-            Problem.Kind.NOT_FOUND, "not_published", "no pinset is published under this name"));
+            Problem.Kind.NOT_FOUND,
+            ErrorCodes.NOT_PUBLISHED,
+            "no pinset is published under this name"));
   }
 
   private static byte[] encode(Publication publication) {

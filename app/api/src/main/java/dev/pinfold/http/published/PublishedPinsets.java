@@ -1,5 +1,6 @@
 package dev.pinfold.http.published;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.pins.PinStore;
@@ -45,7 +46,7 @@ public final class PublishedPinsets implements AutoCloseable {
       listing = null;
     }
     if (listing == null) {
-      throw Failure.of(503, "listing_not_ready", "The pinset's listing is being prepared.")
+      throw Failure.of(503, ErrorCodes.LISTING_NOT_READY, "The pinset's listing is being prepared.")
           .header("Retry-After", "5")
           .raise();
     }
@@ -65,7 +66,9 @@ public final class PublishedPinsets implements AutoCloseable {
     byte[] page = cache(exchange.path("name")).page(exchange.path("page"));
     if (page == null) {
       throw Failure.of(
-              404, "page_gone", "The page is not in the current listing; read the index again.")
+              404,
+              ErrorCodes.PAGE_GONE,
+              "The page is not in the current listing; read the index again.")
           .raise();
     }
     exchange.setHeader("Cache-Control", "public, max-age=3600, immutable");
@@ -74,7 +77,7 @@ public final class PublishedPinsets implements AutoCloseable {
 
   private synchronized ListingCache cache(String name) {
     if (closed) {
-      throw Failure.of(503, "listing_not_ready", "The server is shutting down.").raise();
+      throw Failure.of(503, ErrorCodes.LISTING_NOT_READY, "The server is shutting down.").raise();
     }
     if (System.nanoTime() - readNanos >= DEFINITIONS_AGE.toNanos()) {
       readDefinitions();

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.files.PlainInput;
 import dev.pinfold.http.exchange.ClusterLine.Overrides;
 import dev.pinfold.http.exchange.Listed.LeftOut;
 import dev.pinfold.http.exchange.Listed.Reason;
@@ -190,7 +190,7 @@ class PinListsTest {
   void saysWhatToDoWithWhatItCannotUnpack() throws IOException {
     byte[] bzip2 = {'B', 'Z', 'h', '9', 0, 0, 0, 0, 0};
     ProblemException unknown = assertThrows(ProblemException.class, () -> read(bzip2, null));
-    assertEquals(PlainInput.COMPRESSED, unknown.problem().code());
+    assertEquals(ErrorCodes.UNKNOWN_COMPRESSION, unknown.problem().code());
     assertEquals("bzip2 -dc FILE | pinfold import -", unknown.problem().details().get("next"));
     byte[] several = zip((HOLIDAY + "\n").getBytes(StandardCharsets.UTF_8), "a", "b");
     byte[] workbook = zip(new byte[1], "[Content_Types].xml", "xl/workbook.xml");

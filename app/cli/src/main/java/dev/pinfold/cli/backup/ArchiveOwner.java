@@ -2,6 +2,7 @@ package dev.pinfold.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.backup.Archive;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
@@ -35,7 +36,7 @@ final class ArchiveOwner {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "backup_of_another_database",
+                  ErrorCodes.BACKUP_OF_ANOTHER_DATABASE,
                   archive.location()
                       + " contains the backup of database "
                       + archived

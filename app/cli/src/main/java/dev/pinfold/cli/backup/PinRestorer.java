@@ -3,6 +3,7 @@ package dev.pinfold.cli.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
@@ -103,7 +104,7 @@ final class PinRestorer {
     List<PinRequest> lacking = new ArrayList<>();
     for (int i = 0; i < batch.size(); i++) {
       for (PinRequest request : batch.get(i).requests()) {
-        if (!statuses.get(i).path("status").asText().equals("not_pinned")) {
+        if (!statuses.get(i).path("status").asText().equals(ErrorCodes.NOT_PINNED)) {
           row(owner, request, "still there");
         } else if (request.spec().type() != PinType.DATA) {
           refuse(owner, request, "a part of a sharded pin can only be restored by an import");
@@ -144,7 +145,7 @@ final class PinRestorer {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "answer_cut_off",
+              ErrorCodes.ANSWER_CUT_OFF,
               "the server's response was incomplete: run the command again"));
     }
     return answers;

@@ -6,6 +6,7 @@ import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Restoration;
 import dev.pinfold.backup.Verification;
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
@@ -358,7 +359,7 @@ public final class RestoreCommand implements Callable<Integer> {
     Path path = Path.of(file);
     if (!file.equals(Input.STANDARD) && (Files.isDirectory(path) || Files.notExists(path))) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.NOT_FOUND, "file_not_found", "file not found: " + file)
+          Problem.of(Problem.Kind.NOT_FOUND, ErrorCodes.FILE_NOT_FOUND, "file not found: " + file)
               .with(
                   NextStep.DETAIL,
                   "use --from for a backup location and --data for a new data directory"));

@@ -7,6 +7,7 @@ import dev.pinfold.backup.LogicalVerification;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Verification;
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
@@ -145,7 +146,7 @@ final class VerifyCommand implements Callable<Integer> {
     JsonNode failure = status.at("/backup/alerts/verification");
     if (!failure.isMissingNode()) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.CORRUPT, "verification_failed", failure.asText()));
+          Problem.of(Problem.Kind.CORRUPT, ErrorCodes.VERIFICATION_FAILED, failure.asText()));
     }
     tell(
         Checked.of(status.path("backup")),

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.client;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.TlsFailure;
@@ -59,7 +60,7 @@ final class ConnectionErrors {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.UNAVAILABLE,
-                "server_unreachable",
+                ErrorCodes.SERVER_UNREACHABLE,
                 "cannot reach the server at " + base + ": " + why)
             .with(NextStep.DETAIL, next),
         e);

@@ -2,6 +2,7 @@ package dev.pinfold.cli.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Json;
@@ -47,9 +48,9 @@ final class ErrorResponses {
     }
     String message = "the server returned HTTP " + status;
     if (json == null) {
-      return refused(status, "refused", message);
+      return refused(status, ErrorCodes.REFUSED, message);
     }
-    String code = json.path("code").isTextual() ? json.path("code").asText() : "refused";
+    String code = json.path("code").isTextual() ? json.path("code").asText() : ErrorCodes.REFUSED;
     ProblemException refused =
         refused(status, code, json.path("message").asText(json.path("title").asText(message)));
     Problem problem = refused.problem();
@@ -87,7 +88,7 @@ final class ErrorResponses {
   private boolean isStranger(int status, JsonNode json) {
     boolean unknownRoute =
         status == 404
-            && (json.path("code").asText().equals("not_found")
+            && (json.path("code").asText().equals(ErrorCodes.NOT_FOUND)
                 || json.path("message").asText().equals("not found"));
     // Each API has its own error format.
     boolean isOwnForm =
@@ -104,14 +105,16 @@ final class ErrorResponses {
     String meant = access.api().words();
     if (access.api().title().equals(who)) {
       return Problem.of(
-              Problem.Kind.NOT_FOUND, "other_version", "the server does not support this request")
+              Problem.Kind.NOT_FOUND,
+              ErrorCodes.OTHER_VERSION,
+              "the server does not support this request")
           .with(
               NextStep.DETAIL,
               "the server and this program have different versions; see pinfold version");
     }
     return Problem.of(
             Problem.Kind.INVALID,
-            "other_api",
+            ErrorCodes.OTHER_API,
             access.base()
                 + " is "
                 + (who == null ? "not " + meant : "\"" + who + "\", not " + meant))

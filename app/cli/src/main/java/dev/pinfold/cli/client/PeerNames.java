@@ -1,6 +1,7 @@
 package dev.pinfold.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.NextStep;
@@ -80,7 +81,7 @@ public record PeerNames(Map<String, String> names) {
     throw new ProblemException(
         Problem.of(
                 found.isEmpty() ? Problem.Kind.NOT_FOUND : Problem.Kind.INVALID,
-                found.isEmpty() ? "peer_not_found" : "peer_ambiguous",
+                found.isEmpty() ? ErrorCodes.PEER_NOT_FOUND : ErrorCodes.PEER_AMBIGUOUS,
                 message)
             .with(NextStep.DETAIL, "list peer names and IDs with pinfold peer ls -o wide"));
   }

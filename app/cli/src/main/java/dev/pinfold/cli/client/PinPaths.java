@@ -1,5 +1,6 @@
 package dev.pinfold.cli.client;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.Collection;
@@ -22,7 +23,7 @@ public final class PinPaths {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.INVALID,
-                "invalid_cid",
+                ErrorCodes.INVALID_CID,
                 "invalid IPFS path " + cidOrPath + ": it has a . or .. segment"));
       }
       if (!segment.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.client;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.List;
@@ -48,7 +49,7 @@ final class ServerChoice {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.CONFLICT,
-                "clusters_differ",
+                ErrorCodes.CLUSTERS_DIFFER,
                 "%s and %s belong to different clusters (%s and %s): list the members of only one"
                     .formatted(chosen.base(), others.get(i).base(), own, id)));
       }

@@ -1,6 +1,7 @@
 package dev.pinfold.cli.client;
 
 import dev.pinfold.base.ClosestName;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.PemContext;
@@ -207,7 +208,10 @@ public final class ServerOptions {
     if (known == null && name != null) {
       String meant = ClosestName.of(name, all.keySet());
       throw new ProblemException(
-          Problem.of(Problem.Kind.NOT_FOUND, "profile_not_found", "profile not found: " + name)
+          Problem.of(
+                  Problem.Kind.NOT_FOUND,
+                  ErrorCodes.PROFILE_NOT_FOUND,
+                  "profile not found: " + name)
               .with("file", file.toString())
               .with(
                   NextStep.DETAIL,

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.client;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.TlsFailure;
@@ -51,7 +52,7 @@ public final class WaitCommand implements Callable<Integer> {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.UNAVAILABLE,
-                    "server_not_ready",
+                    ErrorCodes.SERVER_NOT_READY,
                     "the server is not ready after "
                         + timeoutSeconds
                         + " seconds: "

@@ -2,6 +2,7 @@ package dev.pinfold.cli.cluster;
 
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.DocumentBackup;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.backup.ClusterRestore;
@@ -157,7 +158,7 @@ final class ContentCommands {
       } catch (ProblemException e) {
         throw advising(
             e,
-            "backup_of_another_database",
+            ErrorCodes.BACKUP_OF_ANOTHER_DATABASE,
             "if this cluster has lost its data, run pinfold cluster restore first; once it replaces"
                 + " the other cluster, add --take-over once; otherwise choose another location");
       }
@@ -234,7 +235,7 @@ final class ContentCommands {
           throw new ProblemException(
               Problem.of(
                   Problem.Kind.NOT_FOUND,
-                  "moment_not_found",
+                  ErrorCodes.MOMENT_NOT_FOUND,
                   archive.location()
                       + (moments.isEmpty()
                           ? " has no document backup"
@@ -250,7 +251,7 @@ final class ContentCommands {
           int before = moments.indexOf(chosen) - 1;
           throw advising(
               e,
-              "backup_damaged",
+              ErrorCodes.BACKUP_DAMAGED,
               "replace the object from a copy of the backup and run the command again; otherwise "
                   + (before < 0
                       ? ""

@@ -2,6 +2,7 @@ package dev.pinfold.cli.cluster;
 
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Timeline;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
@@ -75,7 +76,7 @@ final class RecoverCommand implements Callable<Integer> {
             : recover(documents);
     if (!recovered) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.CONFLICT, "not_confirmed", "nothing was changed")
+          Problem.of(Problem.Kind.CONFLICT, ErrorCodes.NOT_CONFIRMED, "nothing was changed")
               .with(
                   NextStep.DETAIL,
                   "if the other members are permanently lost, run the command again with --yes"));
@@ -193,7 +194,7 @@ final class RecoverCommand implements Callable<Integer> {
     }
     if (backup.objection() != null && !ignoreBackup) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.CONFLICT, "not_confirmed", "nothing was changed")
+          Problem.of(Problem.Kind.CONFLICT, ErrorCodes.NOT_CONFIRMED, "nothing was changed")
               .with(
                   NextStep.DETAIL,
                   backup.objection()
@@ -205,7 +206,7 @@ final class RecoverCommand implements Callable<Integer> {
     MemberAddress other = MemberAddress.of(name + "=" + address);
     if (other.answers()) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.CONFLICT, "member_runs", other + " is still running")
+          Problem.of(Problem.Kind.CONFLICT, ErrorCodes.MEMBER_RUNS, other + " is still running")
               .with(
                   NextStep.DETAIL,
                   "stop all members first; if a majority can run, no recovery is needed"));

@@ -1,6 +1,7 @@
 package dev.pinfold.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.ServerOptions;
@@ -38,7 +39,7 @@ final class StatusCommand implements Callable<Integer> {
     try {
       return ask(admin);
     } catch (ProblemException e) {
-      if (!e.problem().code().equals("not_replicated")) {
+      if (!e.problem().code().equals(ErrorCodes.NOT_REPLICATED)) {
         throw e;
       }
       return null;
@@ -51,13 +52,13 @@ final class StatusCommand implements Callable<Integer> {
     try {
       return print(ask(admin), common.output());
     } catch (ProblemException notMember) {
-      if (!notMember.problem().code().equals("not_replicated")) {
+      if (!notMember.problem().code().equals(ErrorCodes.NOT_REPLICATED)) {
         throw notMember;
       }
       try {
         return ShardsCommand.print(admin, true, common.output());
       } catch (ProblemException e) {
-        throw e.problem().code().equals("no_shards") ? notMember : e;
+        throw e.problem().code().equals(ErrorCodes.NO_SHARDS) ? notMember : e;
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.command;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.net.URI;
@@ -61,7 +62,7 @@ public record Address(URI uri, @Nullable String credentials) {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "invalid_host",
+                ErrorCodes.INVALID_HOST,
                 "invalid API address " + address + (why.isEmpty() ? "" : ": " + why))
             .with("address", address)
             .with(

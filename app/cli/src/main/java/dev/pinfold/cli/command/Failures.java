@@ -1,6 +1,7 @@
 package dev.pinfold.cli.command;
 
 import dev.pinfold.base.ClosestName;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -94,7 +95,7 @@ public final class Failures
                   : "unknown command ";
       message = kind + given + (similar == null ? "" : "; did you mean " + similar + "?");
     }
-    return Problem.of(Problem.Kind.INVALID, "usage", message);
+    return Problem.of(Problem.Kind.INVALID, ErrorCodes.USAGE, message);
   }
 
   /// The option or command that was probably meant.
@@ -107,7 +108,7 @@ public final class Failures
   /// Reports a failure and returns its exit code.
   public ExitCode tell(Throwable e, PrintWriter err) {
     Problem problem = problem(e);
-    if (problem.code().equals(StandardOutput.CLOSED)) {
+    if (problem.code().equals(ErrorCodes.OUTPUT_CLOSED)) {
       return ExitCode.OUTPUT_CLOSED;
     }
     say(problem, e, err);
@@ -203,9 +204,10 @@ public final class Failures
       case FileSystemException failed when failed.getFile() != null ->
           file(failed.getFile(), failed);
       case IOException failed ->
-          Problem.of(Problem.Kind.UNAVAILABLE, "io_failed", String.valueOf(failed.getMessage()));
+          Problem.of(
+              Problem.Kind.UNAVAILABLE, ErrorCodes.IO_FAILED, String.valueOf(failed.getMessage()));
       case InterruptedException _ -> Interruption.problem("interrupted");
-      default -> Problem.of(Problem.Kind.INTERNAL, "internal", e.toString());
+      default -> Problem.of(Problem.Kind.INTERNAL, ErrorCodes.INTERNAL, e.toString());
     };
   }
 
@@ -214,11 +216,14 @@ public final class Failures
     Problem problem =
         switch (e) {
           case NoSuchFileException _ ->
-              Problem.of(Problem.Kind.NOT_FOUND, "file_not_found", "file not found: " + name);
+              Problem.of(
+                  Problem.Kind.NOT_FOUND, ErrorCodes.FILE_NOT_FOUND, "file not found: " + name);
           case AccessDeniedException _ ->
-              Problem.of(Problem.Kind.UNAVAILABLE, "file_denied", "permission denied: " + name);
+              Problem.of(
+                  Problem.Kind.UNAVAILABLE, ErrorCodes.FILE_DENIED, "permission denied: " + name);
           case FileAlreadyExistsException _ ->
-              Problem.of(Problem.Kind.CONFLICT, "file_exists", "file already exists: " + name);
+              Problem.of(
+                  Problem.Kind.CONFLICT, ErrorCodes.FILE_EXISTS, "file already exists: " + name);
           case FileSystemException failed when failed.getReason() != null ->
               failed(name, failed.getReason());
           default -> failed(name, String.valueOf(e.getMessage()));
@@ -228,6 +233,8 @@ public final class Failures
 
   private static Problem failed(String name, String reason) {
     return Problem.of(
-        Problem.Kind.UNAVAILABLE, "file_failed", "cannot access file " + name + ": " + reason);
+        Problem.Kind.UNAVAILABLE,
+        ErrorCodes.FILE_FAILED,
+        "cannot access file " + name + ": " + reason);
   }
 }

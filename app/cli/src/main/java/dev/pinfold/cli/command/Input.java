@@ -1,5 +1,6 @@
 package dev.pinfold.cli.command;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.files.PlainInput;
@@ -79,7 +80,7 @@ public final class Input extends InputStream {
         broken
             ? Problem.of(
                     Problem.Kind.INVALID,
-                    "invalid_gzip",
+                    ErrorCodes.INVALID_GZIP,
                     "the compressed data in "
                         + name
                         + " is truncated or corrupt: "

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.command;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.time.Duration;
@@ -91,7 +92,7 @@ public final class Interruption implements AutoCloseable {
   ///
   /// @param message describes the progress made so far
   public static Problem problem(String message) {
-    return Problem.of(Problem.Kind.CANCELLED, "interrupted", message);
+    return Problem.of(Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, message);
   }
 
   /// Sleeps for the given time or until shutdown is requested.

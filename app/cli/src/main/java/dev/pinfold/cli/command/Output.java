@@ -1,5 +1,6 @@
 package dev.pinfold.cli.command;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.PrintWriter;
@@ -133,7 +134,10 @@ public final class Output {
       checked.check();
     } else if (failed) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.UNAVAILABLE, "output_failed", "cannot write to standard output"));
+          Problem.of(
+              Problem.Kind.UNAVAILABLE,
+              ErrorCodes.OUTPUT_FAILED,
+              "cannot write to standard output"));
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.command;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -15,11 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// Not thread-safe.
 public final class StandardOutput extends PrintWriter {
 
-  /// The reader closed the pipe, as `head` does. No message is printed for this code.
-  static final String CLOSED = "output_closed";
-
-  private static final String FAILED = "output_failed";
-
   private final Sink sink;
 
   public StandardOutput(OutputStream out) {
@@ -33,7 +29,7 @@ public final class StandardOutput extends PrintWriter {
 
   /// Throws if an earlier write failed. Flush first, because buffered output may still fail.
   ///
-  /// @throws ProblemException `output_failed`, or [#CLOSED]
+  /// @throws ProblemException `output_failed`, or `output_closed`
   public void check() {
     IOException failure = sink.failure;
     if (failure == null) {
@@ -42,7 +38,7 @@ public final class StandardOutput extends PrintWriter {
     throw new ProblemException(
         Problem.of(
             Problem.Kind.UNAVAILABLE,
-            isBrokenPipe(failure) ? CLOSED : FAILED,
+            isBrokenPipe(failure) ? ErrorCodes.OUTPUT_CLOSED : ErrorCodes.OUTPUT_FAILED,
             "cannot write to standard output: " + failure.getMessage()),
         failure);
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.command;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -43,7 +44,9 @@ public final class TokenFile {
       if (text.isEmpty() || text.chars().anyMatch(wrong)) {
         throw new ProblemException(
             Problem.of(
-                    Problem.Kind.INVALID, "invalid_token_file", "the file must contain " + wanted)
+                    Problem.Kind.INVALID,
+                    ErrorCodes.INVALID_TOKEN_FILE,
+                    "the file must contain " + wanted)
                 .with("file", file.toString()));
       }
       return text;
@@ -51,7 +54,7 @@ public final class TokenFile {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.NOT_FOUND,
-                  "file_not_found",
+                  ErrorCodes.FILE_NOT_FOUND,
                   "cannot read the token or credentials file")
               .with("file", file.toString()),
           e);

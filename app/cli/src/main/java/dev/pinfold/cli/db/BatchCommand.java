@@ -1,5 +1,6 @@
 package dev.pinfold.cli.db;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.ExitCode;
@@ -63,7 +64,7 @@ final class BatchCommand extends DatabaseAction {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.LIMIT,
-              "batch_too_large",
+              ErrorCodes.BATCH_TOO_LARGE,
               "the batch exceeds the limit of " + BYTES_MAX + " bytes for one transaction"));
     }
     int number = 0;
@@ -108,7 +109,8 @@ final class BatchCommand extends DatabaseAction {
   }
 
   private static ProblemException invalid(String message) {
-    return new ProblemException(Problem.of(Problem.Kind.INVALID, "invalid_batch", message));
+    return new ProblemException(
+        Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_BATCH, message));
   }
 
   private static ProblemException inLine(int number, ProblemException e) {

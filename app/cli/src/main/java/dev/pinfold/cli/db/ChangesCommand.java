@@ -1,5 +1,6 @@
 package dev.pinfold.cli.db;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
@@ -62,7 +63,7 @@ final class ChangesCommand extends DatabaseAction {
       try {
         super.call();
       } catch (ProblemException e) {
-        if (!e.problem().code().equals("directory_in_use")) {
+        if (!e.problem().code().equals(ErrorCodes.DIRECTORY_IN_USE)) {
           throw e;
         }
       }

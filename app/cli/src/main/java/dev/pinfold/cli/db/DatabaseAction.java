@@ -1,6 +1,7 @@
 package dev.pinfold.cli.db;
 
 import dev.pinfold.base.ClosestName;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
@@ -92,7 +93,8 @@ abstract class DatabaseAction implements Callable<Integer> {
       try {
         return Database.open(directory(), options);
       } catch (ProblemException e) {
-        if (!e.problem().code().equals("directory_in_use") || System.nanoTime() >= deadline) {
+        if (!e.problem().code().equals(ErrorCodes.DIRECTORY_IN_USE)
+            || System.nanoTime() >= deadline) {
           throw e;
         }
       }
@@ -111,7 +113,9 @@ abstract class DatabaseAction implements Callable<Integer> {
     if (!names.contains(name)) {
       Problem problem =
           Problem.of(
-                  Problem.Kind.NOT_FOUND, "collection_not_found", "collection not found: " + name)
+                  Problem.Kind.NOT_FOUND,
+                  ErrorCodes.COLLECTION_NOT_FOUND,
+                  "collection not found: " + name)
               .with("collection", name);
       throw new ProblemException(
           suggesting(

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.db;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +21,11 @@ abstract class DocumentAction extends DatabaseAction {
         path == null
             ? Problem.of(
                 Problem.Kind.NOT_FOUND,
-                "document_not_found",
+                ErrorCodes.DOCUMENT_NOT_FOUND,
                 "collection " + collection + " has no document \"" + id + "\"")
             : Problem.of(
                     Problem.Kind.NOT_FOUND,
-                    "path_not_found",
+                    ErrorCodes.PATH_NOT_FOUND,
                     "path "
                         + path
                         + " not found in document \""

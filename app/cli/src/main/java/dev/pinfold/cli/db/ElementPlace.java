@@ -1,5 +1,6 @@
 package dev.pinfold.cli.db;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.value.Path;
@@ -34,7 +35,7 @@ record ElementPlace(Path array, int position) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_path",
+                  ErrorCodes.INVALID_PATH,
                   "the insert position must be 0 or greater, or [-] to append")
               .with("path", text));
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.db;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -34,7 +35,8 @@ final class FileDocuments implements Importer.Source {
   private static final long VALUES_MAX = MemoryPool.ofProcess().capacity() / 64;
 
   /// Error codes that affect one document rather than the whole file.
-  private static final Set<String> BROKEN = Set.of(JsonDocuments.TOO_LONG, JsonDocuments.CUT_OFF);
+  private static final Set<String> BROKEN =
+      Set.of(ErrorCodes.JSON_DOCUMENT_TOO_LONG, ErrorCodes.JSON_DOCUMENT_CUT_OFF);
 
   private static final int LOOK_BYTES = 8 << 10;
   private static final int LOOK_LINES = 20;
@@ -150,7 +152,7 @@ final class FileDocuments implements Importer.Source {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.INVALID,
-                "no_document",
+                ErrorCodes.NO_DOCUMENT,
                 "a document must be a JSON object such as {\"name\": \"Ann\"}, but found "
                     + begin.strip()));
       }
@@ -158,7 +160,7 @@ final class FileDocuments implements Importer.Source {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.LIMIT,
-                    "document_too_large",
+                    ErrorCodes.DOCUMENT_TOO_LARGE,
                     "the document has too many values for the heap; raise -Xmx in PINFOLD_JAVA_OPTS")
                 .with("allowed", VALUES_MAX));
       }
@@ -188,17 +190,17 @@ final class FileDocuments implements Importer.Source {
 
     @Override
     public byte[] json() {
-      boolean tooLong = problem.code().equals(JsonDocuments.TOO_LONG);
+      boolean tooLong = problem.code().equals(ErrorCodes.JSON_DOCUMENT_TOO_LONG);
       throw new ProblemException(
           tooLong
               ? Problem.of(
                       Problem.Kind.LIMIT,
-                      "document_too_large",
+                      ErrorCodes.DOCUMENT_TOO_LARGE,
                       "the document exceeds the limit of " + DOCUMENT_BYTES_MAX + " bytes")
                   .with("allowed", DOCUMENT_BYTES_MAX)
               : Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_json",
+                  ErrorCodes.INVALID_JSON,
                   "the file ends inside this document: a closing bracket is missing"));
     }
   }

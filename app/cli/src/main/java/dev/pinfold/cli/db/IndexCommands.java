@@ -1,6 +1,7 @@
 package dev.pinfold.cli.db;
 
 import dev.pinfold.base.ClosestName;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.ExitCode;
@@ -105,7 +106,7 @@ final class IndexCommands implements Runnable {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.INVALID,
-                "invalid_duration",
+                ErrorCodes.INVALID_DURATION,
                 "--ends-after must be a duration such as 30s, 12h or 7d, not " + endsAfter));
       }
       return lifetime;
@@ -157,7 +158,7 @@ final class IndexCommands implements Runnable {
         Problem problem =
             Problem.of(
                     Problem.Kind.NOT_FOUND,
-                    "index_not_found",
+                    ErrorCodes.INDEX_NOT_FOUND,
                     "collection " + collection + " has no index " + name)
                 .with("collection", collection)
                 .with("index", name);

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.db;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.ArrayList;
@@ -69,7 +70,9 @@ final class ShellWords {
     if (at == line.length()) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.INVALID, "invalid_batch", "unterminated quote or trailing backslash"));
+              Problem.Kind.INVALID,
+              ErrorCodes.INVALID_BATCH,
+              "unterminated quote or trailing backslash"));
     }
     return line.charAt(at++);
   }

@@ -1,6 +1,7 @@
 package dev.pinfold.cli.feed;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
@@ -52,7 +53,7 @@ abstract class OrderCommand implements Callable<Integer> {
           throw new ProblemException(
               Problem.of(
                   Problem.Kind.CONFLICT,
-                  "feed_waits",
+                  ErrorCodes.FEED_WAITS,
                   "the feed is "
                       + feed.path("state").asText()
                       + ": "

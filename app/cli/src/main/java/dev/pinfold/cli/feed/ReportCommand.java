@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.pinfold.backup.targets.Target;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ServerOptions;
@@ -162,7 +163,7 @@ public final class ReportCommand implements Callable<Integer> {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "report_failed",
+              ErrorCodes.REPORT_FAILED,
               "cannot read the Parquet files: " + e.getMessage()),
           e);
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.server;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
@@ -104,7 +105,7 @@ final class CqlCheckCommand implements Callable<Integer> {
   private static void require(String option, int value, int min, int max) {
     if (value < min || value > max) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "usage", option + " is out of range")
+          Problem.of(Problem.Kind.INVALID, ErrorCodes.USAGE, option + " is out of range")
               .with("found", value)
               .with("allowed", "from " + min + " to " + max));
     }

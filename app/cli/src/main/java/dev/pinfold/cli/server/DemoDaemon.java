@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Interruption;
@@ -107,7 +108,7 @@ final class DemoDaemon implements AutoCloseable {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.UNAVAILABLE,
-                "demo_daemon_failed",
+                ErrorCodes.DEMO_DAEMON_FAILED,
                 "A Kubo command of the demo failed. Check that no other demo uses this directory,"
                     + " or run \"pinfold demo --simulated\".")
             .with("command", "ipfs " + command)

@@ -2,6 +2,7 @@ package dev.pinfold.cli.server;
 
 import dev.pinfold.agent.protocol.HttpCoordinator;
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
@@ -108,7 +109,7 @@ record Enrollment(
     Problem problem =
         Problem.of(
             Problem.Kind.CONFLICT,
-            "enrollment_failed",
+            ErrorCodes.ENROLLMENT_FAILED,
             "cannot enroll peer " + peer + ": " + reason);
     return new ProblemException(
         status.equals(409)

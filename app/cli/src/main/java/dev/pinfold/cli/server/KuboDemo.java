@@ -1,5 +1,6 @@
 package dev.pinfold.cli.server;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Interruption;
@@ -123,7 +124,7 @@ final class KuboDemo implements AutoCloseable {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.UNAVAILABLE,
-                    "demo_daemon_failed",
+                    ErrorCodes.DEMO_DAEMON_FAILED,
                     "The demo's daemons did not replicate the files in time. See daemon.log in each"
                         + " repository.")
                 .with("directory", directory));

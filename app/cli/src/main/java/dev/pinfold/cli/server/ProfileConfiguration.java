@@ -1,5 +1,6 @@
 package dev.pinfold.cli.server;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.node.config.ClientProfile;
@@ -37,10 +38,11 @@ final class ProfileConfiguration {
     }
     throw new ProblemException(
         profile == null
-            ? Problem.of(Problem.Kind.NOT_FOUND, "profile_not_found", "profile not found: " + name)
+            ? Problem.of(
+                Problem.Kind.NOT_FOUND, ErrorCodes.PROFILE_NOT_FOUND, "profile not found: " + name)
             : Problem.of(
                 Problem.Kind.NOT_FOUND,
-                "file_not_found",
+                ErrorCodes.FILE_NOT_FOUND,
                 "cannot find the configuration of profile "
                     + name
                     + " on this machine: name it with --config"));

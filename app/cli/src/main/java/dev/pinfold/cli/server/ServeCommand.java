@@ -1,5 +1,6 @@
 package dev.pinfold.cli.server;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Address;
@@ -43,7 +44,8 @@ public final class ServeCommand implements Callable<Integer> {
   private static final Duration RESTART_WINDOW = Duration.ofMinutes(1);
 
   /// Failures that a restart can always resolve: space is freed, or a new writer ID is leased.
-  private static final Set<String> TRANSIENT = Set.of("disk_full", "store_writer_lost");
+  private static final Set<String> TRANSIENT =
+      Set.of(ErrorCodes.DISK_FULL, ErrorCodes.STORE_WRITER_LOST);
 
   /// Allows each API to finish its requests in flight before the store is closed.
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(45);
@@ -134,7 +136,7 @@ public final class ServeCommand implements Callable<Integer> {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_host",
+              ErrorCodes.INVALID_HOST,
               "--ipfs does not accept credentials. Put them into a file as basic:USER:PASSWORD, and"
                   + " set ipfs.add-authorization-file."));
     }

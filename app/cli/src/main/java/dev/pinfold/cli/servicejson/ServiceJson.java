@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Address;
@@ -107,7 +108,7 @@ final class ServiceJson {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "invalid_cluster_configuration",
+                ErrorCodes.INVALID_CLUSTER_CONFIGURATION,
                 "cannot read the IPFS Cluster configuration: " + reason)
             .with("directory", directory.toString()));
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.setup;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
@@ -195,7 +196,7 @@ public final class InitCommand implements Callable<Integer> {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "configuration_exists",
+                  ErrorCodes.CONFIGURATION_EXISTS,
                   "a configuration already exists: " + file)
               .with(
                   NextStep.DETAIL,

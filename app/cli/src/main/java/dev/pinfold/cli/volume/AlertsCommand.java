@@ -1,5 +1,6 @@
 package dev.pinfold.cli.volume;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
@@ -134,7 +135,7 @@ final class AlertsCommand implements Callable<Integer> {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.NOT_FOUND,
-                  "nobody_watches",
+                  ErrorCodes.NOBODY_WATCHES,
                   "cannot silence or acknowledge alerts: no server has monitored these volumes yet")
               .with("directory", spec.watch().state().toString())
               .with(NextStep.DETAIL, "start the server with volumes.file, or correct watch.state"));

@@ -1,6 +1,7 @@
 package dev.pinfold.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ServerOptions;
@@ -59,7 +60,7 @@ final class CheckpointCommand implements Callable<Integer> {
           Database.open(
               volume.place().database(volume.mountpoint()), config.database().existingOnly());
     } catch (ProblemException e) {
-      if (e.problem().code().equals("directory_in_use")) {
+      if (e.problem().code().equals(ErrorCodes.DIRECTORY_IN_USE)) {
         return null;
       }
       throw e;
@@ -74,7 +75,9 @@ final class CheckpointCommand implements Callable<Integer> {
     if (made == null) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.UNAVAILABLE, "empty_answer", "the server returned an empty response"));
+              Problem.Kind.UNAVAILABLE,
+              ErrorCodes.EMPTY_ANSWER,
+              "the server returned an empty response"));
     }
     if (output.isJson()) {
       output.json(made);

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.volume;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
@@ -146,7 +147,7 @@ final class EscrowCommand implements Callable<Integer> {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "file_not_written",
+                  ErrorCodes.FILE_NOT_WRITTEN,
                   "cannot create the file; check that it does not already exist")
               .with("file", file.toString())
               .with("why", String.valueOf(e.getMessage())),

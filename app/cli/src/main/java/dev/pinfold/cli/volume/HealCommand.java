@@ -1,5 +1,6 @@
 package dev.pinfold.cli.volume;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
@@ -116,7 +117,7 @@ final class HealCommand implements Callable<Integer> {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.NOT_FOUND,
-                  "no_such_rule",
+                  ErrorCodes.NO_SUCH_RULE,
                   "unknown rule; the rules are: "
                       + String.join(
                           ", ", spec.watch().rules().stream().map(rule -> rule.name()).toList()))

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.volume;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommandGroup;
@@ -72,7 +73,7 @@ final class KeyCommands {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.CONFLICT,
-                    "no_key",
+                    ErrorCodes.NO_KEY,
                     "the volumes file defines no key for this shard")
                 .with("shard", name));
       }

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.volume;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
@@ -85,7 +86,7 @@ final class PromoteCommand implements Callable<Integer> {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "not_confirmed",
+                  ErrorCodes.NOT_CONFIRMED,
                   "the value of --force must be the replica's dataset name")
               .with("dataset", to.dataset().text()));
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.volume;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
@@ -84,7 +85,7 @@ final class ReplicateCommand implements Callable<Integer> {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.NOT_FOUND,
-                  "no_such_replica",
+                  ErrorCodes.NO_SUCH_REPLICA,
                   "the volumes file has no replica with this name; its replicas are: "
                       + String.join(", ", spec.replicas().stream().map(ReplicaSpec::name).toList()))
               .with("replica", name == null ? "(any)" : name));

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.volume;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.NextStep;
@@ -59,7 +60,7 @@ final class SpecOptions {
 
   static ProblemException missing() {
     return new ProblemException(
-        Problem.of(Problem.Kind.INVALID, "no_volumes", "no volumes file is specified")
+        Problem.of(Problem.Kind.INVALID, ErrorCodes.NO_VOLUMES, "no volumes file is specified")
             .with(NextStep.DETAIL, "pass --volumes FILE, or set volumes.file"));
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.volume;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
@@ -92,7 +93,7 @@ final class TuneCommand implements Callable<Integer> {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.NOT_FOUND,
-                  "nothing_proposed",
+                  ErrorCodes.NOTHING_PROPOSED,
                   "this rule currently proposes no change; run \"pinfold zfs tune\" to list the proposals")
               .with("rule", rule));
     }

@@ -3,20 +3,23 @@ package dev.pinfold.cli.reference;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.cli.client.RunningServer;
 import dev.pinfold.cli.reference.ErrorsPage.Raised;
 import dev.pinfold.cli.reference.MetricsPage.Metric;
 import dev.pinfold.node.config.ConfigurationPage;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
@@ -97,12 +100,42 @@ class ReferenceTest {
   }
 
   @Test
-  void everyErrorCodeThatHasAHintIsListed() throws IOException {
-    String hints = Files.readString(Path.of("src/main/java/dev/pinfold/cli/command/NextStep.java"));
-    List<String> codes = groups("\"([a-z_]+)\"(?=,|\\s+->)", hints);
-    Set<String> listed = ErrorsPage.errors(sources).keySet();
-    assertTrue(codes.contains("zfs_pool_full"), codes::toString);
-    assertEquals(List.of(), codes.stream().filter(code -> !listed.contains(code)).toList());
+  void errorCodes_declaredAndRaised_areTheSame() throws IllegalAccessException {
+    Set<String> declared = new TreeSet<>();
+    for (Field field : ErrorCodes.class.getFields()) {
+      String code = (String) field.get(null);
+      assertEquals(field.getName().toLowerCase(Locale.ROOT), code);
+      declared.add(code);
+    }
+    assertIterableEquals(declared, ErrorsPage.errors(sources).keySet());
+  }
+
+  @Test
+  void errorCodes_inShippedSources_areNeverLiterals() {
+    assertEquals(
+        List.of(),
+        ErrorCodeLiterals.find(sources, ErrorsPage.errors(sources).keySet()),
+        "use the constants of ErrorCodes");
+  }
+
+  @Test
+  void errorCodeLiterals_ofEachForm_areFound(@TempDir Path root) throws IOException {
+    Files.writeString(root.resolve("pom.xml"), "<module>sample</module>");
+    Files.writeString(
+        Files.createDirectories(root.resolve("sample/src/main/java")).resolve("Sample.java"),
+        """
+        class Sample {
+          int run(Problem p) {
+            Problem.of(kind, "a", "message");
+            helper("known_code", "usage");
+            use(p.code().equals("b"), "c".equals(p.code()), Set.of("d").contains(p.code()));
+            return switch (p.code()) { case "e" -> 1; default -> 0; };
+          }
+        }
+        """);
+    List<String> found = ErrorCodeLiterals.find(Sources.parse(root), Set.of("known_code", "usage"));
+    assertEquals(
+        List.of("a", "known_code", "b", "c", "d", "e"), groups(": (.+)", String.join("\n", found)));
   }
 
   @Test

@@ -4,6 +4,7 @@ import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.IdentifierTree;
 import com.sun.source.tree.ImportTree;
+import com.sun.source.tree.LiteralTree;
 import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.MethodTree;
@@ -45,6 +46,7 @@ final class Sources {
 
   private final Map<String, TreePath> classes = new HashMap<>();
   private final Map<String, List<TreePath>> calls = new HashMap<>();
+  private final List<TreePath> strings = new ArrayList<>();
   private final Trees trees;
 
   private Sources(Trees trees) {
@@ -94,6 +96,14 @@ final class Sources {
         calls.computeIfAbsent(name(call), _ -> new ArrayList<>()).add(getCurrentPath());
         return super.visitMethodInvocation(call, outer);
       }
+
+      @Override
+      public @Nullable Void visitLiteral(LiteralTree literal, String outer) {
+        if (literal.getValue() instanceof String) {
+          strings.add(getCurrentPath());
+        }
+        return null;
+      }
     }.scan(unit, String.valueOf(unit.getPackageName()));
   }
 
@@ -119,6 +129,11 @@ final class Sources {
   /// Returns the doc comment of a declaration on one line.
   String comment(TreePath declaration) {
     return trees.getDocComment(declaration).strip().replaceAll("\\s+", " ");
+  }
+
+  /// Returns all string literals.
+  List<TreePath> strings() {
+    return strings;
   }
 
   /// Returns all calls of methods with this name, in any class.

@@ -1,5 +1,6 @@
 package dev.pinfold.http.auth;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,8 @@ public final class Passwords {
   }
 
   private static ProblemException unusable(String message) {
-    return new ProblemException(Problem.of(Problem.Kind.INVALID, "no_credentials", message));
+    return new ProblemException(
+        Problem.of(Problem.Kind.INVALID, ErrorCodes.NO_CREDENTIALS, message));
   }
 
   /// Checks an owner's password in constant time.

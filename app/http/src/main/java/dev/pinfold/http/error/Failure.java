@@ -1,5 +1,6 @@
 package dev.pinfold.http.error;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.http.transport.Header;
 import java.util.ArrayList;
@@ -26,9 +27,6 @@ import java.util.Objects;
 public record Failure(
     int status, String code, String message, Map<String, Object> details, List<Header> headers) {
 
-  /// The code of an internal error, whose cause appears only in the log.
-  private static final String DEFECT = "internal_error";
-
   /// @throws IllegalArgumentException if the status is not an error status
   public Failure {
     if (status < 400 || status > 599) {
@@ -47,19 +45,19 @@ public record Failure(
 
   /// Returns the failure for an internal error.
   public static Failure defect() {
-    return of(500, DEFECT, "internal error");
+    return of(500, ErrorCodes.INTERNAL_ERROR, "internal error");
   }
 
   /// Returns the failure for a request body that timed out.
   public static Failure bodyTooSlow() {
-    return of(408, "body_too_slow", "Timed out reading the request body.")
+    return of(408, ErrorCodes.BODY_TOO_SLOW, "Timed out reading the request body.")
         .header("Connection", "close");
   }
 
   /// Returns whether this is an internal error. Status 500 does not imply that, because IPFS
   /// Cluster also uses it for client errors.
   boolean isDefect() {
-    return code.equals(DEFECT);
+    return code.equals(ErrorCodes.INTERNAL_ERROR);
   }
 
   /// Converts a problem. Retryable problems get a `Retry-After` header.

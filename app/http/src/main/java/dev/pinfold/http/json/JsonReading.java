@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -127,7 +128,10 @@ final class JsonReading {
 
   private static ProblemException malformed(String reason, @Nullable JsonLocation at) {
     Problem problem =
-        Problem.of(Problem.Kind.INVALID, "malformed_json", "The body is not well-formed JSON.")
+        Problem.of(
+                Problem.Kind.INVALID,
+                ErrorCodes.MALFORMED_JSON,
+                "The body is not well-formed JSON.")
             .with("reason", reason);
     if (at != null) {
       problem = problem.with("line", at.getLineNr()).with("column", at.getColumnNr());
@@ -137,6 +141,6 @@ final class JsonReading {
 
   private static ProblemException limit(String message, String key, Object value) {
     return new ProblemException(
-        Problem.of(Problem.Kind.INVALID, "json_limit_exceeded", message).with(key, value));
+        Problem.of(Problem.Kind.INVALID, ErrorCodes.JSON_LIMIT_EXCEEDED, message).with(key, value));
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.http.json;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.math.BigDecimal;
@@ -32,7 +33,7 @@ public sealed interface JsonValue {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.INVALID,
-                    "missing_json_member",
+                    ErrorCodes.MISSING_JSON_MEMBER,
                     "A required JSON field is missing.")
                 .with("place", place + "." + name));
       }
@@ -47,7 +48,7 @@ public sealed interface JsonValue {
           throw new ProblemException(
               Problem.of(
                       Problem.Kind.INVALID,
-                      "unknown_json_member",
+                      ErrorCodes.UNKNOWN_JSON_MEMBER,
                       "The JSON document has an unknown field.")
                   .with("place", member.getValue().place()));
         }
@@ -134,7 +135,9 @@ public sealed interface JsonValue {
   private ProblemException unexpected(String expected) {
     return new ProblemException(
         Problem.of(
-                Problem.Kind.INVALID, "unexpected_json_value", "A JSON value has the wrong type.")
+                Problem.Kind.INVALID,
+                ErrorCodes.UNEXPECTED_JSON_VALUE,
+                "A JSON value has the wrong type.")
             .with("place", place())
             .with("expected", expected));
   }

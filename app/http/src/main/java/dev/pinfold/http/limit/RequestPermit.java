@@ -1,5 +1,6 @@
 package dev.pinfold.http.limit;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
@@ -41,7 +42,7 @@ public final class RequestPermit {
     if (!inside) {
       throw Failure.of(
               503,
-              "too_many_requests_in_flight",
+              ErrorCodes.TOO_MANY_REQUESTS_IN_FLIGHT,
               "The server is handling too many requests. Retry later.")
           .header("Retry-After", "1")
           .raise();
@@ -66,7 +67,7 @@ public final class RequestPermit {
       Operation.check();
       throw Failure.of(
               503,
-              "memory_in_use",
+              ErrorCodes.MEMORY_IN_USE,
               "The server has no memory available for this request. Retry later.")
           .header("Retry-After", "1")
           .raise();
@@ -99,7 +100,9 @@ public final class RequestPermit {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new ProblemException(
-            Problem.of(Problem.Kind.CANCELLED, "interrupted", "The request was interrupted."), e);
+            Problem.of(
+                Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The request was interrupted."),
+            e);
       }
       hasTurn = true;
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.http.limit;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
@@ -72,7 +73,7 @@ public final class TimeLimit implements AutoCloseable {
     throw new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "invalid_timeout",
+                ErrorCodes.INVALID_TIMEOUT,
                 HEADER + " must be a number of seconds, such as 2.5, and at most one day.")
             .with("found", seconds));
   }
@@ -120,7 +121,7 @@ public final class TimeLimit implements AutoCloseable {
     return new ProblemException(
         Problem.of(
             Problem.Kind.CANCELLED,
-            "deadline_exceeded",
+            ErrorCodes.DEADLINE_EXCEEDED,
             "The request timeout expired. A change may or may not have been applied."),
         failure);
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.http.server;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Api;
@@ -22,7 +23,7 @@ public enum Exposure {
     throw new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "open_listener",
+                ErrorCodes.OPEN_LISTENER,
                 "A listener on a non-loopback address has no authentication. Configure"
                     + " credentials, bind it to 127.0.0.1, or set open-to-network.")
             .with("listener", config.name())
@@ -39,7 +40,10 @@ public enum Exposure {
       return true;
     } catch (UnknownHostException e) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "unknown_host", "Cannot resolve the host to listen on.")
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  ErrorCodes.UNKNOWN_HOST,
+                  "Cannot resolve the host to listen on.")
               .with("host", host),
           e);
     }

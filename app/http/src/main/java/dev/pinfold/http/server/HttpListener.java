@@ -1,5 +1,6 @@
 package dev.pinfold.http.server;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Api;
@@ -129,7 +130,7 @@ public final class HttpListener implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.UNAVAILABLE,
-                  "cannot_listen",
+                  ErrorCodes.CANNOT_LISTEN,
                   "Cannot listen on the configured address.")
               .with("listener", config.name())
               .with("host", config.host())
@@ -247,12 +248,15 @@ public final class HttpListener implements AutoCloseable {
     int status = Math.max(response.getStatus(), 400);
     Failure failure =
         switch (status) {
-          case 408 -> Failure.of(status, "request_too_slow", "Timed out reading the request.");
-          case 413 -> Failure.of(status, "body_too_long", "The request body is too large.");
-          case 414 -> Failure.of(status, "uri_too_long", "The request URI is too long.");
-          case 431 -> Failure.of(status, "head_too_long", "The request headers are too large.");
-          case 500 -> Failure.of(status, "internal_error", "internal error");
-          default -> Failure.of(status, "malformed_request", "The request is malformed.");
+          case 408 ->
+              Failure.of(status, ErrorCodes.REQUEST_TOO_SLOW, "Timed out reading the request.");
+          case 413 ->
+              Failure.of(status, ErrorCodes.BODY_TOO_LONG, "The request body is too large.");
+          case 414 -> Failure.of(status, ErrorCodes.URI_TOO_LONG, "The request URI is too long.");
+          case 431 ->
+              Failure.of(status, ErrorCodes.HEAD_TOO_LONG, "The request headers are too large.");
+          case 500 -> Failure.of(status, ErrorCodes.INTERNAL_ERROR, "internal error");
+          default -> Failure.of(status, ErrorCodes.MALFORMED_REQUEST, "The request is malformed.");
         };
     byte[] body = api.errors().body(failure, "none");
     // Close the connection, because the start of the next request cannot be found.

@@ -1,5 +1,6 @@
 package dev.pinfold.http.server;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.error.Failure;
@@ -183,7 +184,8 @@ final class JettyTransport implements Transport {
   private static ProblemException interrupted(InterruptedException cause) {
     Thread.currentThread().interrupt();
     return new ProblemException(
-        Problem.of(Problem.Kind.CANCELLED, "interrupted", "The request was interrupted."), cause);
+        Problem.of(Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The request was interrupted."),
+        cause);
   }
 
   private RuntimeException failed(Throwable failure) {
@@ -194,7 +196,7 @@ final class JettyTransport implements Transport {
     // Jetty uses the same exception for an invalid chunk and for a truncated body.
     boolean hasGone = connection.getEndPoint().isInputShutdown();
     if (!hasGone && failure instanceof HttpException) {
-      return Failure.of(400, "malformed_body", "The request body is malformed.").raise();
+      return Failure.of(400, ErrorCodes.MALFORMED_BODY, "The request body is malformed.").raise();
     }
     return goneBecause(failure);
   }

@@ -4,6 +4,7 @@ import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Export;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Timeline;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -107,7 +108,7 @@ public final class BackupPart implements Part {
     throw new ProblemException(
         Problem.of(
             Problem.Kind.CONFLICT,
-            "backup_of_another_database",
+            ErrorCodes.BACKUP_OF_ANOTHER_DATABASE,
             "it does not bootstrap an empty cluster, because "
                 + backup.to()
                 + " has the backup of an existing one. Start that cluster's other members. If"

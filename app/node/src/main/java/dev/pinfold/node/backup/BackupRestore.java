@@ -5,6 +5,7 @@ import dev.pinfold.backup.Lease;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Restoration;
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -87,7 +88,8 @@ public final class BackupRestore {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "interrupted", "the restore was interrupted"), e);
+          Problem.of(Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "the restore was interrupted"),
+          e);
     }
   }
 
@@ -117,7 +119,7 @@ public final class BackupRestore {
     return new ProblemException(
         Problem.of(
             Problem.Kind.UNAVAILABLE,
-            "storage_failed",
+            ErrorCodes.STORAGE_FAILED,
             "cannot restore the backup: " + Disk.reason(e)),
         e);
   }

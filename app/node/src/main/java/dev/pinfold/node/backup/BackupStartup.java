@@ -2,6 +2,7 @@ package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.DocumentBackup;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -113,13 +114,13 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
         DocumentBackup.requireOwn(cluster, archive);
       }
     } catch (ProblemException e) {
-      if (!e.problem().code().equals("backup_of_another_database")) {
+      if (!e.problem().code().equals(ErrorCodes.BACKUP_OF_ANOTHER_DATABASE)) {
         throw e;
       }
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "backup_of_another_database",
+              ErrorCodes.BACKUP_OF_ANOTHER_DATABASE,
               e.problem().message()
                   + ": restore them if this cluster replaces a lost one, and then run `pinfold"
                   + " cluster backup --take-over` once; otherwise choose another backup.to"),
@@ -139,7 +140,7 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "backup_of_another_database",
+              ErrorCodes.BACKUP_OF_ANOTHER_DATABASE,
               archive.location() + " belongs to another pin store"));
     }
     return owner != null && pins.isWriter();

@@ -3,6 +3,7 @@ package dev.pinfold.node.backup;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Archiver;
 import dev.pinfold.backup.Verification;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.admin.parts.Backups;
@@ -101,7 +102,7 @@ final class BackupVerifier {
     } catch (ProblemException e) {
       // If the live database has the same inconsistency, a new base backup would not help.
       if (e.problem().kind() == Problem.Kind.CORRUPT
-          && !e.problem().code().equals("backup_inconsistent")) {
+          && !e.problem().code().equals(ErrorCodes.BACKUP_INCONSISTENT)) {
         archiver.distrust();
       }
       throw e;
@@ -111,7 +112,9 @@ final class BackupVerifier {
   static ProblemException notReady(String why) {
     return new ProblemException(
         Problem.of(
-            Problem.Kind.CONFLICT, "backup_not_ready", "cannot verify the backup now: " + why));
+            Problem.Kind.CONFLICT,
+            ErrorCodes.BACKUP_NOT_READY,
+            "cannot verify the backup now: " + why));
   }
 
   long ended() {

@@ -6,6 +6,7 @@ import dev.pinfold.backup.LogicalArchiver;
 import dev.pinfold.backup.LogicalVerification;
 import dev.pinfold.backup.Restoration;
 import dev.pinfold.backup.Verification;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.node.config.BackupConfig;
@@ -82,7 +83,7 @@ final class ClusterArchiving implements Archiving {
       }
       now.step();
     } catch (ProblemException e) {
-      taken = shared && e.problem().code().equals("backup_in_use");
+      taken = shared && e.problem().code().equals(ErrorCodes.BACKUP_IN_USE);
       if (!taken) {
         throw e;
       }

@@ -4,6 +4,7 @@ import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Export;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Verification;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.Check;
@@ -96,7 +97,7 @@ public record ExportRestore(
       StateImport.begin(backends.configured());
     } catch (ProblemException e) {
       // The bulk load of an earlier attempt keeps them out already.
-      if (!e.problem().code().equals("load_unfinished")) {
+      if (!e.problem().code().equals(ErrorCodes.LOAD_UNFINISHED)) {
         throw e;
       }
     }
@@ -120,7 +121,7 @@ public record ExportRestore(
     throw new ProblemException(
         Problem.of(
             Problem.Kind.CORRUPT,
-            "backup_inconsistent",
+            ErrorCodes.BACKUP_INCONSISTENT,
             "the restored keyspace failed its consistency check: " + finding));
   }
 }

@@ -4,6 +4,7 @@ import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Export;
 import dev.pinfold.backup.Verification;
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -128,6 +129,8 @@ public record ExportTrial(NodeConfig config, Archive archive) {
   private static ProblemException differs(String how) {
     return new ProblemException(
         Problem.of(
-            Problem.Kind.CORRUPT, "backup_damaged", "the backup is damaged: the pin " + how));
+            Problem.Kind.CORRUPT,
+            ErrorCodes.BACKUP_DAMAGED,
+            "the backup is damaged: the pin " + how));
   }
 }

@@ -6,6 +6,7 @@ import dev.pinfold.backup.ExportWriter;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Pruning;
 import dev.pinfold.backup.Verification;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.node.config.BackupConfig;
@@ -141,7 +142,7 @@ final class KeyspaceBackup implements RunningBackup {
         verifyNewest();
       }
     } catch (ProblemException e) {
-      if (!e.problem().code().equals("backup_in_use")) {
+      if (!e.problem().code().equals(ErrorCodes.BACKUP_IN_USE)) {
         throw e;
       }
       LOG.debug("another server is working on the backup");

@@ -1,5 +1,6 @@
 package dev.pinfold.node.backup;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -75,7 +76,7 @@ public final class PastRequests {
     Problem missing =
         Problem.of(
             Problem.Kind.NOT_FOUND,
-            "not_in_backup",
+            ErrorCodes.NOT_IN_BACKUP,
             "the backup has no owner or pin \"" + name + "\" at that point in time");
     Cid cid;
     try {

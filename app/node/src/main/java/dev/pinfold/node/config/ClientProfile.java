@@ -1,6 +1,7 @@
 package dev.pinfold.node.config;
 
 import dev.pinfold.base.ClosestName;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.node.config.value.ConfigMistake;
@@ -85,7 +86,10 @@ public record ClientProfile(
     }
     if (!mistakes.isEmpty()) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_configuration", "The profiles file is invalid.")
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  ErrorCodes.INVALID_CONFIGURATION,
+                  "The profiles file is invalid.")
               .with(NodeConfig.MISTAKES, mistakes));
     }
     return profiles;

@@ -1,5 +1,6 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.node.config.value.ListenAddress;
@@ -48,7 +49,7 @@ public record MemberAddress(String name, ListenAddress address) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_member",
+                  ErrorCodes.INVALID_MEMBER,
                   "invalid member: expected "
                       + ALLOWED
                       + "; the name may contain letters, digits, '_' and '-'")

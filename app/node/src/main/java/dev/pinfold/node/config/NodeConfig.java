@@ -1,5 +1,6 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.DatabaseOptions;
@@ -142,7 +143,7 @@ public record NodeConfig(
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "configuration_unreadable",
+                ErrorCodes.CONFIGURATION_UNREADABLE,
                 "The configuration file cannot be read.")
             .with("file", file.toString())
             .with("reason", reason),
@@ -255,7 +256,10 @@ public record NodeConfig(
 
   private static ProblemException invalid(List<ConfigMistake> mistakes) {
     return new ProblemException(
-        Problem.of(Problem.Kind.INVALID, "invalid_configuration", "The configuration is invalid.")
+        Problem.of(
+                Problem.Kind.INVALID,
+                ErrorCodes.INVALID_CONFIGURATION,
+                "The configuration is invalid.")
             .with(MISTAKES, mistakes));
   }
 

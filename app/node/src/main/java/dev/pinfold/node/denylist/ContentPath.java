@@ -1,5 +1,6 @@
 package dev.pinfold.node.denylist;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
@@ -38,7 +39,7 @@ record ContentPath(boolean ipns, String name, @Nullable Cid cid, String subpath)
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_content_path",
+              ErrorCodes.INVALID_CONTENT_PATH,
               "a content path must start with /ipfs/CID or /ipns/NAME"));
     }
     boolean ipns = segments.getFirst().equals("ipns");

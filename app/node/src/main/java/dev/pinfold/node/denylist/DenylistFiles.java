@@ -1,5 +1,6 @@
 package dev.pinfold.node.denylist;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.admin.parts.Denylist;
@@ -95,7 +96,7 @@ final class DenylistFiles implements Denylist, ContentFilter {
     Problem problem =
         Problem.of(
                 Problem.Kind.INVALID,
-                "cid_denied",
+                ErrorCodes.CID_DENIED,
                 "the content is on the server's denylist and cannot be pinned")
             .with(kind, content.toString())
             .with("list", denial.list());

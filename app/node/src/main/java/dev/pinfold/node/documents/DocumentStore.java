@@ -1,6 +1,7 @@
 package dev.pinfold.node.documents;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -79,7 +80,7 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "shards_not_configured",
+              ErrorCodes.SHARDS_NOT_CONFIGURED,
               shardsDirectory(config)
                   + " contains documents, but the configuration has no shard node: pass the"
                   + " server's own configuration, or move that directory aside"));

@@ -1,5 +1,6 @@
 package dev.pinfold.node.documents;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.Volumes;
@@ -42,7 +43,7 @@ record ShardDatasets(Zfs zfs, Map<Tier, DatasetName> roots) implements Volumes {
                 throw new ProblemException(
                     Problem.of(
                         Problem.Kind.INVALID,
-                        "volume_missing",
+                        ErrorCodes.VOLUME_MISSING,
                         "dataset "
                             + root
                             + " does not exist: create it, or change shards.datasets"));
@@ -70,7 +71,7 @@ record ShardDatasets(Zfs zfs, Map<Tier, DatasetName> roots) implements Volumes {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "volume_not_mounted",
+              ErrorCodes.VOLUME_NOT_MOUNTED,
               "the dataset is not mounted; load its key if it is encrypted, then run: zfs"
                   + " mount "
                   + dataset.name()));

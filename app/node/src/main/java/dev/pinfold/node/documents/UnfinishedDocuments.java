@@ -3,6 +3,7 @@ package dev.pinfold.node.documents;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -52,7 +53,7 @@ public final class UnfinishedDocuments {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "restore_unfinished",
+              ErrorCodes.RESTORE_UNFINISHED,
               "a restore of the documents has not finished in this data directory: wait for it, or"
                   + " run \"pinfold restore --only documents\". To start without them, delete "
                   + marker(config)));

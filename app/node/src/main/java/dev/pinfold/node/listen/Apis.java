@@ -2,6 +2,7 @@ package dev.pinfold.node.listen;
 
 import static java.util.stream.Collectors.toSet;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -105,7 +106,7 @@ public final class Apis {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "open_listener",
+              ErrorCodes.OPEN_LISTENER,
               "The new configuration would disable authentication on an API that other"
                   + " machines can reach. Keep the credentials, or restart the server to"
                   + " change its listen address."));

@@ -1,5 +1,6 @@
 package dev.pinfold.node.member;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.admin.parts.Membership;
@@ -108,14 +109,14 @@ public record MemberPort(Member member, ReplicatedConfig config, @Nullable Shard
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_member",
+              ErrorCodes.INVALID_MEMBER,
               MemberAddress.INVALID_HOST + ": use an IP address or another name"));
     }
     if (!config.protects(added.address())) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_member",
+              ErrorCodes.INVALID_MEMBER,
               "cannot add a member on another machine without TLS; set replicated.tls on all"
                   + " members"));
     }
@@ -129,7 +130,7 @@ public record MemberPort(Member member, ReplicatedConfig config, @Nullable Shard
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "member_has_shards",
+              ErrorCodes.MEMBER_HAS_SHARDS,
               name
                   + " has "
                   + replicas

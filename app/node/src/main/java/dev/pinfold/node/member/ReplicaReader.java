@@ -1,5 +1,6 @@
 package dev.pinfold.node.member;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -75,7 +76,7 @@ public final class ReplicaReader implements PinReader {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.UNAVAILABLE,
-                "no_leader",
+                ErrorCodes.NO_LEADER,
                 "this member cannot read the pins and tokens, because it has no contact with a"
                     + " leader: see `pinfold cluster status`"));
       }

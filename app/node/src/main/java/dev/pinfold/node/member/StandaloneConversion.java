@@ -1,5 +1,6 @@
 package dev.pinfold.node.member;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Replica;
@@ -33,7 +34,7 @@ public final class StandaloneConversion {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.CONFLICT,
-                    "database_replicated",
+                    ErrorCodes.DATABASE_REPLICATED,
                     config.data()
                         + " belongs to a cluster: start it with the store \"replicated\". To"
                         + " convert it to a standalone server, first remove all other members with"

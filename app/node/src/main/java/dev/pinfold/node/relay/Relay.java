@@ -1,5 +1,6 @@
 package dev.pinfold.node.relay;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.ForwardingPolicy;
 import dev.pinfold.http.error.Failure;
@@ -90,7 +91,7 @@ public final class Relay {
     if (text != null && (staleness == null || staleness.compareTo(STALENESS_MAX) > 0)) {
       throw Failure.of(
               400,
-              "invalid_staleness",
+              ErrorCodes.INVALID_STALENESS,
               MAX_STALENESS + " must be a duration such as 5s or 2m, and at most one day.")
           .with("found", text)
           .raise();
@@ -137,7 +138,7 @@ public final class Relay {
         throw changed
             ? unknown()
             : unavailable(
-                "no_leader",
+                ErrorCodes.NO_LEADER,
                 "This member cannot reach a cluster leader. Nothing was changed; retry later.");
       }
       result = attempt(call, policy);
@@ -151,7 +152,7 @@ public final class Relay {
 
   static FailureException unknown() {
     return unavailable(
-        "outcome_unknown",
+        ErrorCodes.OUTCOME_UNKNOWN,
         "The cluster leader was lost before it responded. The change may or may not have been"
             + " applied.");
   }
@@ -213,7 +214,7 @@ public final class Relay {
   private Failure unlike(String how) {
     return Failure.of(
         503,
-        "members_differ",
+        ErrorCodes.MEMBERS_DIFFER,
         "The leader "
             + name
             + " "

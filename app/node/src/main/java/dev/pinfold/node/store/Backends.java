@@ -1,5 +1,6 @@
 package dev.pinfold.node.store;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.CqlPinStore;
@@ -83,7 +84,7 @@ public final class Backends implements Mover.Opener, AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "load_unfinished",
+              ErrorCodes.LOAD_UNFINISHED,
               "\"pinfold load\" has not finished in this data directory: wait for it, run it"
                   + " again to resume, or delete "
                   + work));
@@ -101,7 +102,7 @@ public final class Backends implements Mover.Opener, AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "store_replicated",
+              ErrorCodes.STORE_REPLICATED,
               "cannot migrate pins to or from a replicated store; to convert between embedded"
                   + " and replicated, change the store and restart: see"
                   + " docs/operations/high-availability.md"));
@@ -113,7 +114,7 @@ public final class Backends implements Mover.Opener, AutoCloseable {
             .orElseThrow(
                 () ->
                     new ProblemException(
-                        Problem.of(Problem.Kind.INVALID, "unknown_store", "unknown store")
+                        Problem.of(Problem.Kind.INVALID, ErrorCodes.UNKNOWN_STORE, "unknown store")
                             .with("store", name)
                             .with("allowed", words()))));
   }

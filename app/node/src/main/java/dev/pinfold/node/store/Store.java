@@ -1,5 +1,6 @@
 package dev.pinfold.node.store;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.documents.Database;
 import dev.pinfold.http.admin.Alert;
@@ -85,7 +86,7 @@ public record Store(
     if (failure == null || failure.kind() == Problem.Kind.CORRUPT) {
       return null;
     }
-    boolean full = failure.code().equals("disk_full");
+    boolean full = failure.code().equals(ErrorCodes.DISK_FULL);
     return full && config.data().toFile().getUsableSpace() < room() ? null : failure;
   }
 

@@ -3,6 +3,7 @@ package dev.pinfold.node.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -86,7 +87,7 @@ public final class UnfinishedRestore {
     return new ProblemException(
         Problem.of(
             Problem.Kind.CONFLICT,
-            "restore_unfinished",
+            ErrorCodes.RESTORE_UNFINISHED,
             "a restore has not finished in this data directory: wait for it, or run the same"
                 + " \"pinfold restore\" command again. To start without the restored pins, delete "
                 + marker));

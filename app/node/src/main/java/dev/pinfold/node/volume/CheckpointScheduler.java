@@ -1,6 +1,7 @@
 package dev.pinfold.node.volume;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
@@ -168,7 +169,7 @@ public final class CheckpointScheduler implements Checkpoints, AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "database_not_open",
+              ErrorCodes.DATABASE_NOT_OPEN,
               "cannot create a checkpoint: the active pin store is not in the data directory"));
     }
     return there;

@@ -1,5 +1,6 @@
 package dev.pinfold.node.volume;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.node.config.NodeConfig;
@@ -46,7 +47,7 @@ public record Volume(VolumesSpec spec, ShardSpec shard, ShardVolume place, Zfs z
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "shard_needed",
+              ErrorCodes.SHARD_NEEDED,
               "the volumes file has several shards; set volumes.shard to one of "
                   + String.join(", ", spec.shards().keySet())));
     }
@@ -62,7 +63,7 @@ public record Volume(VolumesSpec spec, ShardSpec shard, ShardVolume place, Zfs z
     if (!real(data).equals(real(mountpoint))) {
       Problem problem =
           failure(
-              "volume_elsewhere",
+              ErrorCodes.VOLUME_ELSEWHERE,
               "the data directory is not the dataset's mount point; set data to " + mountpoint);
       throw new ProblemException(problem.with("data", data.toString()));
     }
@@ -76,13 +77,14 @@ public record Volume(VolumesSpec spec, ShardSpec shard, ShardVolume place, Zfs z
     if (dataset == null) {
       throw new ProblemException(
           failure(
-              "volume_missing", "the dataset does not exist; create it with `pinfold zfs apply`"));
+              ErrorCodes.VOLUME_MISSING,
+              "the dataset does not exist; create it with `pinfold zfs apply`"));
     }
     String mountpoint = dataset.property("mountpoint").value();
     if (!dataset.property("mounted").value().equals("yes") || !mountpoint.startsWith("/")) {
       throw new ProblemException(
           failure(
-              "volume_not_mounted",
+              ErrorCodes.VOLUME_NOT_MOUNTED,
               "the dataset is not mounted; load its key if it is encrypted, then run: zfs"
                   + " mount "
                   + place.dataset()));

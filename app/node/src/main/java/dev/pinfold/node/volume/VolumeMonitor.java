@@ -1,5 +1,6 @@
 package dev.pinfold.node.volume;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.replica.ReplicaStatus;
@@ -148,7 +149,8 @@ final class VolumeMonitor implements AutoCloseable {
     public void resumeSend() {
       if (replicator == null) {
         throw new ProblemException(
-            Problem.of(Problem.Kind.CONFLICT, "no_replicas", "this server has no ZFS replicas"));
+            Problem.of(
+                Problem.Kind.CONFLICT, ErrorCodes.NO_REPLICAS, "this server has no ZFS replicas"));
       }
       replicator.retry();
     }

@@ -1,6 +1,7 @@
 package dev.pinfold.node.webhooks;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.http.Response;
@@ -79,7 +80,7 @@ final class HttpTransport implements Transport, AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_webhook_url",
+              ErrorCodes.INVALID_WEBHOOK_URL,
               "a webhook URL must be an ASCII http or https URL with a host, and without"
                   + " credentials or a fragment"));
     }
@@ -88,7 +89,7 @@ final class HttpTransport implements Transport, AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "webhook_address_not_allowed",
+                  ErrorCodes.WEBHOOK_ADDRESS_NOT_ALLOWED,
                   "a webhook may reach only public addresses, unless the operator lists others in"
                       + " webhooks.allowed-networks")
               .with("host", uri.getHost()));

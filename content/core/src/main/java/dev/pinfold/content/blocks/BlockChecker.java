@@ -1,5 +1,6 @@
 package dev.pinfold.content.blocks;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboBlocks;
@@ -120,7 +121,7 @@ public final class BlockChecker {
       return BlockLinks.ofDagCbor(blocks.readAsCbor(block));
     } catch (ProblemException e) {
       // A block that the daemon can read but not decode has no links for the daemon either.
-      if (DaemonProblem.is(e, DaemonProblem.FAILED) && blocks.has(block.toString())) {
+      if (DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED) && blocks.has(block.toString())) {
         return List.of();
       }
       throw e;
@@ -135,7 +136,7 @@ public final class BlockChecker {
 
   /// Interprets a failed read. An outage of the daemon says nothing about a block, and is thrown.
   private static Damage damage(Cid block, ProblemException failure) {
-    if (!DaemonProblem.is(failure, DaemonProblem.FAILED)) {
+    if (!DaemonProblem.is(failure, ErrorCodes.DAEMON_FAILED)) {
       throw failure;
     }
     return DaemonProblem.lacksBlock(failure)

@@ -1,5 +1,6 @@
 package dev.pinfold.content.blocks;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.blocks.BlockChecker.Damage;
 import dev.pinfold.content.kubo.DaemonProblem;
@@ -68,10 +69,10 @@ public final class BlockReplacer {
           ? null
           : "the daemon did not overwrite it; see docs/operations/scrub.md";
     } catch (ProblemException e) {
-      if (DaemonProblem.is(e, DaemonProblem.TIMEOUT)) {
+      if (DaemonProblem.is(e, ErrorCodes.DAEMON_TIMEOUT)) {
         return "no other peer provides it" + (damage.kind() == Damage.Kind.CORRUPT ? ADVICE : "");
       }
-      if (DaemonProblem.is(e, DaemonProblem.FAILED)) {
+      if (DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED)) {
         return DaemonProblem.text(e);
       }
       throw e;

@@ -1,5 +1,6 @@
 package dev.pinfold.content.kubo;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -36,7 +37,7 @@ public final class ApiSecret {
     throw new ProblemException(
         Problem.of(
             Kind.INVALID,
-            "invalid_authorization",
+            ErrorCodes.INVALID_AUTHORIZATION,
             "The IPFS authorization has an invalid format. Use the AuthSecret from Kubo's"
                 + " API.Authorizations on a single line: bearer:TOKEN or basic:USER:PASSWORD."));
   }

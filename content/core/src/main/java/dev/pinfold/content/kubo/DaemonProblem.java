@@ -1,5 +1,6 @@
 package dev.pinfold.content.kubo;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.LogText;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -11,29 +12,11 @@ import java.util.Map;
 /// The codes of the problems that [KuboClient] throws.
 public final class DaemonProblem {
 
-  /// The connection to the daemon failed. The outcome of the call is unknown.
-  public static final String UNREACHABLE = "daemon_unreachable";
-
-  /// The daemon returned an error. The detail `said` contains its message.
-  public static final String FAILED = "daemon_failed";
-
-  /// The daemon did not respond in time, or a pin stalled.
-  public static final String TIMEOUT = "daemon_timeout";
-
-  /// The daemon denied access. The detail `next` explains how to authorize.
-  public static final String FORBIDDEN = "daemon_forbidden";
-
   /// Instructions for accessing a daemon that has `API.Authorizations`.
   static final String ACCESS_HELP =
       "put an AuthSecret from the daemon's API.Authorizations in a file, and pass that file with"
           + " --ipfs-authorization-file (agent) or ipfs.add-authorization-file (server); its"
           + " AllowedPaths must include /api/v0";
-
-  /// The CID is not pinned directly or recursively.
-  public static final String NOT_PINNED = "not_pinned";
-
-  /// This daemon implementation or version does not support the command.
-  public static final String NO_SUCH_COMMAND = "daemon_lacks_command";
 
   private DaemonProblem() {}
 
@@ -41,11 +24,13 @@ public final class DaemonProblem {
   public static Problem ofConnection(URI api, IOException failure) {
     if (failure instanceof InterruptedIOException) {
       return Problem.of(
-          Problem.Kind.CANCELLED, "daemon_call_cancelled", "The IPFS call was cancelled.");
+          Problem.Kind.CANCELLED, ErrorCodes.DAEMON_CALL_CANCELLED, "The IPFS call was cancelled.");
     }
     String cause = failure.getMessage();
     return Problem.of(
-            Problem.Kind.UNAVAILABLE, UNREACHABLE, "The connection to the IPFS daemon failed.")
+            Problem.Kind.UNAVAILABLE,
+            ErrorCodes.DAEMON_UNREACHABLE,
+            "The connection to the IPFS daemon failed.")
         .with("address", api)
         .with("cause", cause == null ? failure.getClass().getSimpleName() : cause);
   }

@@ -2,6 +2,7 @@ package dev.pinfold.content.kubo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.http.Deadline;
 import dev.pinfold.model.Cid;
@@ -57,7 +58,7 @@ public final class KuboBlocks {
       rpc.object(offline("block/stat").arg(cid), Deadline.in(timeouts.call()));
       return true;
     } catch (ProblemException e) {
-      if (DaemonProblem.is(e, DaemonProblem.FAILED)) {
+      if (DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED)) {
         return false;
       }
       throw e;

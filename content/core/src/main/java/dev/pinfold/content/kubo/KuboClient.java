@@ -1,6 +1,7 @@
 package dev.pinfold.content.kubo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -157,7 +158,7 @@ public final class KuboClient implements AutoCloseable {
     try {
       rpc.object(call, Deadline.in(timeouts.pinStall()));
     } catch (ProblemException e) {
-      if (!DaemonProblem.is(e, DaemonProblem.NO_SUCH_COMMAND)) {
+      if (!DaemonProblem.is(e, ErrorCodes.DAEMON_LACKS_COMMAND)) {
         throw e;
       }
       pinAdd(to, true, _ -> {});
@@ -250,7 +251,8 @@ public final class KuboClient implements AutoCloseable {
       rpc.object(call, Deadline.in(timeouts.quick()));
       return true;
     } catch (ProblemException e) {
-      if (DaemonProblem.is(e, DaemonProblem.FAILED) || DaemonProblem.is(e, DaemonProblem.TIMEOUT)) {
+      if (DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED)
+          || DaemonProblem.is(e, ErrorCodes.DAEMON_TIMEOUT)) {
         return false;
       }
       throw e;
@@ -286,7 +288,7 @@ public final class KuboClient implements AutoCloseable {
           });
     } catch (ProblemException e) {
       // After the individual errors, Kubo sends a summary error that adds no information.
-      if (errors.isEmpty() || !DaemonProblem.is(e, DaemonProblem.FAILED)) {
+      if (errors.isEmpty() || !DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED)) {
         throw e;
       }
     }
@@ -389,7 +391,7 @@ public final class KuboClient implements AutoCloseable {
 
   static ProblemException failure(RpcCall call, String message, String said) {
     return new ProblemException(
-        Problem.of(Kind.UNAVAILABLE, DaemonProblem.FAILED, message)
+        Problem.of(Kind.UNAVAILABLE, ErrorCodes.DAEMON_FAILED, message)
             .with("command", call.command())
             .with("said", said));
   }
@@ -399,7 +401,7 @@ public final class KuboClient implements AutoCloseable {
   }
 
   private static boolean notPinned(ProblemException failure) {
-    return DaemonProblem.is(failure, DaemonProblem.NOT_PINNED);
+    return DaemonProblem.is(failure, ErrorCodes.NOT_PINNED);
   }
 
   /// Parses a number or a numeric string. Values too large for a long become [Long#MAX_VALUE].

@@ -1,6 +1,7 @@
 package dev.pinfold.content.kubo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -74,7 +75,7 @@ public final class KuboContent {
     } catch (ProblemException e) {
       upload.throwIfFailed();
       byte[] head = upload.head();
-      if (head != null && DaemonProblem.is(e, DaemonProblem.UNREACHABLE)) {
+      if (head != null && DaemonProblem.is(e, ErrorCodes.DAEMON_UNREACHABLE)) {
         throw classified(rejectionOf(call, contentType, head, e));
       }
       throw classified(e);
@@ -96,7 +97,7 @@ public final class KuboContent {
           Deadline.in(timeouts.quick()),
           _ -> {});
     } catch (ProblemException e) {
-      if (DaemonProblem.is(e, DaemonProblem.FAILED) && !DaemonProblem.text(e).contains("EOF")) {
+      if (DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED) && !DaemonProblem.text(e).contains("EOF")) {
         return e;
       }
       failure.addSuppressed(e);
@@ -121,7 +122,7 @@ public final class KuboContent {
     String[] segments = resolved.split("/", -1);
     if (segments.length < 3) {
       throw new ProblemException(
-          Problem.of(Kind.INVALID, DaemonProblem.FAILED, "The path does not resolve to a CID.")
+          Problem.of(Kind.INVALID, ErrorCodes.DAEMON_FAILED, "The path does not resolve to a CID.")
               .with("command", "resolve")
               .with("said", resolved));
     }
@@ -131,7 +132,7 @@ public final class KuboContent {
   /// Marks an error message of the daemon as the client's mistake, unless it names a daemon fault.
   private static ProblemException classified(ProblemException failure) {
     Problem problem = failure.problem();
-    if (!DaemonProblem.is(failure, DaemonProblem.FAILED)
+    if (!DaemonProblem.is(failure, ErrorCodes.DAEMON_FAILED)
         || !Integer.valueOf(HttpStatus.SERVER_ERROR).equals(problem.details().get("status"))) {
       return failure;
     }
@@ -140,7 +141,7 @@ public final class KuboContent {
       return failure;
     }
     return new ProblemException(
-        Problem.of(Kind.INVALID, DaemonProblem.FAILED, "The IPFS daemon rejected the request.")
+        Problem.of(Kind.INVALID, ErrorCodes.DAEMON_FAILED, "The IPFS daemon rejected the request.")
             .with("command", String.valueOf(problem.details().get("command")))
             .with("said", said),
         failure);

@@ -1,6 +1,7 @@
 package dev.pinfold.content.kubo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -134,18 +135,18 @@ final class KuboRpc implements AutoCloseable {
           problem(
               call,
               Kind.INVALID,
-              DaemonProblem.NO_SUCH_COMMAND,
+              ErrorCodes.DAEMON_LACKS_COMMAND,
               "The IPFS daemon does not support the command."));
     }
     if (status == HttpStatus.FORBIDDEN) {
       return new ProblemException(
-          problem(call, Kind.INVALID, DaemonProblem.FORBIDDEN, "The IPFS daemon denied access.")
+          problem(call, Kind.INVALID, ErrorCodes.DAEMON_FORBIDDEN, "The IPFS daemon denied access.")
               .with("said", message)
               .with("next", DaemonProblem.ACCESS_HELP));
     }
     if (lower.contains("not pinned")) {
       return new ProblemException(
-          problem(call, Kind.NOT_FOUND, DaemonProblem.NOT_PINNED, "The CID is not pinned."));
+          problem(call, Kind.NOT_FOUND, ErrorCodes.NOT_PINNED, "The CID is not pinned."));
     }
     if (lower.contains("timed out") || lower.contains("deadline exceeded")) {
       return new ProblemException(timedOut(call).with("said", message));
@@ -162,11 +163,14 @@ final class KuboRpc implements AutoCloseable {
 
   private static Problem timedOut(RpcCall call) {
     return problem(
-        call, Kind.CANCELLED, DaemonProblem.TIMEOUT, "The IPFS daemon did not respond in time.");
+        call,
+        Kind.CANCELLED,
+        ErrorCodes.DAEMON_TIMEOUT,
+        "The IPFS daemon did not respond in time.");
   }
 
   private static Problem daemonFailed(RpcCall call, Kind kind, @Nullable String said) {
-    return problem(call, kind, DaemonProblem.FAILED, "The IPFS daemon returned an error.")
+    return problem(call, kind, ErrorCodes.DAEMON_FAILED, "The IPFS daemon returned an error.")
         .with("said", said == null ? "" : said);
   }
 

@@ -2,6 +2,7 @@ package dev.pinfold.content.kubo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.LogText;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.http.Deadline;
@@ -57,7 +58,7 @@ public final class KuboSettings {
       return rpc.object(RpcCall.of("config").arg(key), Deadline.in(timeout)).path("Value");
     } catch (ProblemException e) {
       // Kubo answers with an error for a key that the file omits.
-      if (DaemonProblem.is(e, DaemonProblem.FAILED)
+      if (DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED)
           && DaemonProblem.text(e).matches(".*(not found|key has no attribute|is not a map).*")) {
         return MissingNode.getInstance();
       }

@@ -1,6 +1,7 @@
 package dev.pinfold.content.kubo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.http.Deadline;
 import java.util.function.Consumer;
@@ -66,7 +67,7 @@ public final class NamedPins {
           rpc.object(ls(pin.recursive()).arg(pin.cid()), Deadline.in(daemon.timeouts().call()))
               .path("Keys");
     } catch (ProblemException e) {
-      if (DaemonProblem.is(e, DaemonProblem.NOT_PINNED)) {
+      if (DaemonProblem.is(e, ErrorCodes.NOT_PINNED)) {
         return false;
       }
       throw e;

@@ -1,5 +1,6 @@
 package dev.pinfold.content.kubo;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.http.Deadline;
@@ -49,7 +50,7 @@ final class UploadBody extends InputStream {
           new ProblemException(
               Problem.of(
                       Problem.Kind.INVALID,
-                      "upload_incomplete",
+                      ErrorCodes.UPLOAD_INCOMPLETE,
                       "The request body could not be read to its end.")
                   .with("cause", String.valueOf(e.getMessage())),
               e));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.kubo.KuboClient.PinKind;
@@ -133,7 +134,7 @@ final class KuboClientTest {
         new KuboClient(daemon.api(), TIMEOUTS.withPinStall(Duration.ofSeconds(1)))) {
       ProblemException failure =
           assertThrows(ProblemException.class, () -> hasty.pinAdd(cid, true, _ -> {}));
-      assertEquals(DaemonProblem.TIMEOUT, failure.problem().code());
+      assertEquals(ErrorCodes.DAEMON_TIMEOUT, failure.problem().code());
       assertEquals(Kind.CANCELLED, failure.problem().kind());
     }
     assertEquals(Optional.empty(), client.pinLs(cid));
@@ -189,7 +190,7 @@ final class KuboClientTest {
   void whatIsNoCidFailsWithTheDaemonsWords() {
     ProblemException failure =
         assertThrows(ProblemException.class, () -> client.pinAdd("garbage", true, _ -> {}));
-    assertEquals(DaemonProblem.FAILED, failure.problem().code());
+    assertEquals(ErrorCodes.DAEMON_FAILED, failure.problem().code());
     assertTrue(
         DaemonProblem.text(failure).startsWith("invalid path \"garbage\""), failure::toString);
   }
@@ -200,7 +201,7 @@ final class KuboClientTest {
         KuboClient lost =
             new KuboClient(URI.create("http://127.0.0.1:" + silent.getLocalPort()), TIMEOUTS)) {
       ProblemException failure = assertThrows(ProblemException.class, lost::id);
-      assertEquals(DaemonProblem.UNREACHABLE, failure.problem().code());
+      assertEquals(ErrorCodes.DAEMON_UNREACHABLE, failure.problem().code());
       assertEquals(Kind.UNAVAILABLE, failure.problem().kind());
     }
   }

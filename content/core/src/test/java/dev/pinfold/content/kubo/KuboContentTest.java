@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.systems.Kubo;
@@ -108,7 +109,7 @@ final class KuboContentTest {
     try (Kubo broken = Kubo.start()) {
       Disk.deleteTree(broken.repository().resolve("blocks"));
       ProblemException failure = failure(broken, "", file(text("content")));
-      assertEquals(DaemonProblem.FAILED, failure.problem().code());
+      assertEquals(ErrorCodes.DAEMON_FAILED, failure.problem().code());
       assertEquals(Kind.UNAVAILABLE, failure.problem().kind(), () -> DaemonProblem.text(failure));
     }
   }
@@ -166,7 +167,7 @@ final class KuboContentTest {
     try {
       ProblemException failure =
           assertThrows(ProblemException.class, () -> add(kubo, hasty, "", file(endless())));
-      assertEquals(DaemonProblem.TIMEOUT, failure.problem().code());
+      assertEquals(ErrorCodes.DAEMON_TIMEOUT, failure.problem().code());
     } finally {
       kubo.freeze(false);
     }
@@ -195,7 +196,7 @@ final class KuboContentTest {
     try (KuboClient client = new KuboClient(kubo.api(), KuboTimeouts.DEFAULT)) {
       ProblemException failure =
           assertThrows(ProblemException.class, () -> client.content().pinLocal(missing));
-      assertEquals(DaemonProblem.FAILED, failure.problem().code());
+      assertEquals(ErrorCodes.DAEMON_FAILED, failure.problem().code());
       assertFalse(kubo.isPinned(missing));
     }
   }

@@ -1,6 +1,7 @@
 package dev.pinfold.documents.lock;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -340,7 +341,7 @@ public final class LockTable {
   private Problem cancelled(Granule granule, Waiter waiter) {
     return Problem.of(
             Problem.Kind.CANCELLED,
-            "cancelled",
+            ErrorCodes.CANCELLED,
             "The thread was interrupted while it waited for a lock.")
         .with("granule", describe(granule))
         .with("mode", waiter.mode.toString())
@@ -358,7 +359,7 @@ public final class LockTable {
     }
     return Problem.of(
             Problem.Kind.BUSY,
-            "lock_timeout",
+            ErrorCodes.LOCK_TIMEOUT,
             "Timed out waiting for a lock that another transaction holds."
                 + " Retry, or end the transaction that holds the lock.")
         .with("granule", describe(locked.granule()))

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.query;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.value.Path;
@@ -101,6 +102,7 @@ public record ComputedIndex(
   }
 
   private static ProblemException invalid(String message) {
-    return new ProblemException(Problem.of(Problem.Kind.INVALID, "invalid_index", message));
+    return new ProblemException(
+        Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_INDEX, message));
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.query;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.value.Path;
@@ -64,7 +65,7 @@ public final class FilterParser {
   }
 
   static ProblemException wrong(String what) {
-    return new ProblemException(Problem.of(Problem.Kind.INVALID, "invalid_filter", what));
+    return new ProblemException(Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_FILTER, what));
   }
 
   private static String at(Path path) {

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.query;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.value.NodeNames;
@@ -104,7 +105,7 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
   }
 
   private static ProblemException invalid(String what) {
-    return new ProblemException(Problem.of(Problem.Kind.INVALID, "invalid_index", what));
+    return new ProblemException(Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_INDEX, what));
   }
 
   /// Number of values in an entry: one for each path, and the member's name for a path that indexes
@@ -215,7 +216,7 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
           throw new ProblemException(
               Problem.of(
                       Problem.Kind.INVALID,
-                      "index_parallel_arrays",
+                      ErrorCodes.INDEX_PARALLEL_ARRAYS,
                       "index "
                           + name
                           + " cannot index a document that has multiple values both at "
@@ -236,7 +237,7 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
-                  "index_too_many_entries",
+                  ErrorCodes.INDEX_TOO_MANY_ENTRIES,
                   "the document has "
                       + entries.size()
                       + " entries in index "

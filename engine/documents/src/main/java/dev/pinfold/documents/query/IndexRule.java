@@ -1,5 +1,6 @@
 package dev.pinfold.documents.query;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.value.NodeNames;
@@ -53,7 +54,7 @@ public record IndexRule(boolean unique, @Nullable Duration lifetime) {
   }
 
   private static ProblemException invalid(String what) {
-    return new ProblemException(Problem.of(Problem.Kind.INVALID, "invalid_index", what));
+    return new ProblemException(Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_INDEX, what));
   }
 
   /// The values of a document's entries, see [IndexDefinition#entriesOf].

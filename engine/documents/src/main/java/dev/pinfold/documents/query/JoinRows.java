@@ -1,5 +1,6 @@
 package dev.pinfold.documents.query;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.index.IndexEntry;
@@ -100,7 +101,7 @@ public final class JoinRows implements AutoCloseable {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.INVALID,
-                "join_no_index",
+                ErrorCodes.JOIN_NO_INDEX,
                 "no index of the right collection begins with the path " + query.rightPath()));
       }
       this.index = byIndex ? usable : null;
@@ -177,7 +178,7 @@ public final class JoinRows implements AutoCloseable {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.LIMIT,
-                "join_too_large",
+                ErrorCodes.JOIN_TOO_LARGE,
                 "the right side of the join has more than "
                     + (size.isEmpty() ? HASHED_MAX + " " : size)
                     + "documents; create an index on "

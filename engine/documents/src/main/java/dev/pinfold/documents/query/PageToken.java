@@ -1,5 +1,6 @@
 package dev.pinfold.documents.query;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.nio.ByteBuffer;
@@ -106,7 +107,7 @@ record PageToken(int fingerprint, Mode mode, int index, byte[] position) {
     Problem problem =
         Problem.of(
             Problem.Kind.INVALID,
-            "invalid_page_token",
+            ErrorCodes.INVALID_PAGE_TOKEN,
             "invalid page token: " + why + "; restart from the first page");
     return cause == null ? new ProblemException(problem) : new ProblemException(problem, cause);
   }
@@ -115,7 +116,7 @@ record PageToken(int fingerprint, Mode mode, int index, byte[] position) {
     return new ProblemException(
         Problem.of(
             Problem.Kind.INVALID,
-            "stale_page_token",
+            ErrorCodes.STALE_PAGE_TOKEN,
             "the page token is stale: the index that ordered the pages was dropped; restart from the first"
                 + " page"));
   }

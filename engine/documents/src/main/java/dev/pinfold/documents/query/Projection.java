@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.value.JsonWriter;
@@ -64,7 +65,7 @@ public final class Projection {
     Map<String, Long> flags =
         Flags.parse(
             json,
-            "invalid_projection",
+            ErrorCodes.INVALID_PROJECTION,
             "a projection must be an object such as {\"name\": 1} or {\"x\": 0}");
     Long id = flags.remove("_id");
     boolean includes =
@@ -91,7 +92,8 @@ public final class Projection {
   }
 
   private static ProblemException wrong(String what) {
-    return new ProblemException(Problem.of(Problem.Kind.INVALID, "invalid_projection", what));
+    return new ProblemException(
+        Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_PROJECTION, what));
   }
 
   /// Writes the projected parts of a document as JSON.

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.query;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.nio.ByteBuffer;
@@ -20,7 +21,9 @@ public record Query(Filter filter, Sort sort, int limit, @Nullable String pageTo
     if (limit < 0) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.INVALID, "invalid_limit", "the limit must not be negative: " + limit));
+              Problem.Kind.INVALID,
+              ErrorCodes.INVALID_LIMIT,
+              "the limit must not be negative: " + limit));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.query;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.value.NodeNames;
@@ -256,7 +257,7 @@ final class Reach {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_path",
+              ErrorCodes.INVALID_PATH,
               "a path may have at most " + POSITIONS_MAX + " numeric segments: " + path));
     }
     return path;

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.query;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.value.NodeNames;
@@ -34,7 +35,7 @@ public record Sort(List<Field> fields) {
   public record Field(Path path, boolean descending) {}
 
   static ProblemException wrong(String what) {
-    return new ProblemException(Problem.of(Problem.Kind.INVALID, "invalid_sort", what));
+    return new ProblemException(Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_SORT, what));
   }
 
   /// Parses `{"a.b": 1, "c": -1}`.
@@ -42,7 +43,7 @@ public record Sort(List<Field> fields) {
   /// @throws ProblemException `invalid_sort`
   public static Sort parse(String json) {
     List<Field> fields = new ArrayList<>();
-    Flags.parse(json, "invalid_sort", "a sort must be an object such as {\"size\": -1}")
+    Flags.parse(json, ErrorCodes.INVALID_SORT, "a sort must be an object such as {\"size\": -1}")
         .forEach(
             (name, value) -> {
               if (value != 1 && value != -1) {

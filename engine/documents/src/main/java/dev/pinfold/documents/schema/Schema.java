@@ -1,6 +1,7 @@
 package dev.pinfold.documents.schema;
 
 import com.fasterxml.jackson.core.SerializableString;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -100,7 +101,7 @@ public final class Schema implements NodeAllocator {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CORRUPT,
-                  "schema_node_missing",
+                  ErrorCodes.SCHEMA_NODE_MISSING,
                   "collection "
                       + collection
                       + " has no schema node "
@@ -169,7 +170,7 @@ public final class Schema implements NodeAllocator {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
-                  "name_too_long",
+                  ErrorCodes.NAME_TOO_LONG,
                   "a field name has "
                       + bytes
                       + " bytes, which exceeds the limit of "
@@ -222,7 +223,7 @@ public final class Schema implements NodeAllocator {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.LIMIT,
-                "schema_nodes_exceeded",
+                ErrorCodes.SCHEMA_NODES_EXCEEDED,
                 "collection "
                     + collection
                     + " has reached the limit of "
@@ -403,7 +404,7 @@ public final class Schema implements NodeAllocator {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.CORRUPT,
-                "schema_node_missing",
+                ErrorCodes.SCHEMA_NODE_MISSING,
                 "the schema of collection "
                     + collection
                     + " ends at node "
@@ -577,7 +578,7 @@ public final class Schema implements NodeAllocator {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CORRUPT,
-              "counts_corrupt",
+              ErrorCodes.COUNTS_CORRUPT,
               "the schema counts of collection " + collection + " are truncated"),
           e);
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.schema;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -43,7 +44,7 @@ public final class SchemaMemory {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
-                  "schema_memory_exceeded",
+                  ErrorCodes.SCHEMA_MEMORY_EXCEEDED,
                   "cannot add field paths, because the schemas of all collections have reached"
                       + " their memory limit; drop collections that have many distinct field names,"
                       + " or increase the heap")

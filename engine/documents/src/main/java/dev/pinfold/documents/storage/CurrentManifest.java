@@ -1,5 +1,6 @@
 package dev.pinfold.documents.storage;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -153,7 +154,7 @@ record CurrentManifest(Path file, Manifest content, long end, boolean isTorn) {
   private static Problem corrupt(Path file, String how) {
     return Problem.of(
             Problem.Kind.CORRUPT,
-            "storage_corrupt",
+            ErrorCodes.STORAGE_CORRUPT,
             "the database is damaged: its file " + file + " " + how)
         .with("file", file.toString());
   }

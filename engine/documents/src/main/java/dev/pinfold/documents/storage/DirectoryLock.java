@@ -1,5 +1,6 @@
 package dev.pinfold.documents.storage;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -60,7 +61,7 @@ final class DirectoryLock implements AutoCloseable {
     return new ProblemException(
         Problem.of(
             Problem.Kind.BUSY,
-            "directory_in_use",
+            ErrorCodes.DIRECTORY_IN_USE,
             "the database in " + directory + " is already open in this or another process"));
   }
 

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.storage;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.nio.ByteBuffer;
@@ -178,7 +179,7 @@ public record Envelope(
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "journal_newer",
+                  ErrorCodes.JOURNAL_NEWER,
                   "a journal entry has format "
                       + least
                       + ", but this version supports formats up to "
@@ -204,6 +205,6 @@ public record Envelope(
 
   static ProblemException damaged(String how) {
     return new ProblemException(
-        Problem.of(Problem.Kind.CORRUPT, "journal_damaged", "a journal entry " + how));
+        Problem.of(Problem.Kind.CORRUPT, ErrorCodes.JOURNAL_DAMAGED, "a journal entry " + how));
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.storage;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.FileNotFoundException;
@@ -209,7 +210,7 @@ public final class JournalReader implements AutoCloseable {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.NOT_FOUND,
-                "journal_gone",
+                ErrorCodes.JOURNAL_GONE,
                 "the journal after entry "
                     + last.number()
                     + " is no longer available; start from a new checkpoint")

@@ -1,6 +1,7 @@
 package dev.pinfold.documents.storage;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.ByteArrayOutputStream;
@@ -75,7 +76,7 @@ public final class LoadDirectory implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "target_not_empty",
+                  ErrorCodes.TARGET_NOT_EMPTY,
                   "cannot load into " + target + ": the directory must be absent or empty")
               .with("directory", target.toString()));
     }
@@ -106,7 +107,7 @@ public final class LoadDirectory implements AutoCloseable {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.CONFLICT,
-                    "other_load",
+                    ErrorCodes.OTHER_LOAD,
                     "an interrupted load of different input exists; resume it, or delete " + work)
                 .with("unfinished", read.getProperty(SOURCE, "")));
       }

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.storage;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.value.Edit;
@@ -100,7 +101,7 @@ record Located(Holder holder, int depth, byte[] bytes, int pos, byte[] prefix) {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.CORRUPT,
-                "record_missing",
+                ErrorCodes.RECORD_MISSING,
                 "a record of document \""
                     + Keys.id(prefix)
                     + "\" is missing; run `pinfold db check`")

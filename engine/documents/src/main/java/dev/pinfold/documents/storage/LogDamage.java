@@ -1,5 +1,6 @@
 package dev.pinfold.documents.storage;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -36,7 +37,7 @@ record LogDamage(
     Problem problem =
         Problem.of(
                 Problem.Kind.CORRUPT,
-                "log_damaged",
+                ErrorCodes.LOG_DAMAGED,
                 "the write-ahead log of the database in "
                     + directory
                     + " is damaged: "

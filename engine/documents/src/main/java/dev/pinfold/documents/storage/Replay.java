@@ -1,5 +1,6 @@
 package dev.pinfold.documents.storage;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ public final class Replay implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "journal_missing",
+              ErrorCodes.JOURNAL_MISSING,
               "the database in "
                   + store.directory()
                   + " has no journal, because it was last written by an older version"));
@@ -54,7 +55,7 @@ public final class Replay implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "journal_out_of_order",
+                  ErrorCodes.JOURNAL_OUT_OF_ORDER,
                   "entry "
                       + entry.envelope().number()
                       + " of the journal does not follow entry "

@@ -1,6 +1,7 @@
 package dev.pinfold.documents.storage;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -18,7 +19,7 @@ final class StorageFailure {
     Problem problem =
         Problem.of(
             Problem.Kind.UNAVAILABLE,
-            "directory_unwritable",
+            ErrorCodes.DIRECTORY_UNWRITABLE,
             "cannot write to the directory "
                 + directory
                 + (cause == null ? "" : " (" + cause.getClass().getSimpleName() + ")")
@@ -32,7 +33,7 @@ final class StorageFailure {
       return new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "directory_unwritable",
+              ErrorCodes.DIRECTORY_UNWRITABLE,
               "cannot write to the directory " + directory + ": " + text),
           e);
     }
@@ -43,18 +44,20 @@ final class StorageFailure {
     Status status = e.getStatus();
     String text = "could not " + doing + ": " + e.getMessage();
     if (status != null && status.getCode() == Status.Code.Corruption) {
-      return new ProblemException(Problem.of(Problem.Kind.CORRUPT, "storage_corrupt", text), e);
+      return new ProblemException(
+          Problem.of(Problem.Kind.CORRUPT, ErrorCodes.STORAGE_CORRUPT, text), e);
     }
     if (text.contains("No space left")
         || (status != null && status.getSubCode() == Status.SubCode.NoSpace)) {
       return new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "disk_full",
+              ErrorCodes.DISK_FULL,
               text + "; free disk space, then reopen the database"),
           e);
     }
-    return new ProblemException(Problem.of(Problem.Kind.UNAVAILABLE, "storage_failed", text), e);
+    return new ProblemException(
+        Problem.of(Problem.Kind.UNAVAILABLE, ErrorCodes.STORAGE_FAILED, text), e);
   }
 
   static ProblemException of(IOException e, String doing) {

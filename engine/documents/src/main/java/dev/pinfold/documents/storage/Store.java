@@ -1,5 +1,6 @@
 package dev.pinfold.documents.storage;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -130,7 +131,7 @@ public final class Store implements Tables, AutoCloseable {
           throw new ProblemException(
               Problem.of(
                   Problem.Kind.CORRUPT,
-                  "storage_corrupt",
+                  ErrorCodes.STORAGE_CORRUPT,
                   "table "
                       + table.familyName()
                       + " has number "
@@ -271,7 +272,8 @@ public final class Store implements Tables, AutoCloseable {
   private RocksDB open() {
     if (closed) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.UNAVAILABLE, "database_closed", "the database is closed"));
+          Problem.of(
+              Problem.Kind.UNAVAILABLE, ErrorCodes.DATABASE_CLOSED, "the database is closed"));
     }
     return db;
   }
@@ -328,7 +330,10 @@ public final class Store implements Tables, AutoCloseable {
     Error cause = abortedBy;
     if (cause != null && firstFailure.get() == null) {
       Problem problem =
-          Problem.of(Problem.Kind.INTERNAL, "commit_aborted", "a fatal error interrupted a commit")
+          Problem.of(
+                  Problem.Kind.INTERNAL,
+                  ErrorCodes.COMMIT_ABORTED,
+                  "a fatal error interrupted a commit")
               .with("error", cause.toString());
       firstFailure.compareAndSet(null, new ProblemException(problem, cause));
     }
@@ -339,7 +344,7 @@ public final class Store implements Tables, AutoCloseable {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.UNAVAILABLE,
-                "engine_failed",
+                ErrorCodes.ENGINE_FAILED,
                 "writes are rejected because an earlier write failed: "
                     + first.problem().message()
                     + ". Fix the cause, then reopen the database")
@@ -640,7 +645,7 @@ public final class Store implements Tables, AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "checkpoint_exists",
+              ErrorCodes.CHECKPOINT_EXISTS,
               "the checkpoint directory " + target + " already exists; choose a new directory"));
     }
     try (Checkpoint checkpoint = Checkpoint.create(open())) {

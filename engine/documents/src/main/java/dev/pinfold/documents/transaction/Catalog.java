@@ -1,5 +1,6 @@
 package dev.pinfold.documents.transaction;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.query.IndexDefinition;
@@ -112,7 +113,7 @@ final class Catalog {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "format_newer",
+                  ErrorCodes.FORMAT_NEWER,
                   "the database in "
                       + directory
                       + " has format "
@@ -126,7 +127,10 @@ final class Catalog {
     byte[] hashKey = tables.get(Table.CATALOG, key(KEY_HASH));
     if (hashKey == null || !SlotHash.isKey(hashKey)) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.CORRUPT, "catalog_corrupt", "the catalog has no slot hash key"));
+          Problem.of(
+              Problem.Kind.CORRUPT,
+              ErrorCodes.CATALOG_CORRUPT,
+              "the catalog has no slot hash key"));
     }
     return SlotHash.of(hashKey);
   }
@@ -267,7 +271,7 @@ final class Catalog {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CORRUPT,
-              "catalog_corrupt",
+              ErrorCodes.CATALOG_CORRUPT,
               "counter " + counterName(key) + " has " + value.length + " bytes, not 8"));
     }
     return ByteBuffer.wrap(value).getLong();
@@ -349,7 +353,8 @@ final class Catalog {
       }
     } catch (IOException e) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.CORRUPT, "catalog_corrupt", "an index definition is truncated"),
+          Problem.of(
+              Problem.Kind.CORRUPT, ErrorCodes.CATALOG_CORRUPT, "an index definition is truncated"),
           e);
     }
     return indexes;

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.transaction;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.index.IndexEntry;
@@ -81,7 +82,7 @@ public final class CollectionLoad implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "not_loadable",
+                  ErrorCodes.NOT_LOADABLE,
                   "a bulk load requires an empty collection without unique indexes")
               .with("collection", collection.name()));
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.transaction;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.schema.Schema;
@@ -465,7 +466,7 @@ final class Committer {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.LIMIT,
-                "transaction_too_large",
+                ErrorCodes.TRANSACTION_TOO_LARGE,
                 "the transaction writes " + bytes + " bytes, which exceeds the limit of " + allowed)
             .with("found", bytes)
             .with("allowed", allowed));

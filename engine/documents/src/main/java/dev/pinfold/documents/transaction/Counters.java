@@ -1,5 +1,6 @@
 package dev.pinfold.documents.transaction;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.storage.WriteBuffer;
@@ -78,7 +79,7 @@ final class Counters {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "invalid_counter",
+                ErrorCodes.INVALID_COUNTER,
                 "a counter name must have 1 to "
                     + NAME_BYTES_MAX
                     + " bytes of valid Unicode; this one has "

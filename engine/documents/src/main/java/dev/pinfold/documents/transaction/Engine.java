@@ -1,5 +1,6 @@
 package dev.pinfold.documents.transaction;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
@@ -261,7 +262,7 @@ public final class Engine implements AutoCloseable {
                 throw new ProblemException(
                     Problem.of(
                         Problem.Kind.CORRUPT,
-                        "catalog_corrupt",
+                        ErrorCodes.CATALOG_CORRUPT,
                         "unknown collection number " + number));
               }
               collection.schema().apply(code, sign);
@@ -331,7 +332,7 @@ public final class Engine implements AutoCloseable {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.LIMIT,
-                "too_many_collections",
+                ErrorCodes.TOO_MANY_COLLECTIONS,
                 "the database has reached the limit of " + COLLECTIONS_MAX + " collections"));
       }
       Schema schema = emptySchema(name);
@@ -349,7 +350,7 @@ public final class Engine implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_collection",
+                  ErrorCodes.INVALID_COLLECTION,
                   "a collection name must have 1 to "
                       + COLLECTION_NAME_BYTES_MAX
                       + " bytes of valid Unicode; this one has "
@@ -387,7 +388,7 @@ public final class Engine implements AutoCloseable {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.CONFLICT,
-                    "collection_exists",
+                    ErrorCodes.COLLECTION_EXISTS,
                     "collection " + name + " already exists")
                 .with("collection", name));
       }
@@ -440,7 +441,7 @@ public final class Engine implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_id",
+                  ErrorCodes.INVALID_ID,
                   "a document id must have 1 to "
                       + options.idBytesMax()
                       + " bytes of valid Unicode; this one has "
@@ -618,7 +619,7 @@ public final class Engine implements AutoCloseable {
     throw new ProblemException(
         Problem.of(
                 Problem.Kind.BUSY,
-                "transaction_restarted",
+                ErrorCodes.TRANSACTION_RESTARTED,
                 "the transaction ("
                     + label
                     + ") was aborted "
@@ -688,7 +689,7 @@ public final class Engine implements AutoCloseable {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.NOT_FOUND,
-                "changes_gone",
+                ErrorCodes.CHANGES_GONE,
                 why + "; read all documents again, then resume the change feed at commit " + first)
             .with("after", after)
             .with("first", first));

@@ -2,6 +2,7 @@ package dev.pinfold.documents.transaction;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.storage.Envelope;
@@ -87,7 +88,7 @@ public final class Following implements Consensus {
     return new ProblemException(
         Problem.of(
             Problem.Kind.UNAVAILABLE,
-            "not_leader",
+            ErrorCodes.NOT_LEADER,
             "this replica is read-only; run transactions on the leader"));
   }
 

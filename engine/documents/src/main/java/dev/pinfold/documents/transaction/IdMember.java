@@ -1,5 +1,6 @@
 package dev.pinfold.documents.transaction;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.value.Edit;
@@ -86,6 +87,6 @@ public final class IdMember {
   }
 
   private static ProblemException invalid(String what) {
-    return new ProblemException(Problem.of(Problem.Kind.INVALID, "invalid_id", what));
+    return new ProblemException(Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_ID, what));
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.transaction;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.index.IndexEntry;
@@ -95,7 +96,7 @@ public final class Indexes {
               throw new ProblemException(
                   Problem.of(
                           Problem.Kind.CONFLICT,
-                          "index_exists",
+                          ErrorCodes.INDEX_EXISTS,
                           "collection " + collection.name() + " already has an index named " + name)
                       .with("index", name));
             }

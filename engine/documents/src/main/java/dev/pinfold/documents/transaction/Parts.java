@@ -1,5 +1,6 @@
 package dev.pinfold.documents.transaction;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.schema.Schema;
@@ -233,7 +234,7 @@ final class Parts {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.CONFLICT,
-                "document_exists",
+                ErrorCodes.DOCUMENT_EXISTS,
                 "collection " + collection.name() + " already has a document \"" + id + "\"")
             .with("collection", collection.name())
             .with("id", id));
@@ -243,7 +244,7 @@ final class Parts {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.NOT_FOUND,
-                "document_not_found",
+                ErrorCodes.DOCUMENT_NOT_FOUND,
                 "collection " + collection.name() + " has no document \"" + id + "\"")
             .with("collection", collection.name())
             .with("id", id));
@@ -255,7 +256,7 @@ final class Parts {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.CONFLICT,
-                "path_conflict",
+                ErrorCodes.PATH_CONFLICT,
                 "in document \""
                     + id
                     + "\" of collection "
@@ -276,7 +277,7 @@ final class Parts {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.CONFLICT,
-                "path_conflict",
+                ErrorCodes.PATH_CONFLICT,
                 "document \""
                     + id
                     + "\" of collection "
@@ -290,7 +291,7 @@ final class Parts {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.NOT_FOUND,
-                "element_not_found",
+                ErrorCodes.ELEMENT_NOT_FOUND,
                 "the array at "
                     + array
                     + " has "
@@ -307,7 +308,7 @@ final class Parts {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.NOT_FOUND,
-                "element_not_found",
+                ErrorCodes.ELEMENT_NOT_FOUND,
                 "the path "
                     + path
                     + " requires the array element "
@@ -320,7 +321,7 @@ final class Parts {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "invalid_path",
+                ErrorCodes.INVALID_PATH,
                 "the path "
                     + path
                     + " can select multiple values; reads and writes require a path without wildcards")

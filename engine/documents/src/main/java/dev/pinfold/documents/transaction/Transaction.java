@@ -1,5 +1,6 @@
 package dev.pinfold.documents.transaction;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.lock.LockOwner;
@@ -305,7 +306,7 @@ public final class Transaction {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "collection_dropped",
+                  ErrorCodes.COLLECTION_DROPPED,
                   "collection " + collection.name() + " was dropped concurrently")
               .with("collection", collection.name()));
     }
@@ -570,7 +571,7 @@ public final class Transaction {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "transaction_broken",
+              ErrorCodes.TRANSACTION_BROKEN,
               "the transaction was rolled back because its body continued after a failed write;"
                   + " do not catch that exception inside the body"));
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.transaction;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.lock.LockOwner;
@@ -69,7 +70,7 @@ final class TransactionLocks {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "transaction_ended",
+              ErrorCodes.TRANSACTION_ENDED,
               "the transaction has ended; use it only inside its transaction body"));
     }
     if (mustRestart) {

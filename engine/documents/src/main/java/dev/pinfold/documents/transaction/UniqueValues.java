@@ -1,5 +1,6 @@
 package dev.pinfold.documents.transaction;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.SipHash;
@@ -29,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// Not thread-safe.
 public final class UniqueValues {
 
-  private static final String DUPLICATE = "duplicate_value";
-
   /// Set in the number of a collection that stands for an index. Real ones are below, so their
   /// locks precede.
   private static final int INDEX = 1 << 31;
@@ -53,7 +52,7 @@ public final class UniqueValues {
 
   /// Returns whether the problem is a unique index violation.
   public static boolean isDuplicate(ProblemException e) {
-    return e.problem().code().equals(DUPLICATE);
+    return e.problem().code().equals(ErrorCodes.DUPLICATE_VALUE);
   }
 
   /// The name of what stands for an index among locks; null if `collection` is a real one.
@@ -117,7 +116,7 @@ public final class UniqueValues {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.CONFLICT,
-                DUPLICATE,
+                ErrorCodes.DUPLICATE_VALUE,
                 "document \""
                     + other
                     + "\" has the same "

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -56,7 +57,7 @@ public final class JsonEncoder {
       byte[] json, int start, int end, int node, NodeAllocator nodes, TypeCounts counts) {
     if (end - start > limits.documentBytesMax()) {
       throw ValueLimits.exceeded(
-          "document_too_large",
+          ErrorCodes.DOCUMENT_TOO_LARGE,
           "the size of the JSON text",
           end - start,
           limits.documentBytesMax());
@@ -105,7 +106,10 @@ public final class JsonEncoder {
       }
     }
     throw new ProblemException(
-        Problem.of(Problem.Kind.INVALID, "invalid_json", "not valid JSON: the text is not UTF-8")
+        Problem.of(
+                Problem.Kind.INVALID,
+                ErrorCodes.INVALID_JSON,
+                "not valid JSON: the text is not UTF-8")
             .with("line", line)
             .with("column", column));
   }
@@ -115,16 +119,21 @@ public final class JsonEncoder {
     Problem problem =
         parser.contains("nesting depth")
             ? limit(
-                "too_deep", "the document has more than %d levels of nesting", limits.depthMax())
+                ErrorCodes.TOO_DEEP,
+                "the document has more than %d levels of nesting",
+                limits.depthMax())
             : parser.contains("Name ") || parser.contains("name ")
-                ? limit("name_too_long", "a name has more than %d bytes", limits.nameBytesMax())
+                ? limit(
+                    ErrorCodes.NAME_TOO_LONG,
+                    "a name has more than %d bytes",
+                    limits.nameBytesMax())
                 : parser.contains("Number ")
                     ? limit(
-                        "number_out_of_range",
+                        ErrorCodes.NUMBER_OUT_OF_RANGE,
                         "a number has more than %d digits",
                         limits.numberCharsMax())
                     : limit(
-                        "document_too_large",
+                        ErrorCodes.DOCUMENT_TOO_LARGE,
                         "the document has more than %d bytes",
                         limits.documentBytesMax());
     JsonLocation at = e.getLocation();
@@ -141,7 +150,8 @@ public final class JsonEncoder {
 
   private static ProblemException invalid(
       String what, @Nullable JsonLocation at, @Nullable Throwable cause) {
-    Problem problem = Problem.of(Problem.Kind.INVALID, "invalid_json", "not valid JSON: " + what);
+    Problem problem =
+        Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_JSON, "not valid JSON: " + what);
     if (at != null) {
       problem = problem.with("line", at.getLineNr()).with("column", at.getColumnNr());
     }
@@ -197,7 +207,7 @@ public final class JsonEncoder {
     try {
       out.end();
     } catch (ProblemException e) {
-      if (!e.problem().code().equals(ValueWriter.DUPLICATE_NAME)) {
+      if (!e.problem().code().equals(ErrorCodes.DUPLICATE_NAME)) {
         throw e;
       }
       JsonLocation at = parser.currentTokenLocation();
@@ -232,7 +242,7 @@ public final class JsonEncoder {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
-                  "number_out_of_range",
+                  ErrorCodes.NUMBER_OUT_OF_RANGE,
                   "the exponent of "
                       + ValueWriter.shorten(literal)
                       + " exceeds ±"

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.value;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.ArrayList;
@@ -37,7 +38,9 @@ public record Path(List<Segment> segments) {
       if (!isUnicode(name)) {
         throw new ProblemException(
             Problem.of(
-                Problem.Kind.INVALID, "invalid_path", "a field name in the path " + HALF_PAIR));
+                Problem.Kind.INVALID,
+                ErrorCodes.INVALID_PATH,
+                "a field name in the path " + HALF_PAIR));
       }
     }
   }
@@ -111,7 +114,7 @@ public record Path(List<Segment> segments) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_path",
+              ErrorCodes.INVALID_PATH,
               "the path has "
                   + text.length()
                   + " characters; at most "
@@ -306,7 +309,7 @@ public record Path(List<Segment> segments) {
       return new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_path",
+                  ErrorCodes.INVALID_PATH,
                   "the path '"
                       + (text.length() > 200 ? text.substring(0, 200) + "…" : text)
                       + "' is invalid at column "

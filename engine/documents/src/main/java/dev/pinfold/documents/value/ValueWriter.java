@@ -1,5 +1,6 @@
 package dev.pinfold.documents.value;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.nio.charset.StandardCharsets;
@@ -75,7 +76,7 @@ public final class ValueWriter {
   public byte[] toDocument() {
     if (out.length() > limits.documentBytesMax()) {
       throw ValueLimits.exceeded(
-          "document_too_large",
+          ErrorCodes.DOCUMENT_TOO_LARGE,
           "the size of the document",
           out.length(),
           limits.documentBytesMax());
@@ -194,7 +195,7 @@ public final class ValueWriter {
     top += FRAME;
     if (top / FRAME >= limits.depthMax()) {
       throw ValueLimits.exceeded(
-          "too_deep", "the depth of nesting", top / FRAME + 1L, limits.depthMax());
+          ErrorCodes.TOO_DEEP, "the depth of nesting", top / FRAME + 1L, limits.depthMax());
     }
     if (top == open.length) {
       open = Arrays.copyOf(open, top * 2);
@@ -243,7 +244,9 @@ public final class ValueWriter {
     if (!out.putString(text)) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.INVALID, "invalid_text", "a string contains an unpaired surrogate"));
+              Problem.Kind.INVALID,
+              ErrorCodes.INVALID_TEXT,
+              "a string contains an unpaired surrogate"));
     }
     return ended();
   }
@@ -266,7 +269,7 @@ public final class ValueWriter {
   private int begin(ValueType type) {
     if (++paths > limits.pathsMax()) {
       throw ValueLimits.exceeded(
-          "too_many_paths", "the number of values", paths, limits.pathsMax());
+          ErrorCodes.TOO_MANY_PATHS, "the number of values", paths, limits.pathsMax());
     }
     int node = node();
     counts.add(node, type);
@@ -308,7 +311,7 @@ public final class ValueWriter {
     byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
     if (utf8.length > limits.nameBytesMax()) {
       throw ValueLimits.exceeded(
-          "name_too_long", "the length of a name", utf8.length, limits.nameBytesMax());
+          ErrorCodes.NAME_TOO_LONG, "the length of a name", utf8.length, limits.nameBytesMax());
     }
     return utf8;
   }
@@ -406,12 +409,10 @@ public final class ValueWriter {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                DUPLICATE_NAME,
+                ErrorCodes.DUPLICATE_NAME,
                 "an object has the duplicate field name \"" + shorten(name) + "\"")
             .with("name", shorten(name)));
   }
-
-  static final String DUPLICATE_NAME = "duplicate_name";
 
   static String shorten(String text) {
     return text.length() <= 60 ? text : text.substring(0, 60) + "…";

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.store;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
@@ -194,7 +195,7 @@ public final class Catalog {
     try {
       collection.createIndex(name, rule, path);
     } catch (ProblemException e) {
-      if (!e.problem().code().equals("index_exists")) {
+      if (!e.problem().code().equals(ErrorCodes.INDEX_EXISTS)) {
         throw e;
       }
     }

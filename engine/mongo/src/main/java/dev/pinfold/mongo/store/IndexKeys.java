@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.store;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -60,14 +61,14 @@ public final class IndexKeys implements ComputedKeys {
             new ProblemException(
                 Problem.of(
                     Problem.Kind.INVALID,
-                    "index_parallel_arrays",
+                    ErrorCodes.INDEX_PARALLEL_ARRAYS,
                     "cannot index a document that has different arrays on two paths of an index"),
                 e);
         case BAD_VALUE, CANNOT_BUILD_INDEX_KEYS, LANGUAGE_NOT_A_STRING, LANGUAGE_UNSUPPORTED ->
             new ProblemException(
                 Problem.of(
                         Problem.Kind.INVALID,
-                        "invalid_index",
+                        ErrorCodes.INVALID_INDEX,
                         "cannot index a document: " + e.getMessage())
                     .with("mongodb_code", e.code().name()),
                 e);

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.store;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -51,7 +52,7 @@ final class InsertionOrder implements Supplier<@Nullable String> {
                 .iterator();
         unread = after;
       } catch (ProblemException e) {
-        if (!e.problem().code().equals("changes_gone")) {
+        if (!e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
           throw e;
         }
         unread = -1;

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.store;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Collection;
@@ -516,7 +517,7 @@ final class Snapshot implements AutoCloseable {
     try {
       return view.entries(namespace.stored(), index);
     } catch (ProblemException e) {
-      if (e.problem().code().equals("index_not_found")) {
+      if (e.problem().code().equals(ErrorCodes.INDEX_NOT_FOUND)) {
         return null;
       }
       throw e;

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.values;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.time.DateTimeException;
@@ -41,9 +42,9 @@ public final class CommandException extends RuntimeException {
 
   private static Code codeOf(Problem problem) {
     return switch (problem.code()) {
-      case "duplicate_value" -> Code.DUPLICATE_KEY;
-      case "index_parallel_arrays" -> Code.CANNOT_INDEX_PARALLEL_ARRAYS;
-      case "invalid_index" ->
+      case ErrorCodes.DUPLICATE_VALUE -> Code.DUPLICATE_KEY;
+      case ErrorCodes.INDEX_PARALLEL_ARRAYS -> Code.CANNOT_INDEX_PARALLEL_ARRAYS;
+      case ErrorCodes.INVALID_INDEX ->
           Stream.of(
                   Code.CANNOT_BUILD_INDEX_KEYS,
                   Code.LANGUAGE_NOT_A_STRING,
@@ -51,13 +52,17 @@ public final class CommandException extends RuntimeException {
               .filter(each -> each.name().equals(problem.details().get("mongodb_code")))
               .findFirst()
               .orElse(Code.CANNOT_CREATE_INDEX);
-      case "changes_gone" -> Code.CHANGE_STREAM_HISTORY_LOST;
-      case "invalid_change_position" -> Code.CHANGE_STREAM_FATAL_ERROR;
-      case "shard_unavailable", "outcome_unknown", "view_lost", "upgrade_incomplete" ->
+      case ErrorCodes.CHANGES_GONE -> Code.CHANGE_STREAM_HISTORY_LOST;
+      case ErrorCodes.INVALID_CHANGE_POSITION -> Code.CHANGE_STREAM_FATAL_ERROR;
+      case ErrorCodes.SHARD_UNAVAILABLE,
+          ErrorCodes.OUTCOME_UNKNOWN,
+          ErrorCodes.VIEW_LOST,
+          ErrorCodes.UPGRADE_INCOMPLETE ->
           Code.HOST_UNREACHABLE;
-      case "schema_memory_exceeded", "memory_in_use" -> Code.EXCEEDED_MEMORY_LIMIT;
-      case "disk_full" -> Code.OUT_OF_DISK_SPACE;
-      case "document_too_large" -> Code.B_S_O_N_OBJECT_TOO_LARGE;
+      case ErrorCodes.SCHEMA_MEMORY_EXCEEDED, ErrorCodes.MEMORY_IN_USE ->
+          Code.EXCEEDED_MEMORY_LIMIT;
+      case ErrorCodes.DISK_FULL -> Code.OUT_OF_DISK_SPACE;
+      case ErrorCodes.DOCUMENT_TOO_LARGE -> Code.B_S_O_N_OBJECT_TOO_LARGE;
       default ->
           switch (problem.kind()) {
             case INVALID, NOT_FOUND, LIMIT -> Code.BAD_VALUE;

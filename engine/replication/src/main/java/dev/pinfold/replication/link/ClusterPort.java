@@ -1,5 +1,6 @@
 package dev.pinfold.replication.link;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -74,7 +75,7 @@ public final class ClusterPort implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.UNAVAILABLE,
-                  "cannot_listen",
+                  ErrorCodes.CANNOT_LISTEN,
                   "A listener cannot listen on its address.")
               .with("listener", "replicated")
               .with("host", address.getHostString())

@@ -1,5 +1,6 @@
 package dev.pinfold.replication.link;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.time.Duration;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class Link implements AutoCloseable {
 
   /// The error code for a link that has closed or timed out.
-  public static final String BROKEN = "member_unreachable";
+  public static final String BROKEN = ErrorCodes.MEMBER_UNREACHABLE;
 
   static final Metadata.Key<String> CLUSTER =
       Metadata.Key.of("cluster", Metadata.ASCII_STRING_MARSHALLER);

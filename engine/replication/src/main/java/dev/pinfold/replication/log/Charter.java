@@ -1,5 +1,6 @@
 package dev.pinfold.replication.log;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.SortedMap;
@@ -29,7 +30,7 @@ public record Charter(SortedMap<String, String> members, int format, long compar
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "format_newer",
+              ErrorCodes.FORMAT_NEWER,
               "the cluster writes format "
                   + format
                   + ", but this version supports formats up to "

@@ -1,5 +1,6 @@
 package dev.pinfold.replication.log;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.replication.link.ClusterPort;
@@ -46,9 +47,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Safe for use by many threads.
 public final class Group implements AutoCloseable {
-
-  /// The error code for a member that is not, or is no longer, the leader.
-  public static final String NOT_LEADER = "not_leader";
 
   private static final long STEP_DOWN_MILLIS = 3_000;
 
@@ -202,7 +200,7 @@ public final class Group implements AutoCloseable {
     try {
       return server
           .submitClientRequestAsync(request)
-          .thenAccept(reply -> verify(reply, NOT_LEADER));
+          .thenAccept(reply -> verify(reply, ErrorCodes.NOT_LEADER));
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -215,9 +213,9 @@ public final class Group implements AutoCloseable {
           server.setConfiguration(
               new SetConfigurationRequest(
                   client, server.getId(), id, calls.incrementAndGet(), peers(voters))),
-          "members_unchanged");
+          ErrorCodes.MEMBERS_UNCHANGED);
     } catch (IOException e) {
-      throw refused("members_unchanged", e);
+      throw refused(ErrorCodes.MEMBERS_UNCHANGED, e);
     }
   }
 
@@ -233,9 +231,9 @@ public final class Group implements AutoCloseable {
                   calls.incrementAndGet(),
                   RaftPeerId.valueOf(voter),
                   timeout.toMillis())),
-          "transfer_failed");
+          ErrorCodes.TRANSFER_FAILED);
     } catch (IOException e) {
-      throw refused("transfer_failed", e);
+      throw refused(ErrorCodes.TRANSFER_FAILED, e);
     }
   }
 
@@ -247,7 +245,7 @@ public final class Group implements AutoCloseable {
               new TransferLeadershipRequest(
                   client, server.getId(), id, calls.incrementAndGet(), null, STEP_DOWN_MILLIS));
     } catch (IOException e) {
-      throw refused("transfer_failed", e);
+      throw refused(ErrorCodes.TRANSFER_FAILED, e);
     }
   }
 

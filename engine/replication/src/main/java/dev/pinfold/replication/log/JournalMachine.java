@@ -1,5 +1,6 @@
 package dev.pinfold.replication.log;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Replica;
@@ -247,7 +248,7 @@ public final class JournalMachine extends BaseStateMachine {
     return new ProblemException(
         Problem.of(
             Problem.Kind.UNAVAILABLE,
-            "member_behind",
+            ErrorCodes.MEMBER_BEHIND,
             "this member cannot catch up from the leader's Raft log and needs a checkpoint"));
   }
 }

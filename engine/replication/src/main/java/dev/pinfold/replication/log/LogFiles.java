@@ -3,6 +3,7 @@ package dev.pinfold.replication.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -34,9 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// Ratis treats a torn write at the end of the log as corruption, and a missing log as a new one.
 /// This class distinguishes these cases.
 public final class LogFiles {
-
-  /// The error code for a log that has lost synced entries.
-  public static final String DAMAGED = "member_log_damaged";
 
   private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-(\\d+))?");
   private static final byte[] HEADER = "RaftLog1".getBytes(UTF_8);
@@ -78,7 +76,7 @@ public final class LogFiles {
   ///
   /// @param foreign whether the position came from a checkpoint, in which case the log may end
   ///     before it
-  /// @throws ProblemException [#DAMAGED]
+  /// @throws ProblemException `member_log_damaged`
   public void prepare(Position position, boolean foreign) throws IOException {
     AtomicReference<TermIndex> last = new AtomicReference<>(TermIndex.INITIAL_VALUE);
     byte[] open = read(entry -> last.set(TermIndex.valueOf(entry)));
@@ -106,7 +104,7 @@ public final class LogFiles {
   /// Reads all entries, including uncommitted ones.
   ///
   /// @return the intact part of the open segment, or null if there is no open segment
-  /// @throws ProblemException [#DAMAGED], after delivering the entries before the damage
+  /// @throws ProblemException `member_log_damaged`, after delivering the entries before the damage
   public byte @Nullable [] read(Consumer<LogEntryProto> each) throws IOException {
     byte[] open = null;
     long next = -1;
@@ -205,6 +203,9 @@ public final class LogFiles {
 
   private static ProblemException damaged(Path where, String how) {
     return new ProblemException(
-        Problem.of(Problem.Kind.CORRUPT, DAMAGED, "the Raft log in " + where + " " + how));
+        Problem.of(
+            Problem.Kind.CORRUPT,
+            ErrorCodes.MEMBER_LOG_DAMAGED,
+            "the Raft log in " + where + " " + how));
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.replication.log;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.nio.ByteBuffer;
@@ -55,7 +56,7 @@ public record Proposal(Kind kind, long tenure, long serial, ByteString content) 
     throw new ProblemException(
         Problem.of(
             Problem.Kind.INVALID,
-            "format_newer",
+            ErrorCodes.FORMAT_NEWER,
             "the Raft log has an entry of unknown type " + code + ": upgrade Pinfold"));
   }
 }

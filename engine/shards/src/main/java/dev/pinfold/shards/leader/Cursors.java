@@ -1,5 +1,6 @@
 package dev.pinfold.shards.leader;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.query.DocumentSource;
@@ -117,7 +118,7 @@ final class Cursors implements AutoCloseable {
                         new ProblemException(
                             Problem.of(
                                 Problem.Kind.NOT_FOUND,
-                                "index_not_found",
+                                ErrorCodes.INDEX_NOT_FOUND,
                                 "the index was dropped or cannot be used for queries")));
         RecordCursor entries =
             source.entries(

@@ -1,5 +1,6 @@
 package dev.pinfold.shards.leader;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.replication.Leadership;
@@ -98,7 +99,7 @@ public final class DirectoryLeader implements Leader {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CORRUPT,
-              "directory_lost",
+              ErrorCodes.DIRECTORY_LOST,
               "all replicas of the shard directory have lost their data: restore a backup into a new cluster"));
     }
     if (stored == null) {
@@ -200,7 +201,7 @@ public final class DirectoryLeader implements Leader {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.NOT_FOUND,
-                "shard_not_found",
+                ErrorCodes.SHARD_NOT_FOUND,
                 "document shard " + divide.shard() + " does not exist"));
       }
       Plan.Step step = planner().split(shard, divide.tier());

@@ -1,5 +1,6 @@
 package dev.pinfold.shards.leader;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -102,7 +103,7 @@ final class LeaderContext {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CORRUPT,
-              "shard_lost",
+              ErrorCodes.SHARD_LOST,
               "all replicas of the shard have lost their data: restore a backup into a new cluster"));
     }
     changes.store(next, transaction -> own.put(transaction, ASSIGNMENT, next));

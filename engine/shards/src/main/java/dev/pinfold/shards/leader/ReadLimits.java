@@ -1,5 +1,6 @@
 package dev.pinfold.shards.leader;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
@@ -33,7 +34,8 @@ final class ReadLimits extends Operation implements AutoCloseable {
     return link.isOpen()
         ? null
         : new ProblemException(
-            Problem.of(Problem.Kind.CANCELLED, "cancelled", "the router has abandoned the read"));
+            Problem.of(
+                Problem.Kind.CANCELLED, ErrorCodes.CANCELLED, "the router has abandoned the read"));
   }
 
   @Override
@@ -69,7 +71,7 @@ final class ReadLimits extends Operation implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.LIMIT,
-              "memory_in_use",
+              ErrorCodes.MEMORY_IN_USE,
               "a shard node has no memory available for this read; retry later, or increase its heap"));
     }
   }

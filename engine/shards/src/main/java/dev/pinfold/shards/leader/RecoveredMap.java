@@ -1,5 +1,6 @@
 package dev.pinfold.shards.leader;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -130,7 +131,7 @@ public final class RecoveredMap {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.CONFLICT,
-                "shards_missing",
+                ErrorCodes.SHARDS_MISSING,
                 "this node has no complete replica of some shards, so the documents cannot be recovered"
                     + " from it: move its directory \"shards\" and any datasets of replicas aside, and restore"
                     + " the documents from a backup")

@@ -1,5 +1,6 @@
 package dev.pinfold.shards.leader;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.ShardDatabase;
@@ -287,7 +288,7 @@ final class Session {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.LIMIT,
-                "disk_full",
+                ErrorCodes.DISK_FULL,
                 "node "
                     + copy.node()
                     + " is full: delete documents, or wait until replicas have moved to other nodes"));

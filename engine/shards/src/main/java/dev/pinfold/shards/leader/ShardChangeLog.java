@@ -1,5 +1,6 @@
 package dev.pinfold.shards.leader;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseTransaction;
@@ -235,7 +236,7 @@ final class ShardChangeLog {
     try {
       return lastBefore(Instant.now().minus(RetiredLogs.KEPT));
     } catch (ProblemException e) {
-      if (!e.problem().code().equals("changes_gone")) {
+      if (!e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
         throw e;
       }
       return database.changes(0, 1).getFirst().sequence();

@@ -2,6 +2,7 @@ package dev.pinfold.shards.leader;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Access;
@@ -64,7 +65,7 @@ record TransferWorker(LeaderContext context, Decisions decisions) {
     try {
       context.changes.archive();
     } catch (ProblemException e) { // Removing the shard frees space, so it must not wait for any.
-      if (!e.problem().code().equals("disk_full")) {
+      if (!e.problem().code().equals(ErrorCodes.DISK_FULL)) {
         throw e;
       }
       LOG.log(

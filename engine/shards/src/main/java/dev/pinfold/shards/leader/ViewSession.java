@@ -1,5 +1,6 @@
 package dev.pinfold.shards.leader;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.ShardDatabase;
@@ -52,7 +53,7 @@ final class ViewSession implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.LIMIT,
-              "too_many_views",
+              ErrorCodes.TOO_MANY_VIEWS,
               "a node has reached its limit of "
                   + VIEWS_MAX
                   + " open read views: close some cursors"));

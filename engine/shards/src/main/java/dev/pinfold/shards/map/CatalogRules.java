@@ -1,5 +1,6 @@
 package dev.pinfold.shards.map;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.transaction.Engine;
@@ -19,7 +20,7 @@ record CatalogRules(MapUpdateBuilder draft) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.LIMIT,
-              "too_many_collections",
+              ErrorCodes.TOO_MANY_COLLECTIONS,
               "a sharded cluster can have at most " + COLLECTIONS_MAX + " collections"));
     }
     draft.listings.add(new CollectionInfo(++draft.lastListing, name, List.of()));
@@ -37,7 +38,7 @@ record CatalogRules(MapUpdateBuilder draft) {
     CollectionInfo other = draft.map.listing(name);
     if (other != null && other.number() != number) {
       throw MapUpdateBuilder.conflict(
-          "collection_exists", "collection " + name + " already exists");
+          ErrorCodes.COLLECTION_EXISTS, "collection " + name + " already exists");
     }
     put(new CollectionInfo(number, name, listing(number).indexes()));
   }
@@ -52,7 +53,7 @@ record CatalogRules(MapUpdateBuilder draft) {
               listing.indexes().stream(), Stream.of(wanted.with(++draft.lastListing, false))));
     } else if (!known.equals(wanted.with(known.id(), false))) {
       throw MapUpdateBuilder.conflict(
-          "index_exists",
+          ErrorCodes.INDEX_EXISTS,
           "collection " + listing.name() + " already has an index named " + wanted.name());
     }
   }
@@ -84,7 +85,7 @@ record CatalogRules(MapUpdateBuilder draft) {
     CollectionInfo listing = draft.map.listing(number);
     if (listing == null) {
       throw MapUpdateBuilder.conflict(
-          "collection_dropped", "the collection was dropped concurrently");
+          ErrorCodes.COLLECTION_DROPPED, "the collection was dropped concurrently");
     }
     return listing;
   }

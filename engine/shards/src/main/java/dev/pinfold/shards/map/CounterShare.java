@@ -2,6 +2,7 @@ package dev.pinfold.shards.map;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.transaction.Engine;
@@ -24,7 +25,7 @@ public final class CounterShare {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_counter",
+              ErrorCodes.INVALID_COUNTER,
               "invalid counter name: a sharded cluster requires 1 to "
                   + NAME_BYTES_MAX
                   + " bytes of valid Unicode, but the name has "

@@ -1,5 +1,6 @@
 package dev.pinfold.shards.map;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.ArrayList;
@@ -84,7 +85,10 @@ final class MapUpdateBuilder {
     Node node = map.node(name);
     if (node == null) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.NOT_FOUND, "node_not_found", "node " + name + " does not exist"));
+          Problem.of(
+              Problem.Kind.NOT_FOUND,
+              ErrorCodes.NODE_NOT_FOUND,
+              "node " + name + " does not exist"));
     }
     return node;
   }
@@ -93,7 +97,10 @@ final class MapUpdateBuilder {
     Shard shard = map.shard(id);
     if (shard == null) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.NOT_FOUND, "shard_not_found", "shard " + id + " does not exist"));
+          Problem.of(
+              Problem.Kind.NOT_FOUND,
+              ErrorCodes.SHARD_NOT_FOUND,
+              "shard " + id + " does not exist"));
     }
     return shard;
   }
@@ -113,7 +120,7 @@ final class MapUpdateBuilder {
                     .collect(Collectors.toCollection(ArrayList::new)));
     if (!node.isUsable() || taken.size() >= node.copiesMax()) {
       throw conflict(
-          "node_unusable", "node " + name + " is draining, lost, or at its replica limit");
+          ErrorCodes.NODE_UNUSABLE, "node " + name + " is draining, lost, or at its replica limit");
     }
     long number = ++lastNumber;
     for (long turn = number; ; turn++) {

@@ -1,5 +1,6 @@
 package dev.pinfold.shards.map;
 
+import dev.pinfold.base.ErrorCodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -81,7 +82,7 @@ public final class Rules {
         && !known.address().equals(node.address())
         && !draft.map.shardsOn(node.name()).isEmpty()) {
       throw MapUpdateBuilder.conflict(
-          "node_exists",
+          ErrorCodes.NODE_EXISTS,
           "node "
               + node.name()
               + " already exists at "
@@ -91,7 +92,7 @@ public final class Rules {
     for (Node other : draft.map.nodes()) {
       if (other.address().equals(node.address()) && !other.name().equals(node.name())) {
         throw MapUpdateBuilder.conflict(
-            "ports_taken", other.name() + " already has the address " + node.address());
+            ErrorCodes.PORTS_TAKEN, other.name() + " already has the address " + node.address());
       }
     }
     put(draft, node.with(known == null ? node.draining() : known.draining(), false));
@@ -140,7 +141,7 @@ public final class Rules {
     if (shard.isMoving()
         || shard.copies().stream().anyMatch(copy -> copy.node().equals(add.node()))) {
       throw MapUpdateBuilder.conflict(
-          "shard_busy",
+          ErrorCodes.SHARD_BUSY,
           "shard "
               + shard.id()
               + " is already moving a replica, or already has one on "
@@ -160,7 +161,7 @@ public final class Rules {
     if (shard.copies().stream()
         .noneMatch(copy -> copy.number() != number && copy.role() == Copy.Role.VOTING)) {
       throw MapUpdateBuilder.conflict(
-          "last_copy", "cannot remove the last replica of shard " + shard.id());
+          ErrorCodes.LAST_COPY, "cannot remove the last replica of shard " + shard.id());
     }
     return cast(shard, number, Copy.Role.LEAVING);
   }

@@ -2,6 +2,7 @@ package dev.pinfold.shards.map;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.storage.SlotHash;
@@ -50,7 +51,7 @@ public final class ShardMap {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "format_newer",
+              ErrorCodes.FORMAT_NEWER,
               "the cluster uses shard format "
                   + next.format()
                   + ", which this version cannot read: upgrade Pinfold"));
@@ -154,7 +155,7 @@ public final class ShardMap {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "shard_unavailable",
+              ErrorCodes.SHARD_UNAVAILABLE,
               "this node has not joined its cluster yet"));
     }
     return hash;

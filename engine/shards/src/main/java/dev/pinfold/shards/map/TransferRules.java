@@ -1,12 +1,14 @@
 package dev.pinfold.shards.map;
 
+import dev.pinfold.base.ErrorCodes;
+
 /// Applies the steps of splits and merges to the shard map.
 record TransferRules(MapUpdateBuilder draft) {
   void split(Event.Split split) {
     Shard source = idle(split.shard());
     if (split.at() <= source.slots().from() || split.at() >= source.slots().to()) {
       throw MapUpdateBuilder.conflict(
-          "invalid_split",
+          ErrorCodes.INVALID_SPLIT,
           "cannot split shard "
               + source.id()
               + " with slots "
@@ -24,7 +26,7 @@ record TransferRules(MapUpdateBuilder draft) {
     if (source.slots().to() != target.slots().from()
         && target.slots().to() != source.slots().from()) {
       throw MapUpdateBuilder.conflict(
-          "invalid_merge",
+          ErrorCodes.INVALID_MERGE,
           "cannot merge shards "
               + source.id()
               + " and "
@@ -40,7 +42,7 @@ record TransferRules(MapUpdateBuilder draft) {
         || shard.stage() != Shard.Stage.READY
         || draft.map.transferOf(id) != null) {
       throw MapUpdateBuilder.conflict(
-          "shard_busy",
+          ErrorCodes.SHARD_BUSY,
           "shard " + id + " has no slots, is not ready, or is already in a split or merge");
     }
     return shard;

@@ -1,5 +1,6 @@
 package dev.pinfold.shards.plan;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.map.Copy;
@@ -148,7 +149,7 @@ public final class Planner {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.LIMIT,
-              "no_room",
+              ErrorCodes.NO_ROOM,
               "too few nodes have capacity for another replica: add a node"));
     }
     return placed;

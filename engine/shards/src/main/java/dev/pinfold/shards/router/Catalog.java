@@ -1,5 +1,6 @@
 package dev.pinfold.shards.router;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.query.Filter;
@@ -39,7 +40,8 @@ record Catalog(Router router, boolean restores) {
   void requireWhole() {
     if (!restores && RestoreMarker.isIn(map()) && fresh(RestoreMarker.COLLECTION) != null) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.UNAVAILABLE, "restore_unfinished", RestoreMarker.UNFINISHED));
+          Problem.of(
+              Problem.Kind.UNAVAILABLE, ErrorCodes.RESTORE_UNFINISHED, RestoreMarker.UNFINISHED));
     }
   }
 
@@ -133,7 +135,7 @@ record Catalog(Router router, boolean restores) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "index_dropped",
+              ErrorCodes.INDEX_DROPPED,
               "the index was dropped while it was being built"));
     }
     try {

@@ -1,5 +1,6 @@
 package dev.pinfold.shards.router;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.map.Shard;
@@ -56,7 +57,7 @@ record ChangePosition(int next, List<Entry> entries) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_change_position",
+              ErrorCodes.INVALID_CHANGE_POSITION,
               "the change feed position is malformed or belongs to another kind of database"));
     }
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.shards.router;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.map.Route;
@@ -73,7 +74,7 @@ final class Coordinator implements ShardReader, AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "transaction_ended",
+              ErrorCodes.TRANSACTION_ENDED,
               "the transaction has ended; use it only inside the body it was given to"));
     }
   }
@@ -324,7 +325,7 @@ final class Coordinator implements ShardReader, AutoCloseable {
     return new ProblemException(
         Problem.of(
             Problem.Kind.UNAVAILABLE,
-            "outcome_unknown",
+            ErrorCodes.OUTCOME_UNKNOWN,
             "a shard leader failed during the commit: the transaction either committed completely or not at all"),
         cause);
   }

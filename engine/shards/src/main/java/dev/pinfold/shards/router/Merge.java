@@ -1,5 +1,6 @@
 package dev.pinfold.shards.router;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.query.Explanation;
@@ -179,7 +180,7 @@ final class Merge implements AutoCloseable {
     try {
       return open(connections, Collections.max(orders, Comparator.comparingInt(Order::index)));
     } catch (ProblemException e) {
-      if (!e.problem().code().equals("stale_page_token") || scan.plain() == null) {
+      if (!e.problem().code().equals(ErrorCodes.STALE_PAGE_TOKEN) || scan.plain() == null) {
         throw e;
       }
       return open(connections, scan.plain());

@@ -1,5 +1,6 @@
 package dev.pinfold.shards.router;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -45,7 +46,7 @@ public final class RestoreMarker {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "shards_not_empty",
+              ErrorCodes.SHARDS_NOT_EMPTY,
               "the cluster already has documents in collection " + used));
     }
     Run run = new Run(UUID.randomUUID().toString(), used != null);
@@ -61,7 +62,7 @@ public final class RestoreMarker {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "restore_concurrent",
+              ErrorCodes.RESTORE_CONCURRENT,
               "another restore or load ran at the same time, so the documents may be mixed: run"
                   + " one of them again"));
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.shards.router;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.query.IndexRule;
@@ -61,7 +62,7 @@ public final class RetiredLogs {
       try {
         collection.createIndex(UNTIL, IndexRule.endingAfter(Duration.ZERO), Path.of(UNTIL));
       } catch (ProblemException e) { // Another reader has just created it.
-        if (!e.problem().code().equals("index_exists")) {
+        if (!e.problem().code().equals(ErrorCodes.INDEX_EXISTS)) {
           throw e;
         }
       }

@@ -1,6 +1,7 @@
 package dev.pinfold.shards.router;
 
 import dev.pinfold.base.Backoff;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.wire.RetryableErrors;
@@ -32,7 +33,7 @@ final class RetryBackoff {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "shard_unavailable",
+              ErrorCodes.SHARD_UNAVAILABLE,
               "the request was not executed because a shard is unavailable: "
                   + failure.problem().message()),
           failure);

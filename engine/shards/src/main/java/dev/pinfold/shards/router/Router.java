@@ -1,5 +1,6 @@
 package dev.pinfold.shards.router;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.map.Event;
@@ -157,7 +158,7 @@ public final class Router {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "upgrade_incomplete",
+              ErrorCodes.UPGRADE_INCOMPLETE,
               "cannot read the changes of shard "
                   + shard
                   + ": upgrade the node at "

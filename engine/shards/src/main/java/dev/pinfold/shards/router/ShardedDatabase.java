@@ -1,5 +1,6 @@
 package dev.pinfold.shards.router;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Access;
@@ -53,7 +54,7 @@ public final class ShardedDatabase extends Database {
     throw new ProblemException(
         Problem.of(
             Problem.Kind.INVALID,
-            "not_on_shards",
+            ErrorCodes.NOT_ON_SHARDS,
             "not supported on a sharded cluster: shards share no files, locks or commit numbers"));
   }
 

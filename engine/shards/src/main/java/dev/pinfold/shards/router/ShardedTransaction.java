@@ -1,5 +1,6 @@
 package dev.pinfold.shards.router;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Access;
@@ -108,7 +109,7 @@ final class ShardedTransaction extends DatabaseTransaction {
     throw new ProblemException(
         Problem.of(
                 Problem.Kind.BUSY,
-                "transaction_restarted",
+                ErrorCodes.TRANSACTION_RESTARTED,
                 "the transaction ("
                     + label
                     + ") was aborted "
@@ -132,7 +133,7 @@ final class ShardedTransaction extends DatabaseTransaction {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "transaction_broken",
+              ErrorCodes.TRANSACTION_BROKEN,
               "the transaction was rolled back because its body continued after a partly applied change failed; let the exception propagate"));
     }
     if (!deltas.isEmpty()) {

@@ -2,6 +2,7 @@ package dev.pinfold.shards.router;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -230,7 +231,7 @@ final class ShardedView extends ReadView {
             ? new ProblemException(
                 Problem.of(
                     Problem.Kind.BUSY,
-                    "view_lost",
+                    ErrorCodes.VIEW_LOST,
                     "a replica that served this read view has stopped or moved: open a new view"),
                 e)
             : e;

@@ -1,5 +1,6 @@
 package dev.pinfold.shards.wire;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.transaction.Change;
@@ -43,7 +44,7 @@ public record ChangePage(
     return new ProblemException(
         Problem.of(
             Problem.Kind.NOT_FOUND,
-            "changes_gone",
+            ErrorCodes.CHANGES_GONE,
             "the changes of shard " + shard + " are not available: " + why));
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.shards.wire;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.replication.link.Link;
@@ -53,7 +54,7 @@ final class Frames {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.LIMIT,
-                "message_too_large",
+                ErrorCodes.MESSAGE_TOO_LARGE,
                 "a message between nodes exceeds the limit of " + MESSAGE_BYTES_MAX + " bytes"));
       }
       frame = link.receive(TIMEOUT);

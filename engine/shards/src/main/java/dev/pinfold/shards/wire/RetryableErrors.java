@@ -1,21 +1,20 @@
 package dev.pinfold.shards.wire;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.replication.link.Link;
-import dev.pinfold.replication.log.Group;
 
 /// Creates and classifies the errors after which a request can be retried.
 public final class RetryableErrors {
-  private static final String ELSEWHERE = "shard_elsewhere";
-  private static final String GAVE_WAY = "transaction_gave_way";
 
   private RetryableErrors() {}
 
   /// Returns the error for a request that was not executed because the shard's leader or slots have
   /// changed, or because it is temporarily unavailable.
   public static ProblemException elsewhere(String why) {
-    return new ProblemException(Problem.of(Problem.Kind.UNAVAILABLE, ELSEWHERE, why));
+    return new ProblemException(
+        Problem.of(Problem.Kind.UNAVAILABLE, ErrorCodes.SHARD_ELSEWHERE, why));
   }
 
   /// Returns the error for a transaction that was aborted and has lost its locks.
@@ -23,21 +22,22 @@ public final class RetryableErrors {
     return new ProblemException(
         Problem.of(
             Problem.Kind.BUSY,
-            GAVE_WAY,
+            ErrorCodes.TRANSACTION_GAVE_WAY,
             "the transaction was aborted by a conflict with another transaction"));
   }
 
   public static boolean isElsewhere(ProblemException e) {
-    return e.problem().code().equals(ELSEWHERE);
+    return e.problem().code().equals(ErrorCodes.SHARD_ELSEWHERE);
   }
 
   public static boolean isGivingWay(ProblemException e) {
-    return e.problem().code().equals(GAVE_WAY);
+    return e.problem().code().equals(ErrorCodes.TRANSACTION_GAVE_WAY);
   }
 
   /// Returns whether the outcome of the request is unknown.
   public static boolean isUnknown(ProblemException e) {
-    return e.problem().code().equals(Link.BROKEN) || e.problem().code().equals(Group.NOT_LEADER);
+    return e.problem().code().equals(Link.BROKEN)
+        || e.problem().code().equals(ErrorCodes.NOT_LEADER);
   }
 
   /// Returns whether the error is of any retryable kind.
@@ -49,6 +49,6 @@ public final class RetryableErrors {
   public static ProblemException cancelled() {
     Thread.currentThread().interrupt();
     return new ProblemException(
-        Problem.of(Problem.Kind.CANCELLED, "cancelled", "the thread was interrupted"));
+        Problem.of(Problem.Kind.CANCELLED, ErrorCodes.CANCELLED, "the thread was interrupted"));
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.analytics;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -80,7 +81,7 @@ public final class Drivers {
     return new ProblemException(
         Problem.of(
             Problem.Kind.INVALID,
-            "driver_unavailable",
+            ErrorCodes.DRIVER_UNAVAILABLE,
             "cannot load the "
                 + name
                 + " driver from "

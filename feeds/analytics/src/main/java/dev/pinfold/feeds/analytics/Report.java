@@ -3,6 +3,7 @@ package dev.pinfold.feeds.analytics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.feeds.PinRow;
@@ -52,7 +53,7 @@ public final class Report implements Closeable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.NOT_FOUND,
-                  "no_parquet_files",
+                  ErrorCodes.NO_PARQUET_FILES,
                   "the feed has not written any Parquet files yet; a running server writes one every ten minutes, or immediately with: pinfold feed check NAME")
               .with("place", files.target().location())
               .with("folder", files.folder()));
@@ -162,7 +163,7 @@ public final class Report implements Closeable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_sql",
+              ErrorCodes.INVALID_SQL,
               "the SQL query failed: " + String.valueOf(e.getMessage()).split("\n\nLINE", 2)[0]),
           e);
     }

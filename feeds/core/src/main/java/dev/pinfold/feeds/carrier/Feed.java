@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.carrier;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
@@ -223,7 +224,7 @@ public final class Feed implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "feed_not_rebuildable",
+                  ErrorCodes.FEED_NOT_REBUILDABLE,
                   "this sink cannot be rebuilt; repair it in place with: pinfold feed check NAME")
               .with("feed", plan.name()));
     }

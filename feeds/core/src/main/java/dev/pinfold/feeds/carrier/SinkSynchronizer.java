@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.carrier;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.feeds.Copy;
 import dev.pinfold.feeds.Page;
@@ -130,7 +131,7 @@ final class SinkSynchronizer {
     try {
       advance(copy, orders);
     } catch (ProblemException e) {
-      if (!e.problem().code().equals("changes_gone")) {
+      if (!e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
         throw e;
       }
       progress = null;

@@ -2,6 +2,7 @@ package dev.pinfold.feeds.sources;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DocumentCursor;
@@ -69,7 +70,7 @@ public record CollectionRows(Database database, String collection) implements So
       byte[] json = view.get(collection, key);
       return json == null ? null : new DocumentRow(key, new String(json, UTF_8));
     } catch (ProblemException e) {
-      if (e.problem().code().equals("invalid_id")) {
+      if (e.problem().code().equals(ErrorCodes.INVALID_ID)) {
         return null;
       }
       throw e;

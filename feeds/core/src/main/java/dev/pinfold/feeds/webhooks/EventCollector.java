@@ -1,6 +1,7 @@
 package dev.pinfold.feeds.webhooks;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.feeds.webhooks.Webhook.Position;
 import dev.pinfold.model.Cid;
@@ -102,7 +103,7 @@ final class EventCollector {
     try {
       feed = store.changes(from.number(), PAGE);
     } catch (ProblemException e) {
-      if (!e.problem().code().equals("changes_gone")) {
+      if (!e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
         throw e;
       }
       Position end = new Position(history, store.lastChange(), clock.millis());

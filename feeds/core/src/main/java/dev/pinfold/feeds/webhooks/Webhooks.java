@@ -1,6 +1,7 @@
 package dev.pinfold.feeds.webhooks;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
@@ -89,7 +90,10 @@ public final class Webhooks {
         .orElseThrow(
             () ->
                 new ProblemException(
-                    Problem.of(Problem.Kind.NOT_FOUND, "webhook_not_found", "webhook not found")
+                    Problem.of(
+                            Problem.Kind.NOT_FOUND,
+                            ErrorCodes.WEBHOOK_NOT_FOUND,
+                            "webhook not found")
                         .with("id", id)));
   }
 
@@ -115,7 +119,7 @@ public final class Webhooks {
             throw new ProblemException(
                 Problem.of(
                         Problem.Kind.LIMIT,
-                        "too_many_webhooks",
+                        ErrorCodes.TOO_MANY_WEBHOOKS,
                         "the owner has reached the maximum number of webhooks; remove one first")
                     .with("allowed", PER_OWNER_MAX));
           }
@@ -199,7 +203,7 @@ public final class Webhooks {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "webhook_disabled",
+                  ErrorCodes.WEBHOOK_DISABLED,
                   "the webhook is disabled; enable it first")
               .with("reason", reason));
     }

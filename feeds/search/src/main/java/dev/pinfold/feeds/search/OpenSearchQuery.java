@@ -2,6 +2,7 @@ package dev.pinfold.feeds.search;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.feeds.PinRow;
@@ -39,7 +40,7 @@ record OpenSearchQuery(OpenSearchLink link, String alias, PinSource pins) implem
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "search_unavailable",
+              ErrorCodes.SEARCH_UNAVAILABLE,
               "the search engine is unavailable; retry later"),
           e);
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.allocation;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Allocator;
@@ -26,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// An instance serves one command. Thread-safe.
 public final class BalancedAllocator implements Allocator {
 
-  /// Code of the problem that there are too few candidates.
-  static final String NOT_ENOUGH_PEERS = "not_enough_peers";
-
   /// The most peers for one pin: as many as a store can queue its work for.
   public static final int PEERS_OF_PIN_MAX = 1_000;
 
@@ -50,7 +48,7 @@ public final class BalancedAllocator implements Allocator {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
-                  "too_many_peers_for_pin",
+                  ErrorCodes.TOO_MANY_PEERS_FOR_PIN,
                   "cannot pin on all peers in a cluster of more than "
                       + PEERS_OF_PIN_MAX
                       + " peers; set a replication factor")
@@ -170,7 +168,7 @@ public final class BalancedAllocator implements Allocator {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.UNAVAILABLE,
-                NOT_ENOUGH_PEERS,
+                ErrorCodes.NOT_ENOUGH_PEERS,
                 "not enough peers to allocate CID. Needed at least: "
                     + needed
                     + ". Wanted at most: "

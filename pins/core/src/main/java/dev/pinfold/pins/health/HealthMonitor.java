@@ -1,5 +1,6 @@
 package dev.pinfold.pins.health;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
@@ -131,7 +132,7 @@ public final class HealthMonitor implements AutoCloseable {
     try {
       return advance();
     } catch (ProblemException e) {
-      if (e.problem().code().equals("changes_gone")) {
+      if (e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
         close();
         return false;
       }
@@ -272,7 +273,7 @@ public final class HealthMonitor implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "health_disabled",
+              ErrorCodes.HEALTH_DISABLED,
               "this server does not count pins by health; use a server with count-health on"));
     }
     TableUpdater running = updater;
@@ -280,7 +281,7 @@ public final class HealthMonitor implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "health_not_ready",
+              ErrorCodes.HEALTH_NOT_READY,
               "this server has not counted the pins by health yet; retry later, and do not allow a stale read"));
     }
     return running.table();

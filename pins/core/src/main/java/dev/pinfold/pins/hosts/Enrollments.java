@@ -2,6 +2,7 @@ package dev.pinfold.pins.hosts;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Registry;
@@ -41,7 +42,7 @@ public final class Enrollments {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
-                  "too_many_peers",
+                  ErrorCodes.TOO_MANY_PEERS,
                   "the maximum number of peers have tokens; revoke those of unused peers")
               .with("allowed", peersMax));
     }
@@ -57,7 +58,7 @@ public final class Enrollments {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.CONFLICT,
-                "peer_enrolled",
+                ErrorCodes.PEER_ENROLLED,
                 "the peer already exists or has a token, so a join token cannot enroll it; create"
                     + " a token for it with \"pinfold token create --peer\"")
             .with("peer", peer));

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.jobs;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
@@ -158,7 +159,8 @@ final class JobPage {
   }
 
   private void count(List<Cid> cids, List<Outcome> outcomes) {
-    String needless = order.action() == Action.ADD ? "version_conflict" : "not_pinned";
+    String needless =
+        order.action() == Action.ADD ? ErrorCodes.VERSION_CONFLICT : ErrorCodes.NOT_PINNED;
     for (int i = 0; i < cids.size(); i++) {
       if (!(outcomes.get(i) instanceof Outcome.Refused(Problem problem)) || passes(problem)) {
         outcomes.get(i).orThrow();
@@ -173,7 +175,7 @@ final class JobPage {
 
   /// Whether a problem is the store's, and the page is to be tried again.
   static boolean passes(Problem problem) {
-    return !problem.code().equals("not_enough_peers")
+    return !problem.code().equals(ErrorCodes.NOT_ENOUGH_PEERS)
         && !EnumSet.of(
                 Problem.Kind.INVALID,
                 Problem.Kind.NOT_FOUND,

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.jobs;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
@@ -113,7 +114,7 @@ public final class Jobs implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "too_many_jobs",
+              ErrorCodes.TOO_MANY_JOBS,
               "too many jobs are running; wait for one to finish or stop one"));
     }
     for (Job old : all.stream().filter(job -> !job.isRunning()).skip(ENDED_MAX).toList()) {

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.move;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
@@ -77,7 +78,7 @@ public final class ChangedPins {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.UNAVAILABLE,
-                    "feed_stands_still",
+                    ErrorCodes.FEED_STANDS_STILL,
                     "timed out waiting for a change in flight in the source store; try again")
                 .with("number", number)
                 .with("end", end));

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.move;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.time.Duration;
@@ -28,7 +29,7 @@ final class Gate {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.BUSY,
-                "moving",
+                ErrorCodes.MOVING,
                 "writes are blocked while the server switches stores; try again shortly"));
       }
     } catch (InterruptedException e) {
@@ -36,7 +37,7 @@ final class Gate {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CANCELLED,
-              "cancelled",
+              ErrorCodes.CANCELLED,
               "interrupted while waiting for the store switch"),
           e);
     }

@@ -1,6 +1,7 @@
 package dev.pinfold.pins.move;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
@@ -148,7 +149,7 @@ public final class Move implements AutoCloseable {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.CONFLICT,
-                    "move_under_way",
+                    ErrorCodes.MOVE_UNDER_WAY,
                     "another migration is in progress; finalise or abort it first")
                 .with("from", before.from())
                 .with("to", before.to())
@@ -170,7 +171,7 @@ public final class Move implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "target_not_empty",
+                  ErrorCodes.TARGET_NOT_EMPTY,
                   "the target store already contains pins; empty it or choose another store")
               .with("store", to.name())
               .with("pins", pins));
@@ -286,7 +287,7 @@ public final class Move implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "move_not_ready",
+                  ErrorCodes.MOVE_NOT_READY,
                   "this command is not allowed in the current migration phase")
               .with("phase", state.phase().word())
               .with("allowed", phases.stream().map(Phase::word).toList()));
@@ -326,7 +327,9 @@ public final class Move implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "cancelled", "the store switch was interrupted"), e);
+          Problem.of(
+              Problem.Kind.CANCELLED, ErrorCodes.CANCELLED, "the store switch was interrupted"),
+          e);
     } finally {
       lock.unlock();
     }
@@ -495,7 +498,7 @@ public final class Move implements AutoCloseable {
       }
       return pins;
     } catch (ProblemException e) {
-      if (!e.problem().code().equals("changes_gone") || state.phase() == Phase.SOAKING) {
+      if (!e.problem().code().equals(ErrorCodes.CHANGES_GONE) || state.phase() == Phase.SOAKING) {
         throw e;
       }
       // The follower lagged beyond the feed's retention, so copy all pins again. The comparison

@@ -3,6 +3,7 @@ package dev.pinfold.pins.move;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -168,7 +169,9 @@ public record MoveState(
           Instant.parse(json.required("operations").asText()));
     } catch (IOException | IllegalArgumentException e) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.CORRUPT, "invalid_record", "the migration state is corrupt"), e);
+          Problem.of(
+              Problem.Kind.CORRUPT, ErrorCodes.INVALID_RECORD, "the migration state is corrupt"),
+          e);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.move;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.time.Clock;
@@ -51,7 +52,7 @@ public final class Mover implements AutoCloseable {
           : new ProblemException(
               Problem.of(
                       Problem.Kind.CONFLICT,
-                      "store_incomplete",
+                      ErrorCodes.STORE_INCOMPLETE,
                       "this store is incomplete because a migration was aborted; change the"
                           + " configuration to use the store \""
                           + record.from()
@@ -65,7 +66,7 @@ public final class Mover implements AutoCloseable {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.CONFLICT,
-                "store_moved",
+                ErrorCodes.STORE_MOVED,
                 "all pins were moved out of this store; change the configuration to use the store \""
                     + record.to()
                     + "\"")
@@ -123,7 +124,7 @@ public final class Mover implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "already_there",
+                  ErrorCodes.ALREADY_THERE,
                   "the target store is already the active store")
               .with("store", to));
     }
@@ -145,7 +146,8 @@ public final class Mover implements AutoCloseable {
     }
     if (told == null) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.NOT_FOUND, "no_move", "no store migration is in progress"));
+          Problem.of(
+              Problem.Kind.NOT_FOUND, ErrorCodes.NO_MOVE, "no store migration is in progress"));
     }
     command.accept(told);
     return told.status();

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.move;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
@@ -87,7 +88,7 @@ final class ServingPinStore extends ForwardingPinStore {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_page_token",
+              ErrorCodes.INVALID_PAGE_TOKEN,
               "the page token is invalid, or the server has switched stores since it was issued; restart"
                   + " from the first page"));
     }
@@ -137,7 +138,7 @@ final class ServingPinStore extends ForwardingPinStore {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.NOT_FOUND,
-                  "changes_gone",
+                  ErrorCodes.CHANGES_GONE,
                   "the changes after that number are no longer available; read all pins, then follow the feed"
                       + " from the last change")
               .with("after", after)

@@ -1,6 +1,7 @@
 package dev.pinfold.pins.requests;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -178,7 +179,8 @@ public final class Retentions {
   /// requests hold the root.
   private static boolean hasFailed(Outcome outcome) {
     return outcome instanceof Outcome.Refused(Problem problem)
-        ? !problem.code().equals("version_conflict") && problem.kind() != Problem.Kind.LIMIT
+        ? !problem.code().equals(ErrorCodes.VERSION_CONFLICT)
+            && problem.kind() != Problem.Kind.LIMIT
         : !(outcome instanceof Outcome.Done);
   }
 

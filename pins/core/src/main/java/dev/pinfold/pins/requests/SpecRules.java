@@ -1,5 +1,6 @@
 package dev.pinfold.pins.requests;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.PinSpec;
@@ -51,7 +52,9 @@ public final class SpecRules {
     if (expireAt != null && !expireAt.isAfter(now)) {
       throw new ProblemException(
           Problem.of(
-                  Problem.Kind.INVALID, "expired_already", "pin.ExpireAt set before current time")
+                  Problem.Kind.INVALID,
+                  ErrorCodes.EXPIRED_ALREADY,
+                  "pin.ExpireAt set before current time")
               .with("expire_at", expireAt));
     }
     int min = spec.replicationMin() == 0 ? defaultMin : spec.replicationMin();
@@ -72,7 +75,8 @@ public final class SpecRules {
   }
 
   private static ProblemException replication(String message) {
-    return new ProblemException(Problem.of(Problem.Kind.INVALID, "invalid_replication", message));
+    return new ProblemException(
+        Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_REPLICATION, message));
   }
 
   private static Limits limits(Object value, Object stored) {
@@ -90,44 +94,59 @@ public final class SpecRules {
   }
 
   private static void checkName(PinSpec spec, Limits limits) {
-    bound("name", "invalid_name", bytes(spec.name()), limits.nameBytes(), "bytes");
+    bound("name", ErrorCodes.INVALID_NAME, bytes(spec.name()), limits.nameBytes(), "bytes");
   }
 
   private static void checkMetadata(PinSpec spec, Limits limits) {
-    bound("metadata", "invalid_metadata", spec.metadata().size(), limits.entries(), "entries");
+    bound(
+        "metadata",
+        ErrorCodes.INVALID_METADATA,
+        spec.metadata().size(),
+        limits.entries(),
+        "entries");
     int sum = 0;
     for (Map.Entry<String, String> entry : spec.metadata().entrySet()) {
       if (entry.getKey().length() < limits.keyBytesMin()) {
         throw new ProblemException(
-            Problem.of(Problem.Kind.INVALID, "invalid_metadata", "a metadata key must not be empty")
+            Problem.of(
+                    Problem.Kind.INVALID,
+                    ErrorCodes.INVALID_METADATA,
+                    "a metadata key must not be empty")
                 .with("field", "metadata"));
       }
-      bound("metadata key", "invalid_metadata", bytes(entry.getKey()), limits.keyBytes(), "bytes");
+      bound(
+          "metadata key",
+          ErrorCodes.INVALID_METADATA,
+          bytes(entry.getKey()),
+          limits.keyBytes(),
+          "bytes");
       sum += bytes(entry.getKey()) + bytes(entry.getValue());
     }
-    bound("metadata", "invalid_metadata", sum, limits.metadataBytes(), "bytes");
+    bound("metadata", ErrorCodes.INVALID_METADATA, sum, limits.metadataBytes(), "bytes");
   }
 
   private static void checkOrigins(PinSpec spec, Limits limits) {
-    bound("origins", "invalid_origins", spec.origins().size(), limits.origins(), "entries");
+    bound(
+        "origins", ErrorCodes.INVALID_ORIGINS, spec.origins().size(), limits.origins(), "entries");
     for (String origin : spec.origins()) {
-      bound("origin", "invalid_origins", bytes(origin), ORIGIN_BYTES_MAX, "bytes");
+      bound("origin", ErrorCodes.INVALID_ORIGINS, bytes(origin), ORIGIN_BYTES_MAX, "bytes");
     }
   }
 
   private static void checkLabels(PinSpec spec) {
-    bound("tags", "invalid_tags", spec.tags().size(), TAGS_MAX, "entries");
+    bound("tags", ErrorCodes.INVALID_TAGS, spec.tags().size(), TAGS_MAX, "entries");
     for (String tag : spec.tags()) {
-      bound("tag", "invalid_tags", bytes(tag), TAG_BYTES_MAX, "bytes");
+      bound("tag", ErrorCodes.INVALID_TAGS, bytes(tag), TAG_BYTES_MAX, "bytes");
     }
     bound(
         "user allocations",
-        "invalid_allocations",
+        ErrorCodes.INVALID_ALLOCATIONS,
         spec.userAllocations().size(),
         ALLOCATIONS_MAX,
         "entries");
     for (String peer : spec.userAllocations()) {
-      bound("user allocation", "invalid_allocations", bytes(peer), PEER_BYTES_MAX, "bytes");
+      bound(
+          "user allocation", ErrorCodes.INVALID_ALLOCATIONS, bytes(peer), PEER_BYTES_MAX, "bytes");
     }
   }
 

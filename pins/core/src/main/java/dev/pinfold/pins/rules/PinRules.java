@@ -1,5 +1,6 @@
 package dev.pinfold.pins.rules;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Pin;
@@ -300,7 +301,7 @@ public final class PinRules {
 
   static ProblemException notPinned() {
     return new ProblemException(
-        Problem.of(Problem.Kind.NOT_FOUND, "not_pinned", "pin is not part of the pinset"));
+        Problem.of(Problem.Kind.NOT_FOUND, ErrorCodes.NOT_PINNED, "pin is not part of the pinset"));
   }
 
   static void checkVersion(@Nullable Long expected, long found) {
@@ -308,7 +309,7 @@ public final class PinRules {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "version_conflict",
+                  ErrorCodes.VERSION_CONFLICT,
                   "the current version differs from the expected version; read it again and retry")
               .with("expected", expected)
               .with("found", found));

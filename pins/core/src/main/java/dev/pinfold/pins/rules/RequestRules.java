@@ -1,5 +1,6 @@
 package dev.pinfold.pins.rules;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Pin;
@@ -55,7 +56,7 @@ final class RequestRules {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "pinned_recursively",
+              ErrorCodes.PINNED_RECURSIVELY,
               "cannot repin a CID which is already pinned in recursive mode"
                   + " (new pin is pinned as direct). Unpin it first."));
     }
@@ -69,7 +70,7 @@ final class RequestRules {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
-                  "too_many_large_requests_on_cid",
+                  ErrorCodes.TOO_MANY_LARGE_REQUESTS_ON_CID,
                   "the owner has too many pin requests for this CID to add a large one; use less metadata")
               .with("allowed", LARGE_REQUESTS_MAX));
     }
@@ -112,7 +113,7 @@ final class RequestRules {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "other_pin_type",
+              ErrorCodes.OTHER_PIN_TYPE,
               "cannot repin CID with different tracking method, clear state with pin rm to"
                   + " proceed. New: "
                   + spec.type().word()
@@ -143,7 +144,7 @@ final class RequestRules {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
-                  "too_many_requests_on_cid",
+                  ErrorCodes.TOO_MANY_REQUESTS_ON_CID,
                   "the CID has reached the maximum number of pin requests")
               .with("allowed", PinRules.REQUESTS_MAX));
     }
@@ -154,7 +155,7 @@ final class RequestRules {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
-                  "too_many_own_requests_on_cid",
+                  ErrorCodes.TOO_MANY_OWN_REQUESTS_ON_CID,
                   "the owner has reached the maximum number of pin requests for this CID")
               .with("allowed", PinRules.OWN_REQUESTS_MAX));
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.rules;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.PinSpec;
@@ -28,7 +29,7 @@ final class Texts {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_text",
+                  ErrorCodes.INVALID_TEXT,
                   "a string is not valid Unicode: it contains an unpaired surrogate")
               .with("field", field));
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -74,7 +75,7 @@ public final class ByteQuotas {
   Problem exceeded(Owner owner, long used, long more) {
     return Problem.of(
             Problem.Kind.LIMIT,
-            "quota_exceeded",
+            ErrorCodes.QUOTA_EXCEEDED,
             "the content does not fit into the owner's byte quota; remove pins or raise the quota")
         .with("owner", owner.name())
         .with("used_bytes", used)

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.PinRequest;
@@ -84,7 +85,7 @@ public final class Departures {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "owner_has_pins",
+                  ErrorCodes.OWNER_HAS_PINS,
                   "the owner still has pins; remove them with the owner or hand them over to another owner")
               .with("owner", name)
               .with("requests", requests));
@@ -103,7 +104,7 @@ public final class Departures {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_owner",
+                  ErrorCodes.INVALID_OWNER,
                   "cannot hand an owner's pins over to the same owner")
               .with("owner", name));
     }
@@ -115,7 +116,7 @@ public final class Departures {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
-                  "quota_exceeded",
+                  ErrorCodes.QUOTA_EXCEEDED,
                   "the hand-over would exceed the receiving owner's pin quota; raise the quota first")
               .with("owner", to)
               .with("used", used)
@@ -137,7 +138,7 @@ public final class Departures {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.CONFLICT,
-                    "owner_receives",
+                    ErrorCodes.OWNER_RECEIVES,
                     "the owner is receiving another owner's pins; wait for the hand-over to finish")
                 .with("owner", owner.name())
                 .with("from", other.owner()));
@@ -253,7 +254,7 @@ public final class Departures {
           if (problem.kind() == Problem.Kind.BUSY) {
             return false;
           }
-          if (!problem.code().equals("not_pinned")) {
+          if (!problem.code().equals(ErrorCodes.NOT_PINNED)) {
             throw new ProblemException(problem);
           }
         }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.time.Instant;
@@ -31,7 +32,7 @@ public record Owner(
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "owner_suspended",
+                  ErrorCodes.OWNER_SUSPENDED,
                   "the owner is suspended and has read-only access")
               .with("owner", name));
     }
@@ -43,7 +44,7 @@ public record Owner(
   void checkStays() {
     if (leaving) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.CONFLICT, "owner_leaving", "the owner is being removed")
+          Problem.of(Problem.Kind.CONFLICT, ErrorCodes.OWNER_LEAVING, "the owner is being removed")
               .with("owner", name));
     }
   }
@@ -52,7 +53,7 @@ public record Owner(
   Problem pinQuotaExceeded(long used) {
     return Problem.of(
             Problem.Kind.LIMIT,
-            "quota_exceeded",
+            ErrorCodes.QUOTA_EXCEEDED,
             "the owner's pin quota is used up; remove pins or raise the quota")
         .with("owner", name)
         .with("used", used)

@@ -3,6 +3,7 @@ package dev.pinfold.pins.service;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.benmanes.caffeine.cache.Cache;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.RequestId;
@@ -112,7 +113,7 @@ public final class Owners {
 
   private static ProblemException notFound(String name) {
     return new ProblemException(
-        Problem.of(Problem.Kind.NOT_FOUND, "owner_not_found", "owner not found")
+        Problem.of(Problem.Kind.NOT_FOUND, ErrorCodes.OWNER_NOT_FOUND, "owner not found")
             .with("owner", name));
   }
 
@@ -155,7 +156,7 @@ public final class Owners {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_owner",
+                  ErrorCodes.INVALID_OWNER,
                   "an owner name must consist of 1 to 64 letters, digits, '.', '_', '-' or '@'")
               .with("owner", name));
     }
@@ -185,7 +186,10 @@ public final class Owners {
 
   private static ProblemException exists(String name) {
     return new ProblemException(
-        Problem.of(Problem.Kind.CONFLICT, "owner_exists", "an owner with this name already exists")
+        Problem.of(
+                Problem.Kind.CONFLICT,
+                ErrorCodes.OWNER_EXISTS,
+                "an owner with this name already exists")
             .with("owner", name));
   }
 
@@ -198,7 +202,7 @@ public final class Owners {
     try {
       return create(name, Quota.UNLIMITED);
     } catch (ProblemException e) {
-      if (e.problem().code().equals("owner_exists")) {
+      if (e.problem().code().equals(ErrorCodes.OWNER_EXISTS)) {
         return require(name);
       }
       throw e;

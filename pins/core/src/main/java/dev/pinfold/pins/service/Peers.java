@@ -3,6 +3,7 @@ package dev.pinfold.pins.service;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Allocator;
@@ -244,7 +245,7 @@ public final class Peers {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
-                  "too_many_peers",
+                  ErrorCodes.TOO_MANY_PEERS,
                   "the cluster has reached the maximum number of peers; remove a peer first")
               .with("allowed", PEERS_MAX));
     }
@@ -372,7 +373,10 @@ public final class Peers {
   static void requireId(String id) {
     if (!Peer.isId(id)) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_peer", "a peer id must consist of " + Peer.IDS)
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  ErrorCodes.INVALID_PEER,
+                  "a peer id must consist of " + Peer.IDS)
               .with("peer", id));
     }
   }
@@ -389,7 +393,7 @@ public final class Peers {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "peer_removed",
+                  ErrorCodes.PEER_REMOVED,
                   "the peer was removed; restart its agent to rejoin")
               .with("peer", id));
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
@@ -41,8 +42,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe. A change is durable when the call returns.
 public final class PinService {
-
-  private static final String NOT_PINNED = "not_pinned";
 
   private final PinStore store;
   private final Peers peers;
@@ -446,7 +445,7 @@ public final class PinService {
         release(owner, List.of(new Withdrawal(existing.cid(), old, end(operation), null)))
             .getFirst();
     if (!(released instanceof Outcome.Refused(Problem problem))
-        || !problem.code().equals(NOT_PINNED)) {
+        || !problem.code().equals(ErrorCodes.NOT_PINNED)) {
       released.orThrow();
     } else if (!done.repeated()) {
       // Another call has removed the old one meanwhile: there is nothing to replace.
@@ -610,6 +609,6 @@ public final class PinService {
 
   static ProblemException notPinned() {
     return new ProblemException(
-        Problem.of(Problem.Kind.NOT_FOUND, NOT_PINNED, "pin is not part of the pinset"));
+        Problem.of(Problem.Kind.NOT_FOUND, ErrorCodes.NOT_PINNED, "pin is not part of the pinset"));
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.PinRequest;
@@ -153,7 +154,7 @@ public final class RequestSearch {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "too_many_owners",
+                  ErrorCodes.TOO_MANY_OWNERS,
                   "there are too many owners to search across all of them; specify an owner or a CID")
               .with("allowed", OWNERS_MAX));
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
@@ -67,7 +68,7 @@ final class ShardedContent {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "sharded_pin_not_updatable",
+              ErrorCodes.SHARDED_PIN_NOT_UPDATABLE,
               "this pin type cannot be updated"));
     }
   }
@@ -109,7 +110,7 @@ final class ShardedContent {
     String part = type == PinType.SHARD ? "shard" : "Cluster DAG";
     return Problem.of(
         Problem.Kind.CONFLICT,
-        "part_of_sharded_pin",
+        ErrorCodes.PART_OF_SHARDED_PIN,
         "cannot unpin a " + part + " directly. Unpin content root CID instead");
   }
 

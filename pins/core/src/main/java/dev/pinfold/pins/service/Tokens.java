@@ -2,6 +2,7 @@ package dev.pinfold.pins.service;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.ReadCache;
@@ -71,7 +72,9 @@ public final class Tokens {
     if (label.length() > LABEL_MAX) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.INVALID, "invalid_label", "a label must not exceed 255 characters"));
+              Problem.Kind.INVALID,
+              ErrorCodes.INVALID_LABEL,
+              "a label must not exceed 255 characters"));
     }
     return issued(owner, label, right, expires);
   }
@@ -87,7 +90,7 @@ public final class Tokens {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_label",
+                  ErrorCodes.INVALID_LABEL,
                   "a name must consist of 1 to 64 letters, digits, '.', '_', '-' or '@'")
               .with("found", name));
     }
@@ -121,7 +124,7 @@ public final class Tokens {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_token",
+              ErrorCodes.INVALID_TOKEN,
               "a peer's token must be new, and consist of pf_ and 43 random base64url characters"));
     }
     if (existing != null) {
@@ -248,14 +251,14 @@ public final class Tokens {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "token_ambiguous",
+              ErrorCodes.TOKEN_AMBIGUOUS,
               "several token ids start with this prefix; give more digits"));
     }
     if (found.isEmpty()) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.NOT_FOUND,
-                  "token_not_found",
+                  ErrorCodes.TOKEN_NOT_FOUND,
                   "no token id starts with this prefix, or the prefix is shorter than 6 digits")
               .with("token", id));
     }

@@ -3,6 +3,7 @@ package dev.pinfold.pins.state;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -99,7 +100,7 @@ public final class StateImport {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "store_incomplete",
+                  ErrorCodes.STORE_INCOMPLETE,
                   "the store is incomplete because a restore did not finish; run the restore"
                       + " again from the same file or backup")
               .with("store", store.name()));
@@ -118,7 +119,7 @@ public final class StateImport {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.INVALID,
-                    "state_newer",
+                    ErrorCodes.STATE_NEWER,
                     "a newer version of Pinfold wrote this export; restore it with that version")
                 .with("format", begin.format()));
       }
@@ -144,7 +145,7 @@ public final class StateImport {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.INVALID,
-                    "state_cut_off",
+                    ErrorCodes.STATE_CUT_OFF,
                     "the export is truncated or lines are missing; use a complete file")
                 .with("lines", lines));
       }
@@ -174,7 +175,7 @@ public final class StateImport {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "state_unreadable",
+                ErrorCodes.STATE_UNREADABLE,
                 "the file is corrupt or was not written by \"pinfold export --all\"")
             .with("line", lines + 1)
             .with("reason", reason),
@@ -191,7 +192,7 @@ public final class StateImport {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "target_not_empty",
+                  ErrorCodes.TARGET_NOT_EMPTY,
                   "the store already contains pins or owners; restore into an empty store")
               .with("pins", there));
     }

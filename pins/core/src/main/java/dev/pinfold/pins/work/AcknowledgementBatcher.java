@@ -1,5 +1,6 @@
 package dev.pinfold.pins.work;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Outcome;
@@ -67,7 +68,9 @@ public final class AcknowledgementBatcher {
       Thread.currentThread().interrupt();
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.CANCELLED, "interrupted", "Interrupted while waiting for the store."),
+              Problem.Kind.CANCELLED,
+              ErrorCodes.INTERRUPTED,
+              "Interrupted while waiting for the store."),
           e);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof ProblemException failure

@@ -1,5 +1,6 @@
 package dev.pinfold.cql.capacity;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.rules.PinRules;
@@ -92,7 +93,7 @@ public record Demand(
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "contradictory_plan",
+                ErrorCodes.CONTRADICTORY_PLAN,
                 "Two inputs of the capacity plan contradict each other; change one of them.")
             .with("field", field)
             .with("value", Quantity.count(value))

@@ -1,5 +1,6 @@
 package dev.pinfold.cql.capacity;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.Locale;
@@ -51,7 +52,7 @@ public final class Quantity {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "invalid_quantity",
+                ErrorCodes.INVALID_QUANTITY,
                 "Invalid or out-of-range quantity; use a value such as 1000, 1e12, 10k, 1T or 8TB.")
             .with("field", field)
             .with("value", value)

@@ -1,6 +1,7 @@
 package dev.pinfold.cql.pins;
 
 import com.datastax.oss.driver.api.core.cql.Statement;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.counts.CountDeltas;
@@ -63,7 +64,7 @@ final class Applied {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
-              "store_timeout",
+              ErrorCodes.STORE_TIMEOUT,
               "Timed out waiting for the counts to be written."));
     } catch (ExecutionException e) {
       throw e.getCause() instanceof ProblemException problem
@@ -74,7 +75,7 @@ final class Applied {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CANCELLED,
-              "interrupted",
+              ErrorCodes.INTERRUPTED,
               "Interrupted while waiting for the database."));
     }
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.changes.Unfinished;
@@ -107,7 +108,7 @@ final class ChangePipeline {
         ? null
         : Problem.of(
                 Problem.Kind.UNAVAILABLE,
-                "change_aborted",
+                ErrorCodes.CHANGE_ABORTED,
                 "a fatal error interrupted a change; restart the server")
             .with("error", cause.toString());
   }
@@ -123,7 +124,7 @@ final class ChangePipeline {
   private static Problem busy() {
     return Problem.of(
             Problem.Kind.BUSY,
-            "pin_busy",
+            ErrorCodes.PIN_BUSY,
             "The pin could not be updated because of concurrent changes; retry the request.")
         .with("tries", Tries.MAX);
   }

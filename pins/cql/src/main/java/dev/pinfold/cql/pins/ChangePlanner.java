@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.cql.pins.Attempt.Planned;
 import dev.pinfold.cql.pins.changes.ChangeLog;
@@ -128,7 +129,7 @@ final class ChangePlanner {
                 new Outcome.Refused(
                     Problem.of(
                             Problem.Kind.CONFLICT,
-                            "request_exists",
+                            ErrorCodes.REQUEST_EXISTS,
                             "a request with this id exists for another CID")
                         .with("request", other.id())));
       }
@@ -246,7 +247,8 @@ final class ChangePlanner {
 
   private static Outcome tooLarge(long bytes) {
     return new Outcome.Refused(
-        Problem.of(Problem.Kind.LIMIT, "pin_too_large", "the pin would exceed the size limit")
+        Problem.of(
+                Problem.Kind.LIMIT, ErrorCodes.PIN_TOO_LARGE, "the pin would exceed the size limit")
             .with("found", bytes)
             .with("allowed", BYTES_MAX));
   }

@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.changes.FeedReader;
@@ -434,7 +435,8 @@ public final class Check {
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
           throw new ProblemException(
-              Problem.of(Problem.Kind.CANCELLED, "interrupted", "The check was interrupted."));
+              Problem.of(
+                  Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The check was interrupted."));
         }
       }
     }

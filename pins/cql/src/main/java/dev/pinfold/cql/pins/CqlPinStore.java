@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.changes.ChangeLog;
@@ -218,7 +219,7 @@ public final class CqlPinStore implements MovablePinStore {
         ? null
         : Problem.of(
                 Problem.Kind.CORRUPT,
-                "store_pins_misplaced",
+                ErrorCodes.STORE_PINS_MISPLACED,
                 "Some pins are in the wrong partitions, because a server started on this keyspace"
                     + " before a backup was loaded into it. Stop all servers, truncate all tables and"
                     + " load the backup again, or move the pins with \"pinfold cql check --repair\".")

@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.Cql;
@@ -201,7 +202,7 @@ public final class CqlRegistry implements Registry {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.BUSY,
-                  "registry_contended",
+                  ErrorCodes.REGISTRY_CONTENDED,
                   "the record could not be updated because of concurrent changes: retry later")
               .with("kind", kind)
               .with("id", id)

@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.session.Cql;
@@ -97,7 +98,7 @@ final class Operations {
   private static Problem busy(Operation operation) {
     return Problem.of(
             Problem.Kind.BUSY,
-            "operation_busy",
+            ErrorCodes.OPERATION_BUSY,
             "The operation id could not be claimed because of concurrent requests; retry the operation.")
         .with("operation", operation.id());
   }
@@ -110,7 +111,7 @@ final class Operations {
   static Problem reused(Operation operation) {
     return Problem.of(
             Problem.Kind.CONFLICT,
-            "operation_reused",
+            ErrorCodes.OPERATION_REUSED,
             "the operation id was already used for a different request")
         .with("operation", operation.id());
   }

@@ -1,6 +1,7 @@
 package dev.pinfold.cql.pins;
 
 import com.datastax.oss.driver.api.core.cql.Statement;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -151,7 +152,7 @@ final class PastOperations {
     throw new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "invalid_page_token",
+                ErrorCodes.INVALID_PAGE_TOKEN,
                 "invalid page token: it was not issued for this list")
             .with("token", token));
   }

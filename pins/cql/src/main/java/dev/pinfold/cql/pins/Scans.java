@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.rows.History;
@@ -111,7 +112,7 @@ final class Scans {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.UNAVAILABLE,
-                    "store_moment_unclear",
+                    ErrorCodes.STORE_MOMENT_UNCLEAR,
                     "Cannot get a consistent snapshot: earlier changes are still in flight or their outcome"
                         + " is unknown. Retry later.")
                 .with("waited", LONGEST_WAIT));
@@ -123,7 +124,7 @@ final class Scans {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.CANCELLED,
-                "interrupted",
+                ErrorCodes.INTERRUPTED,
                 "Interrupted while waiting for the database."));
       }
     }
@@ -159,7 +160,7 @@ final class Scans {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.UNAVAILABLE,
-                    "scan_too_old",
+                    ErrorCodes.SCAN_TOO_OLD,
                     "The scan needs pin versions that are no longer retained; restart it.")
                 .with("cid", cid));
       }

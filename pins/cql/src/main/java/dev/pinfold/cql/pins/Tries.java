@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -24,7 +25,10 @@ final class Tries {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "interrupted", "Interrupted while waiting to retry."));
+          Problem.of(
+              Problem.Kind.CANCELLED,
+              ErrorCodes.INTERRUPTED,
+              "Interrupted while waiting to retry."));
     }
   }
 }

@@ -5,6 +5,7 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.metadata.NodeState;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -36,7 +37,7 @@ public final class Agreement {
         throw new ProblemException(
             Problem.of(
                     Kind.UNAVAILABLE,
-                    "schema_disagreement",
+                    ErrorCodes.SCHEMA_DISAGREEMENT,
                     "The database nodes disagree on the schema: run \"nodetool"
                         + " describecluster\", restart those that differ, and run the command"
                         + " again.")

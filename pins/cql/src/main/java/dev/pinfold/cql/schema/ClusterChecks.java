@@ -5,6 +5,7 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.metadata.TokenMap;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -124,7 +125,7 @@ public final class ClusterChecks {
     Problem problem =
         Problem.of(
             Kind.INVALID,
-            "store_unsuitable",
+            ErrorCodes.STORE_UNSUITABLE,
             "The database does not meet the store's requirements.");
     for (Checked fault : faults) {
       problem = problem.with(fault.subject(), fault.found() + "; " + fault.advice());
@@ -301,7 +302,7 @@ public final class ClusterChecks {
               .one()
           != null;
     } catch (ProblemException e) {
-      if (!e.problem().code().equals(Engine.UNKNOWN_TABLE)) {
+      if (!e.problem().code().equals(ErrorCodes.STORE_STATEMENT_REFUSED)) {
         throw e;
       }
       // Without that table there are no tablets.

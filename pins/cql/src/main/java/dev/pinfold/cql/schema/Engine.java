@@ -4,6 +4,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.CqlSessions;
 import java.util.Objects;
@@ -18,9 +19,6 @@ record Engine(Product product, int major, int minor, String version) {
   private static final Pattern VERSION = Pattern.compile("(\\d{1,6})\\.(\\d{1,6}).*");
 
   private static final int YEARS = 2000;
-
-  /// What a statement about a table fails with that the engine does not have.
-  static final String UNKNOWN_TABLE = "store_statement_refused";
 
   /// Supported products.
   enum Product {
@@ -57,7 +55,7 @@ record Engine(Product product, int major, int minor, String version) {
       Row row = ask(session, node, "SELECT version FROM system.versions WHERE key = 'local'");
       return of(Product.SCYLLA, Objects.requireNonNull(row.getString(0)));
     } catch (ProblemException e) {
-      if (!e.problem().code().equals(UNKNOWN_TABLE)) {
+      if (!e.problem().code().equals(ErrorCodes.STORE_STATEMENT_REFUSED)) {
         throw e;
       }
       Row row = ask(session, node, "SELECT release_version FROM system.local");

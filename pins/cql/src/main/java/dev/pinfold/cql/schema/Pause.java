@@ -1,5 +1,6 @@
 package dev.pinfold.cql.schema;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -17,7 +18,8 @@ final class Pause {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Kind.CANCELLED, "interrupted", "Interrupted while waiting for the schema."),
+          Problem.of(
+              Kind.CANCELLED, ErrorCodes.INTERRUPTED, "Interrupted while waiting for the schema."),
           e);
     }
   }

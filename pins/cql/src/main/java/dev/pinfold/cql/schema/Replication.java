@@ -1,5 +1,6 @@
 package dev.pinfold.cql.schema;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -50,7 +51,7 @@ public record Replication(Map<String, Integer> byDataCentre) {
 
   private static ProblemException unsuitable(String value) {
     return new ProblemException(
-        Problem.of(Kind.INVALID, "unsuitable_setting", "Invalid setting.")
+        Problem.of(Kind.INVALID, ErrorCodes.UNSUITABLE_SETTING, "Invalid setting.")
             .with("field", "replication")
             .with("value", value)
             .with(

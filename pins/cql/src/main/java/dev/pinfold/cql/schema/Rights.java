@@ -1,6 +1,7 @@
 package dev.pinfold.cql.schema;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.CqlConfig;
 import dev.pinfold.cql.session.CqlSessions;
@@ -10,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 /// Checks that the database user has the permissions a server needs, by running statements that
 /// change nothing. `docs/operations/cql.md` lists the permissions.
 final class Rights {
-
-  static final String DENIED = "store_denied";
 
   private final CqlSession session;
   private final CqlConfig config;
@@ -52,10 +51,10 @@ final class Rights {
       CqlSessions.execute(session, statement);
       return false;
     } catch (ProblemException e) {
-      if (e.problem().code().equals(DENIED)) {
+      if (e.problem().code().equals(ErrorCodes.STORE_DENIED)) {
         return true;
       }
-      if (e.problem().code().equals(Engine.UNKNOWN_TABLE)) {
+      if (e.problem().code().equals(ErrorCodes.STORE_STATEMENT_REFUSED)) {
         // Other checks report what is missing.
         return false;
       }
@@ -68,7 +67,7 @@ final class Rights {
   /// @param resource what the statement reads, as `GRANT` has it
   /// @throws ProblemException the failure, if it is another
   Checked missing(String subject, String resource, ProblemException failure) {
-    if (!failure.problem().code().equals(DENIED)) {
+    if (!failure.problem().code().equals(ErrorCodes.STORE_DENIED)) {
       throw failure;
     }
     return Checked.warning(

@@ -1,6 +1,7 @@
 package dev.pinfold.cql.schema;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -142,7 +143,7 @@ final class SchemaClaims {
             throw new ProblemException(
                 Problem.of(
                         Kind.CONFLICT,
-                        "schema_claim_lost",
+                        ErrorCodes.SCHEMA_CLAIM_LOST,
                         "Another process has taken over the schema change: run the command again.")
                     .with("version", version));
         // Idempotent.

@@ -1,5 +1,6 @@
 package dev.pinfold.cql.schema;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.CqlConfig;
@@ -51,7 +52,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "store_engine_too_old",
+                  ErrorCodes.STORE_ENGINE_TOO_OLD,
                   "The database is too old: it must be Cassandra 4.1 or ScyllaDB 5.4, or newer.")
               .with("found", situation.engine().toString()));
     }
@@ -93,7 +94,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "schema_strategy_unsuitable",
+                  ErrorCodes.SCHEMA_STRATEGY_UNSUITABLE,
                   "The keyspace's replication strategy ignores data centres: alter it to"
                       + " NetworkTopologyStrategy and repair it, or use another keyspace.")
               .with("strategy", there.strategy()));
@@ -110,7 +111,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
     throw new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "schema_replication_missing",
+                ErrorCodes.SCHEMA_REPLICATION_MISSING,
                 "Specify the replication factor of each data centre: three or more.")
             .with("as", "--replication " + situation.localDataCentre() + "=" + REPLICAS_SAFE)
             .with("data-centres", situation.nodes()));
@@ -123,7 +124,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
     if (!replication.byDataCentre().containsKey(situation.localDataCentre())) {
       throw new ProblemException(
           unsuitable(
-              "schema_local_data_centre_empty",
+              ErrorCodes.SCHEMA_LOCAL_DATA_CENTRE_EMPTY,
               "The local data centre would have no replicas.",
               situation.localDataCentre(),
               0));
@@ -136,7 +137,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
     if (nodes == null) {
       throw new ProblemException(
           unsuitable(
-                  "schema_data_centre_unknown",
+                  ErrorCodes.SCHEMA_DATA_CENTRE_UNKNOWN,
                   "The cluster has no data centre with this name.",
                   name,
                   replicas)
@@ -145,7 +146,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
     if (replicas > nodes) {
       throw new ProblemException(
           unsuitable(
-                  "schema_replicas_too_many",
+                  ErrorCodes.SCHEMA_REPLICAS_TOO_MANY,
                   "The replication factor exceeds the number of nodes, so some replicas would never be written.",
                   name,
                   replicas)
@@ -154,7 +155,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
     if (replicas < REPLICAS_SAFE && !wanted.development()) {
       throw new ProblemException(
           unsuitable(
-              "schema_replicas_too_few",
+              ErrorCodes.SCHEMA_REPLICAS_TOO_FEW,
               "With fewer than three replicas, losing one loses the quorum. For testing, pass"
                   + " --development.",
               name,
@@ -213,7 +214,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "schema_replication_jump",
+                ErrorCodes.SCHEMA_REPLICATION_JUMP,
                 "Change the replication factor of an active data centre by one at a time, and repair"
                     + " after each change; otherwise reads may miss acknowledged writes.")
             .with("before", before)
@@ -291,7 +292,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.CONFLICT,
-                "schema_newer",
+                ErrorCodes.SCHEMA_NEWER,
                 "The schema was created by a newer version of Pinfold: upgrade this installation.")
             .with("found", there.version())
             .with("known", SchemaVersion.CURRENT));
@@ -320,7 +321,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.CONFLICT,
-                "store_scope_differs",
+                ErrorCodes.STORE_SCOPE_DIFFERS,
                 "All nodes on a keyspace must use the same serial consistency scope: set local-dc and"
                     + " serial-consistency to the recorded values, or stop all nodes and run"
                     + " \"pinfold cql apply --all-nodes-stopped\".")

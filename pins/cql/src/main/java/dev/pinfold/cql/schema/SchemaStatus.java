@@ -4,6 +4,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.CqlSessions;
 import java.util.ArrayList;
@@ -91,7 +92,7 @@ public record SchemaStatus(
         }
       }
     } catch (ProblemException e) {
-      if (!e.problem().code().equals(Rights.DENIED)) {
+      if (!e.problem().code().equals(ErrorCodes.STORE_DENIED)) {
         throw e;
       }
       // The checks report the missing permission.

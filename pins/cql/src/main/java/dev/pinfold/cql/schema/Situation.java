@@ -4,6 +4,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.loadbalancing.NodeDistance;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.metadata.NodeState;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -63,7 +64,7 @@ record Situation(
       throw new ProblemException(
           Problem.of(
               Kind.UNAVAILABLE,
-              "store_unavailable",
+              ErrorCodes.STORE_UNAVAILABLE,
               "No node in the local data centre responds: retry later."));
     }
     return local.getFirst();

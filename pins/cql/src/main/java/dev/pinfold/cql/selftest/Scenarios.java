@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.Check;
@@ -248,7 +249,7 @@ final class Scenarios {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CORRUPT,
-                  "store_selftest_failed",
+                  ErrorCodes.STORE_SELFTEST_FAILED,
                   "The database returned a wrong result.")
               .with("of", what)
               .with("expected", String.valueOf(expected))

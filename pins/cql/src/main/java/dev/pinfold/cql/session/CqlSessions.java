@@ -9,6 +9,7 @@ import com.datastax.oss.driver.api.core.cql.ResultSet;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.metadata.Node;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -98,7 +99,7 @@ public final class CqlSessions {
       throw new ProblemException(
           Problem.of(
                   Kind.NOT_FOUND,
-                  "store_keyspace_missing",
+                  ErrorCodes.STORE_KEYSPACE_MISSING,
                   "The keyspace does not exist: create it with \"pinfold cql apply\".")
               .with("keyspace", config.keyspace()),
           e);
@@ -125,7 +126,7 @@ public final class CqlSessions {
         silent
             ? Problem.of(
                 Kind.UNAVAILABLE,
-                "store_unreachable",
+                ErrorCodes.STORE_UNREACHABLE,
                 "Cannot connect to the database at the configured address: check cql.hosts, or start"
                     + " the database.")
             : failure.problem();
@@ -158,7 +159,7 @@ public final class CqlSessions {
       throw new ProblemException(
           Problem.of(
                   Kind.INVALID,
-                  "store_local_dc_unclear",
+                  ErrorCodes.STORE_LOCAL_DC_UNCLEAR,
                   "The cluster has several data centres: select one with local-dc.")
               .with("data-centres", List.copyOf(known)));
     }
@@ -166,7 +167,7 @@ public final class CqlSessions {
       throw new ProblemException(
           Problem.of(
                   Kind.INVALID,
-                  "store_local_dc_unknown",
+                  ErrorCodes.STORE_LOCAL_DC_UNKNOWN,
                   "The cluster has no data centre with this name.")
               .with("local-dc", local)
               .with("data-centres", List.copyOf(known)));

@@ -18,6 +18,7 @@ import com.datastax.oss.driver.api.core.servererrors.ReadTimeoutException;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import com.datastax.oss.driver.api.core.servererrors.WriteTimeoutException;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import java.util.List;
@@ -43,19 +44,20 @@ record Failure(
   static Problem unavailable(String reason) {
     return Problem.of(
             Kind.UNAVAILABLE,
-            "store_unavailable",
+            ErrorCodes.STORE_UNAVAILABLE,
             "Too few database nodes are available: retry later.")
         .with("reason", reason);
   }
 
   static Problem overloaded(String reason) {
-    return Problem.of(Kind.BUSY, "store_overloaded", "The database is overloaded: retry later.")
+    return Problem.of(
+            Kind.BUSY, ErrorCodes.STORE_OVERLOADED, "The database is overloaded: retry later.")
         .with("reason", reason);
   }
 
   static Problem timeout(String reason) {
     return Problem.of(
-            Kind.UNAVAILABLE, "store_timeout", "The database request timed out: retry it.")
+            Kind.UNAVAILABLE, ErrorCodes.STORE_TIMEOUT, "The database request timed out: retry it.")
         .with("reason", reason);
   }
 
@@ -101,24 +103,28 @@ record Failure(
       case DriverTimeoutException t ->
           new Failure(Observer.Outcome.TIMEOUT, timeout(text(t)), true, false, false);
       case UnauthorizedException u ->
-          refused("store_denied", "The database denied access: check the user's permissions.", u);
+          refused(
+              ErrorCodes.STORE_DENIED,
+              "The database denied access: check the user's permissions.",
+              u);
       case AuthenticationException a ->
           refused(
-              "store_denied",
+              ErrorCodes.STORE_DENIED,
               "Database authentication failed: check cql.user and cql.password-file.",
               a);
       case QueryValidationException q ->
           refused(
-              "store_statement_refused",
+              ErrorCodes.STORE_STATEMENT_REFUSED,
               "The database rejected a statement: check that its schema matches this version of Pinfold.",
               q);
       case FunctionFailureException f ->
           refused(
-              "store_statement_refused",
+              ErrorCodes.STORE_STATEMENT_REFUSED,
               "The database rejected a statement: check that its schema matches this version of Pinfold.",
               f);
       case FrameTooLongException f ->
-          refused("store_statement_refused", "A statement is too long for the database.", f);
+          refused(
+              ErrorCodes.STORE_STATEMENT_REFUSED, "A statement is too long for the database.", f);
       // Other errors: closed connections, internal errors of a node, failures of replicas.
       default -> new Failure(Observer.Outcome.FAILED, unavailable(text(e)), true, false, false);
     };

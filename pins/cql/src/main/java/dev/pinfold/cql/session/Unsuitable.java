@@ -1,5 +1,6 @@
 package dev.pinfold.cql.session;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -11,7 +12,7 @@ final class Unsuitable {
 
   static ProblemException setting(String field, Object value, String allowed) {
     return new ProblemException(
-        Problem.of(Kind.INVALID, "unsuitable_setting", "Invalid setting.")
+        Problem.of(Kind.INVALID, ErrorCodes.UNSUITABLE_SETTING, "Invalid setting.")
             .with("field", field)
             .with("value", value)
             .with("allowed", allowed));

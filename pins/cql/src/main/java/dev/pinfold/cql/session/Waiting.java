@@ -1,5 +1,6 @@
 package dev.pinfold.cql.session;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -26,7 +27,8 @@ final class Waiting {
 
   static ProblemException interrupted(InterruptedException e) {
     return new ProblemException(
-        Problem.of(Kind.CANCELLED, "interrupted", "Interrupted while waiting for the database."),
+        Problem.of(
+            Kind.CANCELLED, ErrorCodes.INTERRUPTED, "Interrupted while waiting for the database."),
         e);
   }
 

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.documents;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Access;
@@ -78,7 +79,7 @@ final class CommandWriter {
       return new Outcome.Refused(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "operation_reused",
+                  ErrorCodes.OPERATION_REUSED,
                   "the operation id was already used for a different request; use a new id")
               .with("operation", operation.id()));
     }
@@ -181,7 +182,7 @@ final class CommandWriter {
           throw new ProblemException(
               Problem.of(
                       Problem.Kind.CONFLICT,
-                      "request_exists",
+                      ErrorCodes.REQUEST_EXISTS,
                       "a request with this id already exists on another CID")
                   .with("request", request.id()));
         }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.documents;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Access;
@@ -182,7 +183,7 @@ final class Lists {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_page_token",
+              ErrorCodes.INVALID_PAGE_TOKEN,
               "the page token is invalid; restart from the first page"),
           e);
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.documents;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Loader;
@@ -122,7 +123,7 @@ public final class PinLoad {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "request_exists",
+              ErrorCodes.REQUEST_EXISTS,
               "two requests were assigned the same id; delete the loaded data and start again"));
     }
     return loader

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.documents;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -65,7 +66,9 @@ final class RequestLists {
     if (max < 1 || max > LIMIT_MAX) {
       throw new ProblemException(
           Problem.of(
-                  Problem.Kind.INVALID, "invalid_limit", "the page size must be between 1 and 1000")
+                  Problem.Kind.INVALID,
+                  ErrorCodes.INVALID_LIMIT,
+                  "the page size must be between 1 and 1000")
               .with("found", max)
               .with("allowed", LIMIT_MAX));
     }
@@ -115,7 +118,7 @@ final class RequestLists {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "invalid_page_token",
+              ErrorCodes.INVALID_PAGE_TOKEN,
               "the page token is invalid; restart from the first page"),
           e);
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.backup.targets;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.ByteArrayInputStream;
@@ -108,7 +109,8 @@ public final class AwsCredentialSource implements AwsCredentialsProvider, AutoCl
   }
 
   private static ProblemException unusable(String reason) {
-    return new ProblemException(Problem.of(Problem.Kind.INVALID, "backup_credentials", reason));
+    return new ProblemException(
+        Problem.of(Problem.Kind.INVALID, ErrorCodes.BACKUP_CREDENTIALS, reason));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.pinfold.backup.targets;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.PemContext;
@@ -135,7 +136,7 @@ public final class S3Target implements Target {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.INVALID,
-                "backup_target_unsuitable",
+                ErrorCodes.BACKUP_TARGET_UNSUITABLE,
                 location()
                     + " rejects If-None-Match with HTTP "
                     + refusal.statusCode()

@@ -1,6 +1,7 @@
 package dev.pinfold.volumes.checkpoint;
 
 import dev.pinfold.base.ClosestName;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.tool.DatasetName;
@@ -91,7 +92,7 @@ public final class Catalogue {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.NOT_FOUND,
-                "no_such_checkpoint",
+                ErrorCodes.NO_SUCH_CHECKPOINT,
                 "checkpoint not found" + (closest == null ? "" : "; did you mean " + closest + "?"))
             .with("checkpoint", name));
   }

@@ -1,6 +1,7 @@
 package dev.pinfold.volumes.checkpoint;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -138,7 +139,7 @@ public final class Checkpoints {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_hold",
+                  ErrorCodes.INVALID_HOLD,
                   "invalid hold name: use up to 63 letters, digits, '_', '-' and '.', such as audit")
               .with("name", by));
     }

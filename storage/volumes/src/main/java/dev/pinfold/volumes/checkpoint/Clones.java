@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.checkpoint;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -196,7 +197,7 @@ public final class Clones {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.CONFLICT,
-                "checkpoint_unfinished",
+                ErrorCodes.CHECKPOINT_UNFINISHED,
                 "the checkpoint is incomplete because its process was interrupted, so its last commit is"
                     + " unknown; use another checkpoint")
             .with("checkpoint", checkpoint.name()));

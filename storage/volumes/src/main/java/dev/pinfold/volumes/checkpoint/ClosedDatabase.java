@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.checkpoint;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -48,7 +49,7 @@ final class ClosedDatabase implements AutoCloseable {
         throw new ProblemException(
             Problem.of(
                 Problem.Kind.BUSY,
-                "directory_in_use",
+                ErrorCodes.DIRECTORY_IN_USE,
                 "the database in "
                     + directory
                     + " is open in another process: stop that process first"));
@@ -67,7 +68,7 @@ final class ClosedDatabase implements AutoCloseable {
     try (Database database = Database.open(directory, DatabaseOptions.DEFAULT.existingOnly())) {
       return database.sequence();
     } catch (ProblemException e) {
-      if (e.problem().code().equals("directory_in_use")) {
+      if (e.problem().code().equals(ErrorCodes.DIRECTORY_IN_USE)) {
         throw e;
       }
       return null;

@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.checkpoint;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.tool.Dataset;
@@ -73,7 +74,7 @@ public final class Restore {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "outside_root",
+                  ErrorCodes.OUTSIDE_ROOT,
                   "the restore target must be a dataset below the root dataset")
               .with("dataset", target.text())
               .with("root", volume.root().text()));
@@ -95,7 +96,7 @@ public final class Restore {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "mountpoint_needed",
+                  ErrorCodes.MOUNTPOINT_NEEDED,
                   "the dataset would not inherit a mountpoint: specify one")
               .with("dataset", target.text()));
     }

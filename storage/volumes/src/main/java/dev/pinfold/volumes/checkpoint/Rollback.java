@@ -1,6 +1,7 @@
 package dev.pinfold.volumes.checkpoint;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -100,7 +101,7 @@ public final class Rollback {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "dataset_not_mounted",
+                  ErrorCodes.DATASET_NOT_MOUNTED,
                   "the dataset is not mounted at its mountpoint; run: zfs mount " + name)
               .with("dataset", name.text()));
     }
@@ -182,7 +183,7 @@ public final class Rollback {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.CONFLICT,
-                    "rollback_blocked",
+                    ErrorCodes.ROLLBACK_BLOCKED,
                     "cannot roll back because later snapshots have holds or clones; nothing was changed: release the holds,"
                         + " destroy the clones, or restore to a new dataset instead")
                 .with("holds", now.holds().toString())

@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.checkpoint;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.tool.DatasetName;
@@ -18,7 +19,7 @@ public record ShardVolume(DatasetName root, DatasetName dataset, String within) 
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "outside_root",
+                  ErrorCodes.OUTSIDE_ROOT,
                   "a shard's dataset must be below the root dataset")
               .with("dataset", dataset.text())
               .with("root", root.text()));

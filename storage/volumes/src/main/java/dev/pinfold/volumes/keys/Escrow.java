@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.keys;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.tool.DatasetName;
@@ -68,7 +69,7 @@ public final class Escrow {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "weak_passphrase",
+                  ErrorCodes.WEAK_PASSPHRASE,
                   "the escrow passphrase must have at least "
                       + PASSPHRASE_MIN
                       + " characters: use six randomly chosen words, for example")
@@ -181,14 +182,14 @@ public final class Escrow {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "wrong_passphrase",
+              ErrorCodes.WRONG_PASSPHRASE,
               "cannot decrypt the escrow: the passphrase is wrong, or the file was modified"),
           e);
     } catch (GeneralSecurityException e) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INTERNAL,
-                  "cipher_missing",
+                  ErrorCodes.CIPHER_MISSING,
                   "this Java runtime lacks a cipher that the escrow format requires")
               .with("why", String.valueOf(e.getMessage())),
           e);
@@ -202,7 +203,7 @@ public final class Escrow {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "invalid_escrow",
+                ErrorCodes.INVALID_ESCROW,
                 "invalid escrow file: expected one written by \"pinfold zfs key escrow\"")
             .with("why", why));
   }

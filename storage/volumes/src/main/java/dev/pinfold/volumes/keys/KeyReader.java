@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.keys;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.spec.KeySource;
@@ -88,7 +89,7 @@ public final class KeyReader {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_key",
+                  ErrorCodes.INVALID_KEY,
                   "invalid key: expected 32 bytes or 64 hexadecimal digits; generate one with: openssl rand -hex"
                       + " 32")
               .with("from", from)
@@ -105,7 +106,7 @@ public final class KeyReader {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.INVALID,
-                    "key_file_open_to_others",
+                    ErrorCodes.KEY_FILE_OPEN_TO_OTHERS,
                     "the key file is accessible to other users; run chmod 600 on it, and if others may"
                         + " have read it, rotate the key")
                 .with("file", file.toString())
@@ -125,7 +126,7 @@ public final class KeyReader {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.UNAVAILABLE,
-                "key_file_missing",
+                ErrorCodes.KEY_FILE_MISSING,
                 "cannot read the key file; if it is lost and you have an escrow file, restore it with"
                     + " \"pinfold zfs key escrow\"")
             .with("file", file.toString())
@@ -179,7 +180,7 @@ public final class KeyReader {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.UNAVAILABLE,
-                "key_command_failed",
+                ErrorCodes.KEY_COMMAND_FAILED,
                 "the key command failed; run it manually to see why")
             .with("command", argv.getFirst())
             .with("why", why));

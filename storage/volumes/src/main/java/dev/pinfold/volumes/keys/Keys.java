@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.keys;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.spec.KeySource;
@@ -113,7 +114,7 @@ public final class Keys {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "not_encrypted",
+                  ErrorCodes.NOT_ENCRYPTED,
                   "the dataset is not encrypted; to encrypt it, copy it to a new dataset")
               .with("dataset", dataset.text()));
     }
@@ -139,7 +140,7 @@ public final class Keys {
           throw new ProblemException(
               Problem.of(
                       Problem.Kind.CONFLICT,
-                      "key_format",
+                      ErrorCodes.KEY_FORMAT,
                       "this dataset does not use a 32-byte key: load its key manually")
                   .with("dataset", dataset.text())
                   .with("format", status.format()));

@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.layout;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.access.Delegation;
@@ -67,7 +68,7 @@ public final class LayoutPlanner {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.NOT_FOUND,
-                  "root_missing",
+                  ErrorCodes.ROOT_MISSING,
                   "the root dataset does not exist; create it with: zfs create " + spec.root())
               .with("dataset", spec.root().text()));
     }
@@ -99,7 +100,7 @@ public final class LayoutPlanner {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "shard_in_use",
+                  ErrorCodes.SHARD_IN_USE,
                   "the volumes file still lists the shard "
                       + shard
                       + ": remove it from the file first")
@@ -114,7 +115,7 @@ public final class LayoutPlanner {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "not_a_shard",
+                  ErrorCodes.NOT_A_SHARD,
                   "the dataset was not created for a shard of this name; destroy it manually if you are sure")
               .with("dataset", dataset.text()));
     }
@@ -235,7 +236,7 @@ public final class LayoutPlanner {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "encryption_differs",
+                  ErrorCodes.ENCRYPTION_DIFFERS,
                   (isEncrypted ? "the dataset is encrypted" : "the dataset is not encrypted")
                       + ", which cannot be changed in place: define another shard and move the data to it")
               .with("dataset", dataset.text()));

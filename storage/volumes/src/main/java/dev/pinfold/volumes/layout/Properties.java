@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.layout;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.spec.ShardSpec;
@@ -110,7 +111,7 @@ final class Properties {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.INVALID,
-                    "unsafe_property",
+                    ErrorCodes.UNSAFE_PROPERTY,
                     property + "=" + value + " is not allowed: " + refusal.why())
                 .with("field", "shards." + shard.name() + ".properties." + property)
                 .with("value", value));

@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.move;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -73,7 +74,7 @@ final class DataCopy {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.CORRUPT,
-                    "copy_differs",
+                    ErrorCodes.COPY_DIFFERS,
                     "the copy differs from the source; the source was not modified")
                 .with("directory", copy.toString())
                 .with("findings", report.findings().toString())

@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.move;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.layout.LayoutPlanner;
@@ -94,7 +95,7 @@ public final class ShardMove {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "previous_exists",
+                  ErrorCodes.PREVIOUS_EXISTS,
                   "the source dataset of an earlier move still exists; destroy it first: pinfold zfs move "
                       + shard.name()
                       + " --discard")

@@ -1,6 +1,7 @@
 package dev.pinfold.volumes.plan;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.spec.KeySource;
@@ -63,7 +64,7 @@ public final class Execution {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "plan_destroys",
+                  ErrorCodes.PLAN_DESTROYS,
                   "the plan destroys data and requires confirmation; nothing was changed")
               .with("step", first.command().toString()));
     }
@@ -77,7 +78,7 @@ public final class Execution {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.CONFLICT,
-                    "plan_incomplete",
+                    ErrorCodes.PLAN_INCOMPLETE,
                     "all steps succeeded, but the pool still differs from the plan; another process may have changed it")
                 .with("step", left.steps().getFirst().command().toString()));
       }
@@ -112,7 +113,7 @@ public final class Execution {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.CONFLICT,
-                    "plan_stale",
+                    ErrorCodes.PLAN_STALE,
                     "the pool has changed since the plan was created; nothing was changed: create the plan"
                         + " again")
                 .with("step", step.command().toString()));

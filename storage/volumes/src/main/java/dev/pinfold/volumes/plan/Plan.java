@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.plan;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.tool.DatasetName;
@@ -27,7 +28,7 @@ public record Plan(DatasetName root, String pool, List<Step> steps, List<String>
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.INVALID,
-                    "outside_root",
+                    ErrorCodes.OUTSIDE_ROOT,
                     "a plan must not modify anything outside its root dataset")
                 .with("dataset", step.command().subject())
                 .with("root", root.text()));

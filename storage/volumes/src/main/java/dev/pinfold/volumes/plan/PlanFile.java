@@ -3,6 +3,7 @@ package dev.pinfold.volumes.plan;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.tool.DatasetName;
@@ -89,7 +90,7 @@ public final class PlanFile {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "invalid_plan",
+                ErrorCodes.INVALID_PLAN,
                 "invalid plan file, expected one written by \"pinfold zfs plan\": " + why)
             .with("file", file.toString()));
   }

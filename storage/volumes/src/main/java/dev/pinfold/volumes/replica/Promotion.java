@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.replica;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.plan.Plan;
@@ -77,7 +78,7 @@ public final class Promotion {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "replica_incomplete",
+                  ErrorCodes.REPLICA_INCOMPLETE,
                   "cannot promote the replica: it has not received a complete snapshot yet")
               .with("target", target.label()));
     }
@@ -92,7 +93,7 @@ public final class Promotion {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.CONFLICT,
-                    "source_not_fenced",
+                    ErrorCodes.SOURCE_NOT_FENCED,
                     "the source is still writable: stop its server and fence it first")
                 .with("source", source.label()));
       }
@@ -158,7 +159,7 @@ public final class Promotion {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "dataset_fenced",
+                  ErrorCodes.DATASET_FENCED,
                   "this dataset is fenced because a replica was promoted; it becomes writable again only"
                       + " if it is promoted in turn")
               .with("dataset", side.label())

@@ -1,6 +1,7 @@
 package dev.pinfold.volumes.replica;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.tool.FailureType;
@@ -225,9 +226,15 @@ public final class Replication {
     return switch (refuse.reason()) {
       case DIVERGED -> FailureType.REPLICA_DIVERGED.failure("send", target.label(), refuse.why());
       case NO_COMMON_BASE ->
-          problem("replica_no_base", "the replica and its source have no common snapshot", refuse);
+          problem(
+              ErrorCodes.REPLICA_NO_BASE,
+              "the replica and its source have no common snapshot",
+              refuse);
       case FENCED ->
-          problem("replica_fenced", "the replica was promoted and has replaced its source", refuse);
+          problem(
+              ErrorCodes.REPLICA_FENCED,
+              "the replica was promoted and has replaced its source",
+              refuse);
     };
   }
 

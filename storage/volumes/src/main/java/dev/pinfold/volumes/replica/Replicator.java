@@ -1,6 +1,7 @@
 package dev.pinfold.volumes.replica;
 
 import dev.pinfold.base.Backoff;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -146,7 +147,7 @@ public final class Replicator implements AutoCloseable {
             key,
             Problem.of(
                     Problem.Kind.INTERNAL,
-                    "replication_defect",
+                    ErrorCodes.REPLICATION_DEFECT,
                     "internal error during replication")
                 .with("why", String.valueOf(e.getMessage())),
             e);

@@ -2,6 +2,7 @@ package dev.pinfold.volumes.spec;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.ClosestName;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.ArrayList;
@@ -160,7 +161,7 @@ final class Fields {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "invalid_volumes",
+                ErrorCodes.INVALID_VOLUMES,
                 "invalid volumes file at " + field + ": expected " + allowed)
             .with("field", field)
             .with("value", value.length() > SHOWN_MAX ? value.substring(0, SHOWN_MAX) : value));

@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.spec;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.time.Duration;
@@ -118,7 +119,7 @@ public record Grid(List<Rule> rules) {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "invalid_grid",
+                ErrorCodes.INVALID_GRID,
                 "invalid retention policy at \"" + part + "\": " + why + "; example: " + EXAMPLE)
             .with("part", part));
   }

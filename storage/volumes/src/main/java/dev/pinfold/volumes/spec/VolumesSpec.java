@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.spec;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.tool.DatasetName;
@@ -37,7 +38,7 @@ public record VolumesSpec(
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.NOT_FOUND,
-                  "no_such_shard",
+                  ErrorCodes.NO_SUCH_SHARD,
                   "the volumes file has no shard with this name; its shards are: "
                       + String.join(", ", shards.keySet()))
               .with("shard", name));

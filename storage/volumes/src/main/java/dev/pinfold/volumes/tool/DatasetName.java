@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.tool;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.List;
@@ -25,7 +26,7 @@ public record DatasetName(String text) implements Comparable<DatasetName> {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_dataset",
+                  ErrorCodes.INVALID_DATASET,
                   "invalid dataset name: expected a pool and child names separated by '/',"
                       + " each consisting of letters, digits, '_', '-', '.' and ':', and at most "
                       + LENGTH_MAX

@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.tool;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.nio.file.Files;
@@ -70,7 +71,7 @@ public sealed interface Host {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.INVALID,
-                    "invalid_host",
+                    ErrorCodes.INVALID_HOST,
                     "invalid ssh destination: expected one such as pinfold@backup.example.org, with at"
                         + " most "
                         + OPTIONS_MAX

@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.tool;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.regex.Pattern;
@@ -19,7 +20,7 @@ public record SnapshotName(DatasetName dataset, char mark, String name) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_snapshot",
+                  ErrorCodes.INVALID_SNAPSHOT,
                   "invalid snapshot name: use 1 to 100 letters, digits, '_', '-', '.' and"
                       + " ':', such as monday")
               .with("name", name));
@@ -49,7 +50,7 @@ public record SnapshotName(DatasetName dataset, char mark, String name) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_snapshot",
+                  ErrorCodes.INVALID_SNAPSHOT,
                   "invalid snapshot name: expected one such as tank/pinfold/main@monday")
               .with("name", text));
     }

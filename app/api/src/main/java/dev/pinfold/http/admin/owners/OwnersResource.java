@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.owners;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PathSegment;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -58,7 +59,7 @@ public final class OwnersResource {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "invalid_owner",
+                  ErrorCodes.INVALID_OWNER,
                   "an owner cannot be named '.' or '..', because URLs treat these names specially")
               .with("owner", name));
     }

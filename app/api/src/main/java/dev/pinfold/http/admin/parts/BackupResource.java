@@ -6,6 +6,7 @@ import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
 import static dev.pinfold.http.limit.BodyLimit.NONE;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
@@ -97,7 +98,9 @@ public record BackupResource(
     if (backups == null) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.NOT_FOUND, "no_backup", "backups are not configured; set backup.to"));
+              Problem.Kind.NOT_FOUND,
+              ErrorCodes.NO_BACKUP,
+              "backups are not configured; set backup.to"));
     }
     long number = backups.verify();
     exchange.answer(

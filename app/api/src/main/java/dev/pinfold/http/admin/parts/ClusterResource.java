@@ -6,6 +6,7 @@ import static dev.pinfold.http.ForwardingPolicy.RETRY;
 import static dev.pinfold.http.limit.BodyLimit.NONE;
 import static dev.pinfold.http.limit.BodyLimit.kib;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
@@ -46,7 +47,7 @@ public record ClusterResource(@Nullable Membership membership, Audit audit) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.NOT_FOUND,
-              "not_replicated",
+              ErrorCodes.NOT_REPLICATED,
               "this server's store is not replicated: see"
                   + " docs/operations/high-availability.md"));
     }

@@ -6,6 +6,7 @@ import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
 import static dev.pinfold.http.limit.BodyLimit.kib;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Routes;
@@ -174,7 +175,7 @@ public record DenylistResource(Denylist denylist, Services services, Audit audit
     int removed = 0;
     for (Outcome outcome : services.pins().evict(pin)) {
       if (!(outcome instanceof Outcome.Refused(Problem problem))
-          || !problem.code().equals("not_pinned")) {
+          || !problem.code().equals(ErrorCodes.NOT_PINNED)) {
         outcome.orThrow();
         removed++;
       }

@@ -6,6 +6,7 @@ import static dev.pinfold.http.Access.READ;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
 import static dev.pinfold.http.limit.BodyLimit.NONE;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.feeds.Row;
 import dev.pinfold.feeds.carrier.Feed;
 import dev.pinfold.feeds.carrier.FeedStatus;
@@ -69,7 +70,7 @@ public record FeedsResource(Feeds feeds, Services services, Audit audit) {
         .findAny()
         .orElseThrow(
             () ->
-                Failure.of(404, "feed_not_found", "Feed not found.")
+                Failure.of(404, ErrorCodes.FEED_NOT_FOUND, "Feed not found.")
                     .with("feeds", all.stream().map(feed -> feed.plan().name()).toList())
                     .raise());
   }

@@ -6,6 +6,7 @@ import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
 import static dev.pinfold.http.limit.BodyLimit.NONE;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
@@ -39,7 +40,7 @@ public record ShardsResource(@Nullable Shards shards, Audit audit) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.NOT_FOUND,
-              "no_shards",
+              ErrorCodes.NO_SHARDS,
               "this server is not a shard node: see docs/operations/sharding.md"));
     }
     return shards;

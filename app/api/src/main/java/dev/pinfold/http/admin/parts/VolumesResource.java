@@ -6,6 +6,7 @@ import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
 import static dev.pinfold.http.limit.BodyLimit.NONE;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
@@ -75,7 +76,7 @@ public record VolumesResource(
       throw new ProblemException(
           Problem.of(
               Problem.Kind.NOT_FOUND,
-              "no_volume",
+              ErrorCodes.NO_VOLUME,
               "ZFS is not configured for this server; set volumes.file and volumes.shard"));
     }
     return part;

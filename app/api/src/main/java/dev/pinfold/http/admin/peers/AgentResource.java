@@ -2,6 +2,7 @@ package dev.pinfold.http.admin.peers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
@@ -166,7 +167,9 @@ public final class AgentResource {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "interrupted", "The server is shutting down."), e);
+          Problem.of(
+              Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The server is shutting down."),
+          e);
     }
     exchange.stream(
         Ndjson.CONTENT_TYPE,

@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.peers;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.admin.support.Parameters;
@@ -54,7 +55,7 @@ public final class PeersResource {
   }
 
   private static RuntimeException notFound(String id) {
-    return Failure.of(404, "peer_not_found", "Peer not found.").with("peer", id).raise();
+    return Failure.of(404, ErrorCodes.PEER_NOT_FOUND, "Peer not found.").with("peer", id).raise();
   }
 
   public void list(Exchange exchange) {

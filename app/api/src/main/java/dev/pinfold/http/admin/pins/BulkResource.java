@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.pins;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
@@ -225,7 +226,7 @@ public final class BulkResource {
         pin != null && pin.requests().stream().anyMatch(ref -> ref.owner() == owner.number());
     json.text("cid", cid.toString());
     if (pin == null || !wanted) {
-      json.text("status", "not_pinned");
+      json.text("status", ErrorCodes.NOT_PINNED);
       return;
     }
     RequestRef keyed = OwnedPinsResource.keyed(pin, owner);

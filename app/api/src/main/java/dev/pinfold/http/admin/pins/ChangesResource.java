@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.pins;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
@@ -76,14 +77,16 @@ public final class ChangesResource {
       }
       return feed;
     } catch (ProblemException e) {
-      if (e.problem().code().equals("changes_gone")) {
+      if (e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
         throw Failure.of(e.problem(), 410).raise();
       }
       throw e;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "interrupted", "The server is shutting down."), e);
+          Problem.of(
+              Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The server is shutting down."),
+          e);
     }
   }
 

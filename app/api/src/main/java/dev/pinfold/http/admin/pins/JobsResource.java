@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.pins;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.admin.support.Members;
@@ -91,7 +92,7 @@ public record JobsResource(Jobs jobs, Owners owners, EditJson edits, Audit audit
     return visible(exchange)
         .filter(job -> job.id().equals(exchange.path("id")))
         .findAny()
-        .orElseThrow(() -> Failure.of(404, "job_not_found", "Job not found.").raise());
+        .orElseThrow(() -> Failure.of(404, ErrorCodes.JOB_NOT_FOUND, "Job not found.").raise());
   }
 
   private void note(Exchange exchange, AuditEvent.Kind kind, Job job) {

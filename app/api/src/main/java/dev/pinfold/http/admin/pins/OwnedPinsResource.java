@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.pins;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Members;
@@ -116,7 +117,8 @@ public final class OwnedPinsResource {
     }
     Matcher version = VERSION.matcher(text.strip());
     if (!version.matches()) {
-      throw Failure.of(400, "invalid_if_match", "The If-Match header is not a valid version.")
+      throw Failure.of(
+              400, ErrorCodes.INVALID_IF_MATCH, "The If-Match header is not a valid version.")
           .with("header", "If-Match")
           .with("found", text)
           .with("allowed", "one version, such as \"12\"; 0 if the request must not exist")
@@ -127,7 +129,7 @@ public final class OwnedPinsResource {
 
   private void finish(Exchange exchange, Outcome outcome) {
     if (outcome instanceof Outcome.Refused(Problem problem)
-        && problem.code().equals("version_conflict")) {
+        && problem.code().equals(ErrorCodes.VERSION_CONFLICT)) {
       throw Failure.of(problem, 412).raise();
     }
     Outcome.Done done = outcome.orThrow();

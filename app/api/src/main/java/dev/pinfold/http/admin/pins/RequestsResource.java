@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.pins;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.owners.OwnersResource;
@@ -39,8 +40,9 @@ public record RequestsResource(Services services, EditJson edits) {
     Wish wish = new Wish(PinSpecJson.cid(body, "cid"), spec, true, operation, 0L);
     Outcome outcome = services.pins().want(owner, List.of(wish)).getFirst();
     if (outcome instanceof Outcome.Refused(Problem problem)
-        && problem.code().equals("version_conflict")) {
-      throw Failure.of(409, "pinned_already", "The owner has already pinned this CID.").raise();
+        && problem.code().equals(ErrorCodes.VERSION_CONFLICT)) {
+      throw Failure.of(409, ErrorCodes.PINNED_ALREADY, "The owner has already pinned this CID.")
+          .raise();
     }
     answer(exchange, outcome);
   }
@@ -93,7 +95,7 @@ public record RequestsResource(Services services, EditJson edits) {
   }
 
   private static FailureException notFound() {
-    return Failure.of(404, "request_not_found", "Pin request not found.").raise();
+    return Failure.of(404, ErrorCodes.REQUEST_NOT_FOUND, "Pin request not found.").raise();
   }
 
   private void answer(Exchange exchange, Outcome outcome) {

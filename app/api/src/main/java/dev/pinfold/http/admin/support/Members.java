@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.support;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.error.Failure;
@@ -60,7 +61,7 @@ public final class Members {
 
   /// Returns the failure for an invalid value.
   public static FailureException invalid(String place, Object found, String allowed) {
-    return Failure.of(400, "invalid_json_member", "A JSON field has an invalid value.")
+    return Failure.of(400, ErrorCodes.INVALID_JSON_MEMBER, "A JSON field has an invalid value.")
         .with("place", place)
         .with("found", found)
         .with("allowed", allowed)

@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.support;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Lines;
@@ -30,7 +31,7 @@ public final class Ndjson {
     while (lines.hasNext()) {
       byte[] line = lines.next();
       if (read.size() == linesMax) {
-        throw Failure.of(413, "too_many_lines", "The request body has too many lines.")
+        throw Failure.of(413, ErrorCodes.TOO_MANY_LINES, "The request body has too many lines.")
             .with("allowed", linesMax)
             .raise();
       }

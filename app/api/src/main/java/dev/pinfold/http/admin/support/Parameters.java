@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.support;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Query;
@@ -36,7 +37,7 @@ public final class Parameters {
           allowed.contains(name)
               || allowed.stream().anyMatch(k -> k.endsWith(".") && name.startsWith(k));
       if (!isKnown) {
-        throw Failure.of(400, "unknown_parameter", "Unknown query parameter.")
+        throw Failure.of(400, ErrorCodes.UNKNOWN_PARAMETER, "Unknown query parameter.")
             .with("parameter", name)
             .with("allowed", allowed)
             .raise();
@@ -47,7 +48,7 @@ public final class Parameters {
 
   /// Returns the failure for an invalid value.
   public static FailureException invalid(String name, String found, String allowed) {
-    return Failure.of(400, "invalid_parameter", "A query parameter has an invalid value.")
+    return Failure.of(400, ErrorCodes.INVALID_PARAMETER, "A query parameter has an invalid value.")
         .with("parameter", name)
         .with("found", found.length() > 200 ? found.substring(0, 200) + "..." : found)
         .with("allowed", allowed)
@@ -75,7 +76,7 @@ public final class Parameters {
   public String required(String name) {
     String text = text(name);
     if (text == null || text.isEmpty()) {
-      throw Failure.of(400, "missing_parameter", "A required query parameter is missing.")
+      throw Failure.of(400, ErrorCodes.MISSING_PARAMETER, "A required query parameter is missing.")
           .with("parameter", name)
           .raise();
     }

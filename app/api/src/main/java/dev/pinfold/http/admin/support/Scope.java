@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.support;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.error.Failure;
@@ -54,7 +55,8 @@ public record Scope(Owners owners, @Nullable Owner only) {
   }
 
   private static FailureException refusal(String what) {
-    return Failure.of(403, "not_for_owners", "This request is not allowed with an owner's token.")
+    return Failure.of(
+            403, ErrorCodes.NOT_FOR_OWNERS, "This request is not allowed with an owner's token.")
         .with("asked", what)
         .raise();
   }
@@ -89,7 +91,7 @@ public record Scope(Owners owners, @Nullable Owner only) {
   }
 
   public static RuntimeException notPinned(Cid cid) {
-    return Failure.of(404, "not_pinned", "The CID is not pinned.")
+    return Failure.of(404, ErrorCodes.NOT_PINNED, "The CID is not pinned.")
         .with("cid", cid.toString())
         .raise();
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.transfer;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
@@ -86,7 +87,7 @@ public final class ImportResource {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.BUSY,
-                  "too_many_imports",
+                  ErrorCodes.TOO_MANY_IMPORTS,
                   "Too many imports are running. Retry when one has finished.")
               .with("allowed", AT_ONCE_MAX));
     }
@@ -160,7 +161,9 @@ public final class ImportResource {
     String encoding = exchange.header("Content-Encoding");
     if (encoding != null && !ENCODINGS.contains(encoding.toLowerCase(Locale.ROOT))) {
       throw Failure.of(
-              415, "unsupported_encoding", "The request body has an unsupported content encoding.")
+              415,
+              ErrorCodes.UNSUPPORTED_ENCODING,
+              "The request body has an unsupported content encoding.")
           .with("header", "Content-Encoding")
           .with("found", encoding)
           .with("allowed", "gzip or identity")

@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.transfer;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -354,7 +355,8 @@ final class ImportRun {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "interrupted", "The import was interrupted."), e);
+          Problem.of(Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The import was interrupted."),
+          e);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.transfer;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.http.admin.pins.OwnedPinsResource;
 import dev.pinfold.http.exchange.Listed;
@@ -258,7 +259,7 @@ final class ImportStep {
   }
 
   private static boolean isThereAlready(Problem problem) {
-    return problem.code().equals("version_conflict");
+    return problem.code().equals(ErrorCodes.VERSION_CONFLICT);
   }
 
   // ---- changes

@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.transfer;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
@@ -35,7 +36,8 @@ public final class MoveResource {
     MoveStatus status = mover.status();
     if (status == null) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.NOT_FOUND, "no_move", "no store migration has been started")
+          Problem.of(
+                  Problem.Kind.NOT_FOUND, ErrorCodes.NO_MOVE, "no store migration has been started")
               .with("serving", mover.serving().name()));
     }
     answer(exchange, 200, status);

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.client.pins;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.NextStep;
@@ -64,7 +65,7 @@ final class CidText {
 
   private static ProblemException refused(String text, String why, @Nullable Exception cause) {
     return new ProblemException(
-        Problem.of(Problem.Kind.INVALID, "invalid_cid", "invalid CID " + text + ": " + why)
+        Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_CID, "invalid CID " + text + ": " + why)
             .with(
                 NextStep.DETAIL,
                 "a CID usually starts with Qm or baf; list pinned CIDs with pinfold pin ls"),

@@ -1,6 +1,7 @@
 package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
@@ -64,7 +65,10 @@ final class PinArguments {
         });
     if (cid[0] == null) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.NOT_FOUND, "request_not_found", "pin request not found: " + id));
+          Problem.of(
+              Problem.Kind.NOT_FOUND,
+              ErrorCodes.REQUEST_NOT_FOUND,
+              "pin request not found: " + id));
     }
     return cid[0];
   }

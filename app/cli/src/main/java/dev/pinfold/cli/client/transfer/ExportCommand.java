@@ -1,5 +1,6 @@
 package dev.pinfold.cli.client.transfer;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ServerOptions;
@@ -97,7 +98,7 @@ public final class ExportCommand implements Callable<Integer> {
     return new ProblemException(
         Problem.of(
             Problem.Kind.UNAVAILABLE,
-            "export_cut_off",
+            ErrorCodes.EXPORT_CUT_OFF,
             "the export is incomplete: the server ended the response early; run the command again"),
         e);
   }

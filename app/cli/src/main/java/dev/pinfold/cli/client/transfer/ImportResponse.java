@@ -6,6 +6,7 @@ import static dev.pinfold.base.Problem.Kind.UNAVAILABLE;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Json;
@@ -23,11 +24,11 @@ final class ImportResponse {
   /// Failure codes that are caused by the file or the options, not by the server.
   private static final Set<String> MISTAKES =
       Set.of(
-          "unknown_compression",
-          "too_compressed",
-          "unusable_archive",
-          "unknown_column",
-          "no_columns");
+          ErrorCodes.UNKNOWN_COMPRESSION,
+          ErrorCodes.TOO_COMPRESSED,
+          ErrorCodes.UNUSABLE_ARCHIVE,
+          ErrorCodes.UNKNOWN_COLUMN,
+          ErrorCodes.NO_COLUMNS);
 
   private final String source;
   private final ImportReport report;
@@ -111,7 +112,7 @@ final class ImportResponse {
     if (counts.path("done").asBoolean()) {
       return;
     }
-    String reason = counts.path("reason").asText("import_cut_off");
+    String reason = counts.path("reason").asText(ErrorCodes.IMPORT_CUT_OFF);
     String why =
         counts
             .path("message")

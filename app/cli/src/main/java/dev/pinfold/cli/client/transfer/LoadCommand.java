@@ -1,5 +1,6 @@
 package dev.pinfold.cli.client.transfer;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.PinPaths;
@@ -156,9 +157,9 @@ public final class LoadCommand implements Callable<Integer> {
       }
     } catch (ProblemException e) {
       throw switch (e.problem().code()) {
-        case "target_not_empty" ->
+        case ErrorCodes.TARGET_NOT_EMPTY ->
             withNext(e, "use pinfold import to add pins to an existing store");
-        case "interrupted", "disk_full" -> withNext(e, AGAIN);
+        case ErrorCodes.INTERRUPTED, ErrorCodes.DISK_FULL -> withNext(e, AGAIN);
         default -> e;
       };
     }
@@ -169,7 +170,7 @@ public final class LoadCommand implements Callable<Integer> {
     Path directory = sstables;
     if (directory != null && config.store() != StoreKind.CQL) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "usage", "--sstables requires --store cql"));
+          Problem.of(Problem.Kind.INVALID, ErrorCodes.USAGE, "--sstables requires --store cql"));
     }
     return directory == null ? null : new LoadOptions.SsTables(directory, cassandra, cassandraJava);
   }

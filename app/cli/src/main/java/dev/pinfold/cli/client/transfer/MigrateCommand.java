@@ -1,6 +1,7 @@
 package dev.pinfold.cli.client.transfer;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
@@ -111,7 +112,7 @@ public final class MigrateCommand implements Callable<Integer> {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
-              "usage",
+              ErrorCodes.USAGE,
               "specify --to STORE to start a migration, --rate to change its rate, or one of:"
                   + " pause, resume, status, switch, back, finalise, abort"));
     }
@@ -134,7 +135,8 @@ public final class MigrateCommand implements Callable<Integer> {
     String body = Json.text(Json.object("to", target, "rate", limit));
     if (expected != null && expected.equals(target)) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "usage", "--from and --to name the same store"));
+          Problem.of(
+              Problem.Kind.INVALID, ErrorCodes.USAGE, "--from and --to name the same store"));
     }
     if (dryRun || expected != null) {
       JsonNode found =
@@ -144,7 +146,7 @@ public final class MigrateCommand implements Callable<Integer> {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.CONFLICT,
-                    "other_store",
+                    ErrorCodes.OTHER_STORE,
                     "the active store is not the one given with --from")
                 .with("from", expected)
                 .with("serving", serving));
@@ -192,7 +194,9 @@ public final class MigrateCommand implements Callable<Integer> {
     if (answer == null) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.UNAVAILABLE, "empty_answer", "the server returned an empty response"));
+              Problem.Kind.UNAVAILABLE,
+              ErrorCodes.EMPTY_ANSWER,
+              "the server returned an empty response"));
     }
     return answer;
   }

@@ -3,6 +3,7 @@ package dev.pinfold.cli.client.transfer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.NextStep;
@@ -91,7 +92,9 @@ final class SourceCluster {
 
   private static Problem notAPin() {
     return Problem.of(
-        Problem.Kind.UNAVAILABLE, "not_a_pin", "the response is not an IPFS Cluster pin listing");
+        Problem.Kind.UNAVAILABLE,
+        ErrorCodes.NOT_A_PIN,
+        "the response is not an IPFS Cluster pin listing");
   }
 
   private ProblemException refused(int status, InputStream answer) throws IOException {
@@ -117,7 +120,7 @@ final class SourceCluster {
     return new ProblemException(
         Problem.of(
             Problem.Kind.UNAVAILABLE,
-            "old_cluster_failed",
+            ErrorCodes.OLD_CLUSTER_FAILED,
             "cannot list the pins of " + base + ": " + why));
   }
 }

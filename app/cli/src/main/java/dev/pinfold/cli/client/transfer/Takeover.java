@@ -2,6 +2,7 @@ package dev.pinfold.cli.client.transfer;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
@@ -144,7 +145,7 @@ final class Takeover {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "old_cluster_empty",
+                  ErrorCodes.OLD_CLUSTER_EMPTY,
                   source + " now lists no pins; no pins were removed from Pinfold")
               .with(NextStep.DETAIL, "check whether the source cluster has lost its state"));
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.client.transfer;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ServerOptions;
@@ -88,7 +89,7 @@ final class TakeoverOptions {
     throw new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
-                "invalid_host",
+                ErrorCodes.INVALID_HOST,
                 "--from must be a URL without credentials, such as http://127.0.0.1:9094")
             .with("address", from.replaceFirst("//[^/@]*@", "//")));
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.client.transfer;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.PinPaths;
@@ -48,7 +49,9 @@ final class TakeoverState implements AutoCloseable {
       if (lock.tryLock() == null) {
         throw new ProblemException(
             Problem.of(
-                Problem.Kind.BUSY, "state_in_use", directory + " is in use by another import"));
+                Problem.Kind.BUSY,
+                ErrorCodes.STATE_IN_USE,
+                directory + " is in use by another import"));
       }
       Map<String, @Nullable Object> lasting = new LinkedHashMap<>(parameters);
       lasting.remove("dry-run");
@@ -73,7 +76,7 @@ final class TakeoverState implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "other_state",
+                  ErrorCodes.OTHER_STATE,
                   "the state directory belongs to a different import: " + found)
               .with("file", file.toString())
               .with(

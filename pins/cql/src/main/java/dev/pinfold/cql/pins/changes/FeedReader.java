@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins.changes;
 
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.rows.PinRows;
@@ -107,7 +108,7 @@ public final class FeedReader {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.NOT_FOUND,
-                  "changes_gone",
+                  ErrorCodes.CHANGES_GONE,
                   "The changes after this number are no longer retained; start again with a full scan of the pins.")
               .with("after", after)
               .with("kept", Math.max(kept, loaded)));

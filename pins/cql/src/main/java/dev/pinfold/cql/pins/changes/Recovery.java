@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins.changes;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -125,7 +126,7 @@ public final class Recovery implements AutoCloseable {
     for (Row row : cql.rows(intents.bind(dead, segment, from))) {
       if (task.isStopped()) {
         throw new ProblemException(
-            Problem.of(Problem.Kind.CANCELLED, "store_closed", "The store is closed."));
+            Problem.of(Problem.Kind.CANCELLED, ErrorCodes.STORE_CLOSED, "The store is closed."));
       }
       last = Math.max(last, row.getLong("number"));
       if (!row.isNull("cid") && row.isNull("state")) {

@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins.changes;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.lang.System.Logger;
@@ -43,7 +44,7 @@ public final class Unfinished implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.UNAVAILABLE,
-                  "store_unsettled",
+                  ErrorCodes.STORE_UNSETTLED,
                   "Too many changes have an unknown outcome; retry when the database cluster"
                       + " is healthy.")
               .with("waiting", size.get())

@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins.counts;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.base.Backoff;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -365,7 +366,9 @@ public final class Counts implements AutoCloseable {
         Thread thread = Thread.currentThread();
         thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
         return new ProblemException(
-            Problem.of(Kind.INTERNAL, "counts_not_written", "Counts could not be written."), e);
+            Problem.of(
+                Kind.INTERNAL, ErrorCodes.COUNTS_NOT_WRITTEN, "Counts could not be written."),
+            e);
       }
     }
   }

@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins.lists;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.Cql;
@@ -56,7 +57,7 @@ public final class ListLoader {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
-                  "request_exists",
+                  ErrorCodes.REQUEST_EXISTS,
                   "two requests were assigned the same id; delete the loaded data and start again")
               .with("cid", cid.toString()));
     }

@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins.lists;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
@@ -189,7 +190,8 @@ final class PeerQueues {
             new Lane(new String(peer, UTF_8), lane), new Place(position, ByteBuffer.wrap(id)));
       } catch (IllegalArgumentException | BufferUnderflowException e) {
         throw new ProblemException(
-            Problem.of(Problem.Kind.INVALID, "invalid_page_token", "invalid page token"), e);
+            Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_PAGE_TOKEN, "invalid page token"),
+            e);
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins.lists;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.rows.EntryValidator;
@@ -96,7 +97,10 @@ final class RequestLists {
   RequestPage requests(RequestQuery asked, int max, @Nullable String token) {
     if (max < 1 || max > LIMIT_MAX) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_limit", "the page size must be from 1 to 1000")
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  ErrorCodes.INVALID_LIMIT,
+                  "the page size must be from 1 to 1000")
               .with("found", max)
               .with("allowed", LIMIT_MAX));
     }
@@ -210,7 +214,8 @@ final class RequestLists {
   }
 
   static RequestId parse(String token) {
-    Problem invalid = Problem.of(Problem.Kind.INVALID, "invalid_page_token", "invalid page token");
+    Problem invalid =
+        Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_PAGE_TOKEN, "invalid page token");
     byte[] bytes;
     try {
       bytes = Base64.getUrlDecoder().decode(token);

@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins.load;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.sort.ExternalSorter;
@@ -152,7 +153,7 @@ public final class CqlLoad implements BulkLoad {
           throw new ProblemException(
               Problem.of(
                       Problem.Kind.CONFLICT,
-                      "sstables_exist",
+                      ErrorCodes.SSTABLES_EXIST,
                       "the directory for SSTables contains files of another load; delete them or"
                           + " choose another directory")
                   .with("directory", directory.toString()));

@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins.load;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.Cql;
@@ -31,7 +32,7 @@ public record LoadMark(long number, boolean writing) {
     return new ProblemException(
         Problem.of(
             Problem.Kind.CONFLICT,
-            "load_unfinished",
+            ErrorCodes.LOAD_UNFINISHED,
             "a bulk load into this keyspace has not finished: wait for it, resume it with the same"
                 + " command and data directory, or drop the keyspace and create it again"));
   }

@@ -1,6 +1,7 @@
 package dev.pinfold.cql.pins.load;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.ByteArrayOutputStream;
@@ -87,7 +88,7 @@ final class LoadState {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CORRUPT,
-              "storage_corrupt",
+              ErrorCodes.STORAGE_CORRUPT,
               file + " is damaged: delete " + directory + " and restart the load"),
           e);
     }

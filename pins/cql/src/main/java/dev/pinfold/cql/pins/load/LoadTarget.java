@@ -1,6 +1,7 @@
 package dev.pinfold.cql.pins.load;
 
 import com.datastax.oss.driver.api.core.metadata.schema.KeyspaceMetadata;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.changes.Events;
@@ -58,7 +59,7 @@ public record LoadTarget(
     throw new ProblemException(
         Problem.of(
                 Problem.Kind.CONFLICT,
-                "keyspace_in_use",
+                ErrorCodes.KEYSPACE_IN_USE,
                 "a bulk load needs the keyspace to itself; stop the servers that use it, wait 10"
                     + " seconds and try again")
             .with("servers", others));

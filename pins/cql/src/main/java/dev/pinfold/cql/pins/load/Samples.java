@@ -5,6 +5,7 @@ import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
 import com.datastax.oss.driver.api.core.metadata.schema.TableMetadata;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.Cql;
@@ -24,7 +25,7 @@ record Samples(Cql cql, RowCodec codec) {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.CONFLICT,
-                    "load_not_imported",
+                    ErrorCodes.LOAD_NOT_IMPORTED,
                     "rows of the bulk load are missing from the keyspace; import the SSTables of"
                         + " every table, then run the command again")
                 .with("table", table(rows.get(i)).getName().asInternal()));

@@ -1,6 +1,7 @@
 package dev.pinfold.cql.pins.load;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.sort.ExternalSorter;
@@ -35,7 +36,7 @@ final class WorkDirectory implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
-              "directory_in_use",
+              ErrorCodes.DIRECTORY_IN_USE,
               "another bulk load is using " + path + "; wait for it or stop it"));
     }
   }

@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins.load;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.BufferedOutputStream;
@@ -98,7 +99,7 @@ final class WriterProcess implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "cassandra_not_found",
+                  ErrorCodes.CASSANDRA_NOT_FOUND,
                   "the directory is not a Cassandra installation: neither it nor its lib directory"
                       + " contains apache-cassandra-VERSION.jar")
               .with("directory", installation.toString()));
@@ -189,7 +190,7 @@ final class WriterProcess implements AutoCloseable {
     Problem problem =
         Problem.of(
                 Problem.Kind.UNAVAILABLE,
-                "sstable_writer_failed",
+                ErrorCodes.SSTABLE_WRITER_FAILED,
                 "Cassandra's SSTable writer failed; check that the installation is Cassandra 5,"
                     + " that the Java is one that runs it, and that the disk has space")
             .with("output", lastLines(log));

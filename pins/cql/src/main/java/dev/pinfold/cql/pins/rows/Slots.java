@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins.rows;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.SipHash;
@@ -100,7 +101,7 @@ public final class Slots {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.UNAVAILABLE,
-                  "store_fact_unclear",
+                  ErrorCodes.STORE_FACT_UNCLEAR,
                   "Could not read or initialize a value in the facts table; retry.")
               .with("fact", name));
     }

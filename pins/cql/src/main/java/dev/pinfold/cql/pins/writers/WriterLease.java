@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins.writers;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -200,7 +201,7 @@ final class WriterLease {
     ProblemException last = failure;
     return !lost
         && isOver(elapsed())
-        && (last == null || last.problem().code().equals("store_timeout"));
+        && (last == null || last.problem().code().equals(ErrorCodes.STORE_TIMEOUT));
   }
 
   /// A timestamp for plain writes of rows with a single writer: greater than all used by this
@@ -220,7 +221,7 @@ final class WriterLease {
     Problem problem =
         Problem.of(
                 Kind.UNAVAILABLE,
-                "store_lease_lost",
+                ErrorCodes.STORE_LEASE_LOST,
                 lost
                     ? "Another node has taken over this node's writer id. Writes resume when"
                         + " it has acquired a new one."

@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins.writers;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -122,7 +123,7 @@ public final class Writers implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Kind.UNAVAILABLE,
-                  "store_clock_differs",
+                  ErrorCodes.STORE_CLOCK_DIFFERS,
                   "The clocks of this node and the database cluster differ by more than a second:"
                       + " synchronize both with NTP, then restart.")
               .with("here", after.toString())
@@ -142,7 +143,7 @@ public final class Writers implements AutoCloseable {
         throw new ProblemException(
             Problem.of(
                     Kind.LIMIT,
-                    "store_writers_exhausted",
+                    ErrorCodes.STORE_WRITERS_EXHAUSTED,
                     "All writer ids are in use: stop nodes that are not needed, or wait"
                         + " until the dead ones have been recovered.")
                 .with("max", WriterTable.WRITERS_MAX));
@@ -157,7 +158,7 @@ public final class Writers implements AutoCloseable {
     throw new ProblemException(
         Problem.of(
                 Kind.BUSY,
-                "store_writers_busy",
+                ErrorCodes.STORE_WRITERS_BUSY,
                 "Could not acquire a writer id because of concurrent starts: restart this node.")
             .with("tries", TRIES));
   }
@@ -276,12 +277,12 @@ public final class Writers implements AutoCloseable {
         own.isGone()
             ? Problem.of(
                 Kind.CORRUPT,
-                "store_emptied",
+                ErrorCodes.STORE_EMPTIED,
                 "This node's writer id is missing from the database, as after truncating its tables: stop"
                     + " all nodes, load the backup, then start them.")
             : Problem.of(
                 Kind.UNAVAILABLE,
-                "store_writer_lost",
+                ErrorCodes.STORE_WRITER_LOST,
                 "This node stalled past its lease, and another node took over its writer id.");
     return loss.with("writer", number());
   }
@@ -450,7 +451,7 @@ public final class Writers implements AutoCloseable {
       throw new ProblemException(
           Problem.of(
                   Kind.UNAVAILABLE,
-                  "store_lease_lost",
+                  ErrorCodes.STORE_LEASE_LOST,
                   "This node does not hold the lease to recover that writer; another node is recovering it.")
               .with("writer", writer));
     }

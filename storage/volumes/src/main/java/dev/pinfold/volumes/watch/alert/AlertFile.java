@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -159,7 +160,7 @@ public final class AlertFile {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.LIMIT,
-              "too_many_silences",
+              ErrorCodes.TOO_MANY_SILENCES,
               "the limit of "
                   + ORDERS_MAX
                   + " silences is reached; use * to cover several alerts with one silence"));
@@ -222,7 +223,7 @@ public final class AlertFile {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.CORRUPT,
-                "invalid_alerts",
+                ErrorCodes.INVALID_ALERTS,
                 "the alert state file is corrupt; delete it to reset the alert state")
             .with("file", directory.resolve(name).toString()));
   }

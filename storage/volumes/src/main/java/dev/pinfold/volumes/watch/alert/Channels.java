@@ -3,6 +3,7 @@ package dev.pinfold.volumes.watch.alert;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pinfold.base.Backoff;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -133,7 +134,8 @@ public final class Channels implements AutoCloseable {
       return JSON.writeValueAsBytes(json);
     } catch (JsonProcessingException e) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INTERNAL, "internal", "cannot encode the notification as JSON"),
+          Problem.of(
+              Problem.Kind.INTERNAL, ErrorCodes.INTERNAL, "cannot encode the notification as JSON"),
           e);
     }
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.watch.heal;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -31,7 +32,7 @@ final class OpenFiles {
           throw new ProblemException(
               Problem.of(
                       Problem.Kind.BUSY,
-                      "database_open",
+                      ErrorCodes.DATABASE_OPEN,
                       "the database is open; stop the process that uses it first")
                   .with("directory", database.toString())
                   .with("process", fields[INODE_FIELD - 1]));
@@ -41,7 +42,7 @@ final class OpenFiles {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "not_a_database",
+                  ErrorCodes.NOT_A_DATABASE,
                   "the directory is not a database: it has no LOCK file")
               .with("directory", database.toString()),
           e);

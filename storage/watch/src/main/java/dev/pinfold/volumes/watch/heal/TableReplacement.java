@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.watch.heal;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -63,7 +64,7 @@ public final class TableReplacement {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
-                  "not_a_table",
+                  ErrorCodes.NOT_A_TABLE,
                   "only immutable table files (*.sst) can be replaced from a copy")
               .with("file", table.toString()));
     }
@@ -87,7 +88,7 @@ public final class TableReplacement {
     throw new ProblemException(
         Problem.of(
                 Problem.Kind.NOT_FOUND,
-                "no_good_copy",
+                ErrorCodes.NO_GOOD_COPY,
                 "no copy has a complete, readable version of this table; nothing was changed")
             .with("file", table.toString())
             .with("copies", copies.toString()));
@@ -176,7 +177,7 @@ public final class TableReplacement {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CORRUPT,
-                  "check_failed",
+                  ErrorCodes.CHECK_FAILED,
                   "the database failed its check with the replacement table; the original was put back")
               .with("file", table.toString())
               .with("found", String.join("; ", problems.subList(0, Math.min(5, problems.size())))));

@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.watch.measure;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 
@@ -17,7 +18,7 @@ final class Output {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.UNAVAILABLE,
-                "zfs_output_unknown",
+                ErrorCodes.ZFS_OUTPUT_UNKNOWN,
                 "cannot parse the command's output; this ZFS version may be unsupported")
             .with("command", command)
             .with("said", said.length() > SHOWN_MAX ? said.substring(0, SHOWN_MAX) : said));
