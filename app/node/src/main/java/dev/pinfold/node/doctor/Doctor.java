@@ -8,6 +8,7 @@ import dev.pinfold.node.config.value.ConfigMistake;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -115,7 +116,8 @@ public final class Doctor {
       findings.addAll(AgentTokenCheck.examine(running, clock.instant()));
     }
     parts.forEach(part -> findings.addAll(part.examine(config, running, clock.instant())));
-    IpfsCheck.Result ipfs = new IpfsCheck(probe).examine(config.ipfs());
+    IpfsCheck.Result ipfs =
+        new IpfsCheck(Duration.ofMillis(probe.timeoutMillis())).examine(config.ipfs());
     ClockCheck.OtherClock daemon =
         new ClockCheck.OtherClock("the IPFS daemon", ipfs.date(), clock.instant());
     findings.add(ipfs.finding());

@@ -17,8 +17,6 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +42,6 @@ record HttpProbe(int timeoutMillis) {
     String address =
         new ListenAddress(reachable(listener.listen()), listener.listen().port()).toString();
     return ask(
-        "GET",
         URI.create((tls == null ? "http://" : "https://") + address + path),
         tls == null ? null : tls.certificateFile(),
         token == null ? null : new Secret("Bearer " + token),
@@ -63,12 +60,8 @@ record HttpProbe(int timeoutMillis) {
   /// @param certificate a PEM file with the certificate to trust, regardless of host name; null to
   ///     use the JVM's trust store
   /// @param authorization the `Authorization` header; null to omit it
-  Answer ask(
-      String method,
-      URI uri,
-      @Nullable Path certificate,
-      @Nullable Secret authorization,
-      int bytesMax)
+  private Answer ask(
+      URI uri, @Nullable Path certificate, @Nullable Secret authorization, int bytesMax)
       throws IOException {
     Duration timeout = Duration.ofMillis(timeoutMillis);
     // A listener is reached at a local address that its certificate need not list.
@@ -78,21 +71,11 @@ record HttpProbe(int timeoutMillis) {
             : new HttpEndpoint(
                 uri, timeout, trusting(certificate), HttpEndpoint.Option.ANY_HOST_NAME)) {
       Request request =
-          new Request(method, uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery())
+          new Request("GET", uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery())
               .with("Authorization", authorization == null ? null : authorization.text());
       Response response = endpoint.send(request, Deadline.idle(timeout));
       byte[] body = response.readNBytes(response.status() == 200 ? bytesMax : 0);
-      return new Answer(response.status(), date(response.header("Date")), body);
-    }
-  }
-
-  private static @Nullable Instant date(@Nullable String header) {
-    try {
-      return header == null
-          ? null
-          : DateTimeFormatter.RFC_1123_DATE_TIME.parse(header, Instant::from);
-    } catch (DateTimeParseException _) {
-      return null;
+      return new Answer(response.status(), response.date(), body);
     }
   }
 

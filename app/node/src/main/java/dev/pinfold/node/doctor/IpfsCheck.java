@@ -1,12 +1,14 @@
 package dev.pinfold.node.doctor;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.http.HttpStatus;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.KuboTimeouts;
 import dev.pinfold.node.config.IpfsConfig;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -15,10 +17,10 @@ final class IpfsCheck {
 
   private static final String SUBJECT = "IPFS daemon";
 
-  private final HttpProbe probe;
+  private final Duration timeout;
 
-  IpfsCheck(HttpProbe probe) {
-    this.probe = probe;
+  IpfsCheck(Duration timeout) {
+    this.timeout = timeout;
   }
 
   /// The result of the check.
@@ -34,13 +36,10 @@ final class IpfsCheck {
     if (!api.isAbsolute()) {
       return new Result(examineSocket(api, config), null);
     }
-    String base = api.toString();
-    URI id =
-        URI.create(
-            (base.endsWith("/") ? base.substring(0, base.length() - 1) : base) + "/api/v0/id");
-    try {
-      HttpProbe.Answer answer = probe.ask("POST", id, null, config.addAuthorization(), 0);
-      return answer.isGood()
+    try (KuboClient kubo =
+        new KuboClient(api, config.authorizationHeader(), KuboTimeouts.DEFAULT)) {
+      KuboClient.Probe answer = kubo.probe(timeout);
+      return answer.status() == HttpStatus.OK
           ? new Result(Finding.ok(SUBJECT, api + " is reachable"), answer.date())
           : new Result(
               Finding.warning(

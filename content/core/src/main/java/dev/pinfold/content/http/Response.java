@@ -6,6 +6,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -111,6 +114,18 @@ public final class Response extends InputStream {
       }
     }
     return null;
+  }
+
+  /// Returns the server's time to the second, or null without a valid `Date` header.
+  public @Nullable Instant date() {
+    String header = header("Date");
+    try {
+      return header == null
+          ? null
+          : DateTimeFormatter.RFC_1123_DATE_TIME.parse(header, Instant::from);
+    } catch (DateTimeParseException _) {
+      return null;
+    }
   }
 
   @Override

@@ -6,10 +6,13 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.http.Deadline;
+import dev.pinfold.content.http.Response;
 import dev.pinfold.model.Cid;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -81,6 +84,16 @@ public final class KuboClient implements AutoCloseable {
     answer.path("Addresses").forEach(address -> addresses.add(address.asText()));
     return new Id(
         answer.path("ID").asText(), List.copyOf(addresses), answer.path("AgentVersion").asText());
+  }
+
+  /// The HTTP status of a [#probe], and the daemon's time if it reported one.
+  public record Probe(int status, @Nullable Instant date) {}
+
+  /// Calls `id` without interpreting the response, to diagnose the address and the credentials.
+  public Probe probe(Duration timeout) throws IOException {
+    try (Response response = rpc.response(RpcCall.of("id"), Deadline.in(timeout))) {
+      return new Probe(response.status(), response.date());
+    }
   }
 
   /// Returns the size of the repository.

@@ -92,11 +92,19 @@ final class KuboRpc implements AutoCloseable {
         });
   }
 
+  /// Sends a call and returns the response, whatever its status. The caller must close it.
+  Response response(RpcCall call, Deadline deadline) throws IOException {
+    return http.send(request(call), deadline);
+  }
+
+  private Request request(RpcCall call) {
+    return new Request("POST", call.path())
+        .with("Authorization", authorization)
+        .retried(call.repeatable());
+  }
+
   private <T> T send(RpcCall call, @Nullable Upload upload, Deadline deadline, Reader<T> reader) {
-    Request request =
-        new Request("POST", call.path())
-            .with("Authorization", authorization)
-            .retried(call.repeatable());
+    Request request = request(call);
     if (upload != null) {
       request = request.with("Content-Type", upload.contentType()).body(upload.body(), -1);
     }
