@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -42,6 +43,8 @@ class HouseTest {
   /// The top-level directories, from the lowest layer to the highest.
   private static final List<String> WINGS =
       List.of("base", "testbeds", "engine", "storage", "pins", "content", "feeds", "app", "trials");
+
+  private static final int PACKAGE_FILES_MAX = 45;
 
   @Test
   @DisplayName("a module depends on its own wing and on those below")
@@ -137,6 +140,25 @@ class HouseTest {
       }
     }
     assertEquals(List.of(), found, "use PeriodicTask or Threads.restarting");
+  }
+
+  @Test
+  void packageSize_mainOrTestSources_isWithinLimit() throws Exception {
+    Map<Path, Integer> sizes = new TreeMap<>();
+    for (String module : modules().keySet()) {
+      Path sources = ROOT.resolve(module).resolve("src");
+      if (Files.isDirectory(sources)) {
+        try (Stream<Path> files = Files.walk(sources)) {
+          files
+              .filter(file -> file.toString().endsWith(".java"))
+              .forEach(file -> sizes.merge(ROOT.relativize(file.getParent()), 1, Integer::sum));
+        }
+      }
+    }
+    assertTrue(sizes.size() > WINGS.size(), "packages were found: " + sizes);
+    sizes.values().removeIf(size -> size <= PACKAGE_FILES_MAX);
+    assertEquals(
+        Map.of(), sizes, "split packages of over " + PACKAGE_FILES_MAX + " files by subject");
   }
 
   private static int floor(String module) {

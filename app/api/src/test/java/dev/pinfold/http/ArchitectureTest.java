@@ -67,4 +67,13 @@ class ArchitectureTest {
                 .and(target(HasName.Predicates.name("apply"))))
         .check(PRODUCTION);
   }
+
+  @Test
+  void dependencies_ofTheApis_excludeTheAgent() {
+    noClasses()
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("dev.pinfold.agent..")
+        .check(PRODUCTION);
+  }
 }
