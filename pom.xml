@@ -795,6 +795,7 @@
             <version>3.12.0</version>
             <configuration>
               <doclint>none</doclint>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
               <quiet>true</quiet>
             </configuration>
             <executions>

@@ -37,6 +37,26 @@
         <artifactId>pinfold-shards</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-replication</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-mongo</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-volumes-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -14,6 +14,11 @@
   <name>Pinfold MongoDB-compatible server</name>
   <description>Serves the document database over the MongoDB wire protocol.</description>
 
+  <properties>
+    <!-- This library has no public types. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.pinfold</groupId>

@@ -15,6 +15,8 @@
   <description>ZFS datasets for databases: provisioning, checkpoints, replication and encryption.</description>
 
   <properties>
+    <!-- This library has no public types. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <tests.jvm>@jvm.options</tests.jvm>
   </properties>
 

@@ -6,14 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// The library in a small project that knows nothing of this one but the repository: it runs the
-/// program that the documentation shows.
+/// Uses the published libraries from a separate Maven project, and runs the guide's programs.
 @Tag("packages")
 class LibraryTest {
 
@@ -50,10 +54,7 @@ class LibraryTest {
           </dependencies>
         </dependencyManagement>
         <dependencies>
-          <dependency>
-            <groupId>dev.pinfold</groupId>
-            <artifactId>pinfold-documents</artifactId>
-          </dependency>
+          %s
         </dependencies>
         <build>
           <plugins>
@@ -103,26 +104,20 @@ class LibraryTest {
 
   @TempDir Path directory;
 
-  @Test
-  void theProgramOfTheDocumentationRuns() throws Exception {
-    Matcher shown =
-        PROGRAM.matcher(Files.readString(Made.CHECKOUT.resolve("docs/guides/document-library.md")));
-    assertTrue(shown.find(), "there is a program, and what it prints");
+  @ParameterizedTest
+  @CsvSource({"Pins, pinfold-documents", "Backup, pinfold-backup"})
+  void guideProgram_withOneDependency_printsDocumentedOutput(String name, String artifact)
+      throws Exception {
+    MatchResult shown =
+        PROGRAM
+            .matcher(Files.readString(Made.CHECKOUT.resolve("docs/guides/document-library.md")))
+            .results()
+            .filter(program -> program.group(1).contains("public class " + name + " "))
+            .findFirst()
+            .orElseThrow();
     Path sources = Files.createDirectories(directory.resolve("src/main/java"));
-    Files.writeString(sources.resolve("Pins.java"), shown.group(1));
-    Files.writeString(
-        directory.resolve("pom.xml"), PROJECT.formatted(Made.REPOSITORY.toUri(), version()));
-    Path known = Path.of(System.getProperty("user.home"), ".m2", "repository");
-    Files.writeString(
-        directory.resolve("settings.xml"),
-        SETTINGS.formatted(directory.resolve("repository"), known.toUri()));
-
-    ProcessBuilder maven = new ProcessBuilder("mvn", "-B", "-q", "-s", "settings.xml", "compile");
-    maven.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    Made.run(maven.directory(directory.toFile()));
-
-    String classes =
-        "target/classes" + File.pathSeparator + Files.readString(directory.resolve("classpath"));
+    Files.writeString(sources.resolve(name + ".java"), shown.group(1));
+    String classes = "target/classes" + File.pathSeparator + build(List.of(artifact));
     String printed =
         Made.run(
             new ProcessBuilder(
@@ -130,9 +125,49 @@ class LibraryTest {
                     "--enable-native-access=ALL-UNNAMED",
                     "-cp",
                     classes,
-                    "Pins")
+                    name)
                 .directory(directory.toFile()));
     assertEquals(shown.group(2), printed);
+  }
+
+  @Test
+  void resolve_documentedLibrariesThroughBom_findsEveryJar() throws Exception {
+    String page = Files.readString(Made.CHECKOUT.resolve("docs/reference/java-api.md"));
+    List<String> artifacts =
+        Pattern.compile("pinfold-(?!bom)[a-z-]+")
+            .matcher(
+                page.substring(page.indexOf("## Libraries"), page.indexOf("## Supported types")))
+            .results()
+            .map(MatchResult::group)
+            .toList();
+    assertTrue(artifacts.contains("pinfold-shards"), artifacts::toString);
+    String classPath = build(artifacts);
+    for (String artifact : artifacts) {
+      assertTrue(classPath.contains(artifact + "-" + version() + ".jar"), artifact);
+    }
+  }
+
+  /// Compiles the project with the given dependencies, and returns their class path.
+  private String build(List<String> artifacts) throws Exception {
+    String dependencies =
+        artifacts.stream()
+            .map(
+                "<dependency><groupId>dev.pinfold</groupId><artifactId>%s</artifactId></dependency>"
+                    ::formatted)
+            .collect(Collectors.joining());
+    Files.writeString(
+        directory.resolve("pom.xml"),
+        PROJECT.formatted(Made.REPOSITORY.toUri(), version(), dependencies));
+    Path known = Path.of(System.getProperty("user.home"), ".m2", "repository");
+    Files.writeString(
+        directory.resolve("settings.xml"),
+        SETTINGS.formatted(directory.resolve("repository"), known.toUri()));
+
+    ProcessBuilder maven = new ProcessBuilder("mvn", "-B", "-q", "-s", "settings.xml", "compile");
+    maven.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    maven.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+    Made.run(maven.directory(directory.toFile()));
+    return Files.readString(directory.resolve("classpath"));
   }
 
   private static String version() throws Exception {
