@@ -8,7 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.move.Backend;
+import dev.pinfold.pins.move.Move;
+import dev.pinfold.pins.move.MoveStatus;
+import dev.pinfold.pins.move.Mover;
+import dev.pinfold.pins.move.Phase;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -18,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -455,5 +462,38 @@ class SweepsTest {
     stage.sweep();
     assertEquals(10, placements("a", PlacementStatus.QUEUED));
     assertNull(stage.store.pin(Stage.cid(11)));
+  }
+
+  @Test
+  void sweep_awaitedPeerReturnsAfterAMigration_completesThePin(@TempDir Path other) {
+    try (Stage from = new Stage(other.resolve("from"));
+        Stage to = new Stage(other.resolve("to"), from.settings, from.clock);
+        Mover mover = Mover.start(backend("from", from), _ -> backend("to", to), from.clock)) {
+      from.alive("a", "b");
+      from.elapse(Duration.ofSeconds(40), "a");
+      from.want(from.owners.create("o", Quota.UNLIMITED), Stage.cid(1), PinSpec.DEFAULT);
+      from.sweeps.repeatDue();
+      from.sweep();
+      MoveStatus status = mover.begin("to", 0);
+      while (status.state().phase() != Phase.READY) {
+        assertNull(status.failure());
+        LockSupport.parkNanos(1_000_000);
+        status = Objects.requireNonNull(mover.status());
+      }
+      mover.tell(Move::switchOver);
+      // A server that keeps running does not repeat the sweep for the rules.
+      to.sweeps.markRules();
+      to.peers.refresh();
+      assertEquals(List.of("a"), to.pin(Stage.cid(1)).allocations());
+
+      to.elapse(Duration.ofSeconds(20), "a", "b");
+      to.sweeps.findLost();
+      to.sweep();
+      assertEquals(List.of("a", "b"), to.pin(Stage.cid(1)).allocations());
+    }
+  }
+
+  private static Backend backend(String name, Stage of) {
+    return new Backend(name, (MovablePinStore) of.store, of.registry);
   }
 }
