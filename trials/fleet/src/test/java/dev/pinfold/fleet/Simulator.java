@@ -34,7 +34,7 @@ final class Simulator {
     patches.addAll(AgentIo.PATCHES);
     // TimeLimit keeps threads and requests in static fields, which would outlive a run.
     for (String method : List.of("<clinit>", "watch", "close")) {
-      patches.add(Patch.skip("http.TimeLimit", method));
+      patches.add(Patch.skip("http.limit.TimeLimit", method));
     }
     try {
       entry =
