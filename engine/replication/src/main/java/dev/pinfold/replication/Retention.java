@@ -23,6 +23,9 @@ final class Retention {
   private long bytes;
   private long time = System.nanoTime();
 
+  /// Whether the last truncation was skipped for the receiver of a checkpoint.
+  private boolean deferred;
+
   Retention(
       MemberDirectory home,
       Database database,
@@ -50,9 +53,13 @@ final class Retention {
     }
     if (due) {
       if (!needed) {
-        group.purgeBefore(index);
+        // A burst between two steps can make the newer half larger than the whole limit. It is kept
+        // only for the receiver of a checkpoint, which has yet to read it.
+        long newest = deferred ? index : home.log().startOfNewest(tuning.logBytes() / 2);
+        group.purgeBefore(Math.clamp(newest, index, now.index()));
         index = now.index();
       }
+      deferred = needed;
       // A follower has no archiver that enforces the limit of the journal.
       database.trimJournal();
       bytes = machine.bytes();

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -139,20 +138,31 @@ class CatchingUpTest extends OnCluster {
   }
 
   @Test
-  void theLogIsBoundedByBytes() {
+  void log_afterABurstAndUnderSteadyWrites_isTruncatedToItsLimit() {
     cluster.logBytes = 200_000;
     cluster.startAll();
+    // Each burst is several times the limit, and may fit between two checks of the log's size.
+    for (int burst = 0; burst < 3; burst++) {
+      for (int i = 0; i < 15; i++) {
+        byte[] document = noise(i, 60_000);
+        cluster.write(database -> database.collection("c").put("d0", document));
+      }
+      cluster.await("the idle log is short", this::isLogNearItsLimit);
+    }
     put(0, 100);
     cluster.await(
-        "it is short",
+        "the growing log is short",
         () -> {
-          // The log keeps what was written between two checks, which are half a second apart.
-          LockSupport.parkNanos(100_000_000);
           put(0, 1);
-          return cluster.report("m1").progress() != null
-              && cluster.report("m1").progress().logBytes() < 300_000;
+          return isLogNearItsLimit();
         });
     assertAllHave(100);
+  }
+
+  /// The log is truncated by whole segments, so it may exceed its limit slightly.
+  private boolean isLogNearItsLimit() {
+    Report.Progress progress = cluster.report("m1").progress();
+    return progress != null && progress.logBytes() < 300_000;
   }
 
   @Test

@@ -72,6 +72,19 @@ public final class LogFiles {
     return segments().stream().mapToLong(segment -> segment.file().toFile().length()).sum();
   }
 
+  /// Returns the first index of the fewest newest segments that contain `bytes` bytes, or 0 if the
+  /// log is smaller. May be called while the log is open.
+  public long startOfNewest(long bytes) {
+    long sum = 0;
+    for (Segment segment : segments().reversed()) {
+      sum += segment.file().toFile().length();
+      if (sum >= bytes) {
+        return segment.first();
+      }
+    }
+    return 0;
+  }
+
   /// Validates and repairs the log so that Ratis can resume from a position.
   ///
   /// @param foreign whether the position came from a checkpoint, in which case the log may end
