@@ -2,6 +2,7 @@ package dev.pinfold.mongo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,9 +54,12 @@ final class RecordedAnswersTest {
   @Test
   void randomCommandsGiveTheResultsThatMongoDbGave() {
     List<String> recorded = Grammar.text("digests.txt").lines().toList();
+    int commands = 0;
+    int compared = 0;
     for (int seed = 0; seed < SCENARIOS; seed++) {
       Scenario scenario = Scenario.of(seed);
       List<String> results = scenario.results(served.client, "test", false);
+      commands += scenario.commands().size();
       String[] digests = recorded.get(seed).split(" ", -1);
       for (int at = 0; at < results.size(); at++) {
         if (results.get(at).equals(Replay.UNSUPPORTED)
@@ -68,8 +72,13 @@ final class RecordedAnswersTest {
               digest(results.get(at)),
               "seed %d differs; AgainstMongoTest shows how: %s"
                   .formatted(seed, Replay.text(scenario.commands().get(at))));
+          compared++;
         }
       }
     }
+    // An unsupported write also prevents the comparison of the rest of its scenario.
+    assertTrue(
+        compared > commands * 0.99,
+        "only " + compared + " of " + commands + " commands were compared");
   }
 }
