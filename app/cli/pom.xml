@@ -49,6 +49,11 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-systems</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -115,6 +115,11 @@
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-systems</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -10,10 +10,11 @@ import dev.pinfold.documents.storage.Fingerprint;
 import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.replication.link.Link;
 import dev.pinfold.replication.link.MutualTls;
+import dev.pinfold.systems.Ports;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -64,25 +64,21 @@ public final class TestCluster implements AutoCloseable {
     List.of("m1", "m2", "m3").forEach(this::place);
   }
 
-  /// Gives a member an address. Its port is below those that callers are given.
+  /// Sets the election timeout of the members that start from now on.
+  public TestCluster electionTimeout(Duration timeout) {
+    election = timeout;
+    return this;
+  }
+
+  /// Assigns an address to a member.
   String place(String name) {
-    while (true) {
-      try (ServerSocket probe =
-          new ServerSocket(
-              ThreadLocalRandom.current().nextInt(20_000, 32_000),
-              1,
-              InetAddress.getLoopbackAddress())) {
-        InetSocketAddress listen =
-            new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), probe.getLocalPort());
-        if (!listens.containsValue(listen)) {
-          listens.put(name, listen);
-          addresses.put(name, network.relay(name, listen));
-          return addresses.get(name);
-        }
-      } catch (IOException _) {
-        // It is taken.
-      }
+    listens.put(name, new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), Ports.free()));
+    try {
+      addresses.put(name, network.relay(name, listens.get(name)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+    return addresses.get(name);
   }
 
   String address(String name) {

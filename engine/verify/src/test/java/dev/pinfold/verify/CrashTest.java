@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.value.Path;
+import dev.pinfold.systems.Scale;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dcrash.rounds=200` kills more often.
 class CrashTest {
 
-  private static final int MANY = Integer.getInteger("crash.rounds", 30);
+  private static final int MANY = Integer.getInteger("crash.rounds", Scale.of(8, 30));
 
   @TempDir java.nio.file.Path directory;
   private final int[] acknowledged = new int[CrashWriter.WRITERS];
@@ -37,6 +38,7 @@ class CrashTest {
 
   @Test
   @Tag("kills")
+  @Tag("soak")
   void acknowledgedCommitsSurviveManyKills() throws Exception {
     kill(MANY);
   }
@@ -100,6 +102,8 @@ class CrashTest {
             "-XX:+UseSerialGC",
             "-XX:-UsePerfData",
             "-Xmx256m",
+            // A killed JVM leaves its copy of the native library there.
+            "-Djava.io.tmpdir=" + directory,
             "--enable-native-access=ALL-UNNAMED",
             "-cp",
             System.getProperty("java.class.path"),

@@ -3,6 +3,7 @@ package dev.pinfold.backup;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.systems.Scale;
 import dev.pinfold.volumes.spec.Grid;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,10 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.RepetitionInfo;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Calls of the target fail before or behind their effect, between restarts, lost disks, restores
 /// to earlier moments, bases and pruning. Every moment that was archived comes back.
@@ -29,9 +31,15 @@ class RandomFailuresTest extends WithLedger {
   }
 
   @Tag("backups")
-  @RepeatedTest(10)
-  void archivedMomentsComeBackAtLength(RepetitionInfo seed) throws Exception {
-    run(seed.getCurrentRepetition(), 200, 10);
+  @Tag("soak")
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void archivedMomentsComeBackAtLength(int seed) throws Exception {
+    run(seed, 200, 10);
+  }
+
+  static IntStream seeds() {
+    return IntStream.rangeClosed(1, Scale.of(2, 10));
   }
 
   private void run(long seed, int steps, int restores) throws Exception {

@@ -8,7 +8,7 @@ import dev.pinfold.base.Disk;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.CommandRun;
 import dev.pinfold.cli.client.RunningServer;
-import dev.pinfold.node.config.MemberAddress;
+import dev.pinfold.systems.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -37,16 +36,10 @@ class ClusterCommandsTest {
   private final Map<String, String> keys = new HashMap<>();
   private final List<String> members = new ArrayList<>();
 
-  /// Ports below those that callers are given.
   @BeforeEach
   void place() {
-    for (int port = ThreadLocalRandom.current().nextInt(10_000, 19_000);
-        members.size() < 3;
-        port++) {
-      String member = "m" + (members.size() + 1) + "=127.0.0.1:" + port;
-      if (!MemberAddress.of(member).answers()) {
-        members.add(member);
-      }
+    for (String name : List.of("m1", "m2", "m3")) {
+      members.add(name + "=127.0.0.1:" + Ports.free());
     }
     keys.put("store", "replicated");
     keys.put("replicated.election-timeout", "1500ms");

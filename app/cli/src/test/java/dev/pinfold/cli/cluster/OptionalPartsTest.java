@@ -10,7 +10,7 @@ import dev.pinfold.cli.CommandRun;
 import dev.pinfold.cli.client.RunningServer;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
-import dev.pinfold.node.config.MemberAddress;
+import dev.pinfold.systems.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -24,11 +24,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -42,12 +40,7 @@ class OptionalPartsTest {
 
   @TempDir Path directory;
   private final Map<String, RunningServer> running = new HashMap<>();
-  private final List<Integer> ports =
-      IntStream.iterate(ThreadLocalRandom.current().nextInt(10_000, 19_000), port -> port + 1)
-          .filter(port -> !MemberAddress.of("m=127.0.0.1:" + port).answers())
-          .limit(4)
-          .boxed()
-          .toList();
+  private final List<Integer> ports = Stream.generate(Ports::free).limit(4).toList();
 
   @AfterEach
   void stopAll() {

@@ -3,6 +3,7 @@ package dev.pinfold.cli.mistakes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.systems.Scale;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,12 +30,13 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// A seed determines the operator's choices. Timing is real, so a failure prints all steps.
 @Tag("members")
+@Tag("soak")
 class OperatorMistakesTest {
 
   /// The seeds to repeat, separated by commas. If empty, the first [#SEQUENCES] seeds run.
   private static final String SEEDS = System.getProperty("pinfold.mistakes.seeds", "");
 
-  private static final int SEQUENCES = Integer.getInteger("pinfold.mistakes", 8);
+  private static final int SEQUENCES = Integer.getInteger("pinfold.mistakes", Scale.of(4, 8));
 
   /// A sequence spends most of its time waiting for elections and timers.
   private static final int CONCURRENT = Integer.getInteger("pinfold.mistakes.concurrent", 4);

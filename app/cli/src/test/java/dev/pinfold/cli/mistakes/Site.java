@@ -8,8 +8,8 @@ import dev.pinfold.base.Disk;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.CommandRun;
 import dev.pinfold.node.Server;
-import dev.pinfold.node.config.MemberAddress;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.systems.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -27,12 +27,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /// The machines of one sequence: in-process servers with their disks and configuration files.
 final class Site implements AutoCloseable {
@@ -43,8 +40,6 @@ final class Site implements AutoCloseable {
   /// The ports of a machine: its admin API, its cluster port and those of its shard replicas.
   private static final int PORTS = 6;
 
-  private static final AtomicInteger BLOCKS =
-      new AtomicInteger(ThreadLocalRandom.current().nextInt(1_500));
   private static final JsonMapper JSON = new JsonMapper();
 
   final Path directory;
@@ -63,18 +58,9 @@ final class Site implements AutoCloseable {
     this.outcomes = outcomes;
   }
 
-  /// Returns the first of a machine's ports, which are below the ephemeral range.
+  /// Returns the first of a machine's ports.
   private int port(String name) {
-    return ports.computeIfAbsent(
-        name,
-        _ ->
-            IntStream.generate(() -> 10_000 + BLOCKS.getAndIncrement() % 1_500 * PORTS)
-                .filter(
-                    first ->
-                        IntStream.range(first, first + PORTS)
-                            .noneMatch(port -> MemberAddress.of("m=127.0.0.1:" + port).answers()))
-                .findFirst()
-                .orElseThrow());
+    return ports.computeIfAbsent(name, _ -> Ports.range(PORTS));
   }
 
   String admin(String name) {

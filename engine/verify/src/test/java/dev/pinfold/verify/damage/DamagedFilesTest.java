@@ -10,6 +10,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.transaction.Check;
+import dev.pinfold.systems.Scale;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Ddamages=100000` tries more of them, `-Ddamages.first=4711` begins with that one.
 class DamagedFilesTest {
 
-  private static final int MANY = Integer.getInteger("damages", 10_000);
+  private static final int MANY = Integer.getInteger("damages", Scale.of(600, 10_000));
   private static final int FIRST = Integer.getInteger("damages.first", 0);
 
   @TempDir Path directory;
@@ -56,6 +57,7 @@ class DamagedFilesTest {
 
   @Test
   @Tag("kills")
+  @Tag("soak")
   void muchDamageIsToldOrHarmless() throws IOException {
     damage(FIRST, MANY);
   }

@@ -8,6 +8,7 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.shards.Cluster;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.plan.Overview;
+import dev.pinfold.systems.Scale;
 import dev.pinfold.verify.nodes.Nodes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Transactions over shards are serial, and views show one moment, while shards split, merge and
 /// move, and nodes are killed, paused and cut off.
 @Tag("shards")
+@Tag("soak")
 class ShardedHistoriesTest {
   private static final Duration AWAY = Duration.ofSeconds(6);
 
@@ -97,7 +99,7 @@ class ShardedHistoriesTest {
 
   private void trouble(Nodes nodes) {
     Cluster cluster = nodes.cluster();
-    for (int round = 0; round < 3; round++) {
+    for (int round = 0; round < Scale.of(1, 3); round++) {
       int first = round;
       // Each node goes while slots or copies are on their way.
       away(

@@ -9,6 +9,8 @@ import dev.pinfold.documents.Document;
 import dev.pinfold.documents.query.Projection;
 import dev.pinfold.documents.query.Query;
 import dev.pinfold.documents.value.Path;
+import dev.pinfold.systems.Scale;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -17,11 +19,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /// Writers that move money between accounts, so that the sum stays, until they are closed.
 final class Accounts implements AutoCloseable {
   static final int COUNT = 40;
+
+  /// The time between a writer's transfers, which leaves processor time for the nodes.
+  private static final Duration PAUSE = Duration.ofMillis(Scale.of(200, 0));
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<Future<?>> writers = new ArrayList<>();
@@ -48,6 +54,7 @@ final class Accounts implements AutoCloseable {
                         return true;
                       });
                   done.incrementAndGet();
+                  LockSupport.parkNanos(PAUSE.toNanos());
                 }
               }));
     }

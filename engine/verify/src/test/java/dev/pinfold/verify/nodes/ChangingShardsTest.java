@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Shards split, merge, move and drain while they are used, and no request fails.
 @Tag("shards")
+@Tag("soak")
 class ChangingShardsTest {
   private static Nodes nodes;
   private static Database database;
@@ -117,6 +118,7 @@ class ChangingShardsTest {
             return nodes.owners().size() == before.size();
           });
     }
+    assertTrue(accounts.done.get() > 0);
     assertEquals(counted + accounts.done.get(), database.counter("transfers"));
     for (int i = 0; i < queries.size(); i++) {
       List<String> paged = new ArrayList<>(ids(firsts.get(i)));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.Cluster;
 import dev.pinfold.shards.plan.Overview;
+import dev.pinfold.systems.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,7 +17,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -32,10 +32,17 @@ public final class Nodes implements AutoCloseable {
 
   private static final int MOST = 6;
 
-  /// The third byte of the addresses. The acceptance tests use the values below 128.
-  private final int net = ThreadLocalRandom.current().nextInt(128, 256);
+  /// The acceptance tests use the networks below this number.
+  private static final int FIRST_NET = 128;
 
-  private final String name = "ps" + Long.toHexString(ProcessHandle.current().pid()) + "x" + net;
+  private static final int NO_NET = -1;
+
+  /// The third byte of the addresses.
+  private final int net = claimNet();
+
+  private final String name = "ps" + net;
+  private final String log = "nodes-" + Long.toUnsignedString(System.nanoTime(), 36);
+  private final Map<Integer, Integer> ports = new ConcurrentHashMap<>();
 
   private final Path directory;
   private final int founders;
@@ -55,12 +62,12 @@ public final class Nodes implements AutoCloseable {
             .map(each -> "-D" + each)
             .toList();
     // The addresses are of the range that is set aside for tests of networks.
-    this.isolated =
-        shell("ip link add $n up type bridge; ip address add 198.18.$net.1/24 dev $n") == 0;
+    this.isolated = net != NO_NET;
     assertTrue(
         !isolated
             || shell(
                     """
+    ip address add 198.18.$net.1/24 dev $n
     for i in $(seq 0 %d); do
       ip netns add $n-$i
       ip link add $n-$i up master $n type veth peer name eth netns $n-$i
@@ -77,9 +84,21 @@ public final class Nodes implements AutoCloseable {
     await("all shards are ready", () -> overview().allShards() == shards && isCalm());
   }
 
+  /// Creates a bridge, whose name reserves its network among concurrent tests. Only root can.
+  private static int claimNet() {
+    return IntStream.range(FIRST_NET, 256)
+        .filter(net -> run("ip link add ps" + net + " up type bridge 2>/dev/null") == 0)
+        .findFirst()
+        .orElse(NO_NET);
+  }
+
   private int shell(String script) {
+    return run("n=" + name + " net=" + net + "\n" + script);
+  }
+
+  private static int run(String script) {
     try {
-      return new ProcessBuilder("sh", "-ec", "n=" + name + " net=" + net + "\n" + script)
+      return new ProcessBuilder("sh", "-ec", script)
           .inheritIO()
           .start()
           .onExit()
@@ -94,9 +113,8 @@ public final class Nodes implements AutoCloseable {
     return isolated ? "198.18." + net + ".1" + node : "127.0.0.1";
   }
 
-  /// Below those that callers are given.
   private int port(int node) {
-    return 10_000 + 200 * (net % 50) + (COPIES_MAX + 1) * node;
+    return ports.computeIfAbsent(node, _ -> Ports.range(COPIES_MAX + 1));
   }
 
   public String address(int node) {
@@ -169,6 +187,7 @@ public final class Nodes implements AutoCloseable {
             "-Xmx512m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
+            "-XX:-UsePerfData",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "-Djava.io.tmpdir=" + directory,
@@ -191,7 +210,7 @@ public final class Nodes implements AutoCloseable {
               .redirectErrorStream(true)
               .redirectOutput(
                   ProcessBuilder.Redirect.appendTo(
-                      logs.resolve(name + "-n" + node + ".log").toFile()))
+                      logs.resolve(log + "-n" + node + ".log").toFile()))
               .start());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -240,7 +259,7 @@ public final class Nodes implements AutoCloseable {
               "It never came to be that "
                   + what
                   + "; logs are in target/nodes/"
-                  + name
+                  + log
                   + "*"
                   + (cluster == null ? "" : ": " + overview()));
     }

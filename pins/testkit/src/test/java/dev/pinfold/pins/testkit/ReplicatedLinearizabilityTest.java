@@ -11,6 +11,7 @@ import dev.pinfold.pins.testkit.history.Call;
 import dev.pinfold.pins.testkit.history.RandomClient;
 import dev.pinfold.pins.testkit.history.Recorder;
 import dev.pinfold.replication.TestCluster;
+import dev.pinfold.systems.Scale;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Checks that pin histories stay linearizable when failovers interrupt calls.
 @Tag("members")
+@Tag("soak")
 class ReplicatedLinearizabilityTest {
 
   private static final int CLIENTS = 5;
@@ -40,7 +42,7 @@ class ReplicatedLinearizabilityTest {
                       new DocumentPinStore(
                           database, rules, new SettableClock(ContractSection.START)))
               .once();
-      for (int round = 0; round < 10; round++) {
+      for (int round = 0; round < Scale.of(4, 10); round++) {
         round(round, cluster, store, recorder);
       }
       Invariants.check(store);

@@ -5,6 +5,7 @@ import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.replication.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +23,7 @@ class ReplicatedRegistryTest extends RegistryContract {
 
   @Override
   protected Registry open() {
-    cluster = new TestCluster(directory).startAll();
+    cluster = new TestCluster(directory).electionTimeout(Duration.ofSeconds(1)).startAll();
     store = new TroubledLeader<>(cluster, Registry.class, DocumentRegistry::new).troubled(CHANCE);
     return store;
   }

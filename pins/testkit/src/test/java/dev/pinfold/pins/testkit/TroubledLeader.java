@@ -39,11 +39,23 @@ final class TroubledLeader<T> {
   T troubled(Random random) {
     int at = 2 + random.nextInt(5);
     boolean stop = random.nextBoolean();
-    return proxy(
-        (_, method, arguments) -> {
+    return following(
+        () -> {
           if (count.incrementAndGet() == at) {
             trouble(stop);
           }
+        });
+  }
+
+  /// Returns a store that repeats a call if its member no longer leads.
+  T following() {
+    return following(() -> {});
+  }
+
+  private T following(Runnable beforeCall) {
+    return proxy(
+        (_, method, arguments) -> {
+          beforeCall.run();
           scanned |= method.getName().equals("scan");
           Object[] answer = new Object[1];
           calls.readLock().lock();
