@@ -125,6 +125,7 @@ public record Leader(
     // 5. The APIs. The caller connects them to listeners or to the relay.
     RoleApis apis = RoleApis.build(process, store, readiness, jobs, uploads, running, closing);
     components.awaitFirstAttempts(config.member() == null ? STARTUP_GRACE : FAILOVER_GRACE);
+    services.peers().markStarted();
     return new Leader(store, documents, jobs, readiness, apis, startNanos);
   }
 

@@ -138,6 +138,13 @@ public final class Peers {
     changes++;
   }
 
+  /// Restarts the time in which the peers from before a restart count as alive. A server calls this
+  /// at the end of its startup, during which it cannot receive heartbeats.
+  public synchronized void markStarted() {
+    started = clock.instant();
+    changes++;
+  }
+
   /// Corrects what was noted by a clock that was ahead.
   synchronized void clockSetBack() {
     Instant now = clock.instant();

@@ -166,6 +166,18 @@ class PeersTest {
   }
 
   @Test
+  void markStarted_afterASlowStartup_givesPeersTimeForAHeartbeat() {
+    peers.heartbeat(Stage.peer("a", 1), "session");
+    stage = stage.reopen();
+    peers = stage.peers;
+    advance(Duration.ofMinutes(4));
+    peers.markStarted();
+    assertTrue(peers.isAlive(find("a")));
+    advance(Duration.ofMinutes(4));
+    assertFalse(peers.isAlive(find("a")));
+  }
+
+  @Test
   void theServersAbsenceIsNotThePeers() {
     peers.heartbeat(Stage.peer("gone", 1), "session");
     advance(Duration.ofMinutes(4));
