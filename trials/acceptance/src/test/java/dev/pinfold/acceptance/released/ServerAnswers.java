@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// All that a server says about what it has stored: a question, and a JSON value for each thing
 /// that the answer tells. Its peers must be down: what depends on the time is left out.
@@ -58,11 +59,19 @@ final class ServerAnswers {
   /// @param tokens of owners, by their names
   static SortedMap<String, JsonNode> of(Served server, Map<String, String> tokens)
       throws Exception {
+    return of(server, tokens, null);
+  }
+
+  /// Asks a server whose change feed may have expired.
+  ///
+  /// @param cids the pins to ask for, or null to ask for the change feed and the pins in it
+  static SortedMap<String, JsonNode> of(
+      Served server, Map<String, String> tokens, @Nullable Set<String> cids) throws Exception {
     server.await(() -> !server.get("admin", "/v1/peers").contains("\"alive\":true"));
     ServerAnswers asked = new ServerAnswers(server, tokens);
     asked.owners();
     asked.peers();
-    asked.pins();
+    asked.pins(cids == null ? asked.changes() : cids);
     asked.pinset();
     asked.pinningService();
     return asked.answers;
@@ -103,8 +112,8 @@ final class ServerAnswers {
     lines("cluster", "/peers", "id");
   }
 
-  /// Pins that are gone have their events yet.
-  private void pins() throws IOException, InterruptedException {
+  /// Returns the CIDs in the change feed.
+  private Set<String> changes() throws IOException, InterruptedException {
     SortedSet<String> cids = new TreeSet<>();
     int number = 0;
     for (String line : server.get("admin", "/v1/changes?max=1000").lines().toList()) {
@@ -114,6 +123,11 @@ final class ServerAnswers {
         keep("admin /v1/changes #" + number++, change);
       }
     }
+    return cids;
+  }
+
+  /// Pins that are gone have their events yet.
+  private void pins(Set<String> cids) throws IOException, InterruptedException {
     for (String cid : cids) {
       one("admin", "/v1/pins/" + cid);
       one("admin", "/v1/pins/" + cid + "/events");

@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StoredKeyspaceTest {
 
   private static final String NAME = "released";
+  private static final JsonMapper JSON = new JsonMapper();
 
   @TempDir Path directory;
 
@@ -33,9 +37,12 @@ class StoredKeyspaceTest {
       Keyspace.restore(session, NAME, statements.lines().toList());
     }
     assertClean();
+    String[] options = SharedNode.options(NAME, "--set", "heartbeat=1s");
+    try (Served server = Served.start(directory, options)) {
+      assertAllButTheExpiredFeedIsServed(server);
+    }
     cql("apply");
     assertClean();
-    String[] options = SharedNode.options(NAME, "--set", "heartbeat=1s");
     // The stored changes are older than the feed's retention, which does not apply to a new feed.
     long now = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
     long stored = replaceFeedStart(now);
@@ -53,6 +60,26 @@ class StoredKeyspaceTest {
     try (Served server = Served.start(directory, options)) {
       StoredUsage.check(server);
     }
+  }
+
+  /// Checks a server on the keyspace exactly as the release left it.
+  private static void assertAllButTheExpiredFeedIsServed(Served server) throws Exception {
+    List<String> expected = new ArrayList<>();
+    Set<String> cids = new TreeSet<>();
+    for (String line : Resources.lines("keyspace.txt")) {
+      if (line.startsWith("admin /v1/changes #")) {
+        cids.add(JSON.readTree(line.substring(line.indexOf('{'))).required("cid").asText());
+      } else {
+        expected.add(line);
+      }
+    }
+    assertEquals(
+        List.of(),
+        Answers.differences(
+            expected, ServerAnswers.of(server, Resources.texts("keyspace-tokens.json"), cids)));
+    assertEquals(
+        "changes_gone",
+        server.send("admin", "GET", "/v1/changes", "").json().path("code").asText());
   }
 
   /// Sets the change number at which the feed starts, and returns the previous one.
