@@ -21,15 +21,16 @@ import dev.pinfold.acceptance.fixtures.Programs;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
 import dev.pinfold.base.Disk;
 import dev.pinfold.node.config.MemberAddress;
+import dev.pinfold.systems.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -50,7 +51,7 @@ class OneClusterTest {
 
   @TempDir Path directory;
 
-  private final int firstPort = 29_000 + 500 * ThreadLocalRandom.current().nextInt(6);
+  private final Map<Integer, Integer> firstPorts = new HashMap<>();
   private final Map<Integer, ServerProcess> running = new TreeMap<>();
   private final Set<String> pins = new HashSet<>();
   private int documents;
@@ -141,7 +142,7 @@ class OneClusterTest {
       Await.until(
           "the shards are healthy",
           this::shards,
-          all -> all.has("count") && all.path("alerts").isEmpty());
+          all -> all.has("count") && all.required("alerts").isEmpty());
       insert(node);
       insert((node + 1) % 3);
       if (node == 1) {
@@ -163,9 +164,7 @@ class OneClusterTest {
       }
       serve(node, member(node, 0, 1, 2));
       insert(node);
-      int restarted = node;
-      Await.until(
-          "the shards are healthy", () -> status(restarted).at("/documents/alerts").isEmpty());
+      awaitHealthyDocuments(node);
     }
     awaitHealthy();
     assertEquals(3, status(0).at("/documents/shards").asInt());
@@ -205,7 +204,7 @@ class OneClusterTest {
   // ---- configuration
 
   private int port(int node) {
-    return firstPort + 100 * node;
+    return firstPorts.computeIfAbsent(node, _ -> Ports.range(100));
   }
 
   private String members(int... nodes) {
@@ -321,12 +320,21 @@ class OneClusterTest {
         () -> running.get(node).admin().get("/health/ready").status() == 200);
   }
 
+  /// Waits as the manual requires between the restarts of a conversion.
+  private void awaitHealthyDocuments(int node) throws Exception {
+    Await.until(
+        "n" + node + " reports no alert for documents",
+        () -> status(node).at("/documents/alerts"),
+        alerts -> alerts.isObject() && alerts.isEmpty());
+  }
+
   private void awaitHealthy() throws Exception {
     for (int node : running.keySet()) {
       Await.until(
           "n" + node + " reports no alert",
           () -> status(node),
-          status -> status.path("alerts").isEmpty() && status.at("/documents/alerts").isEmpty());
+          status ->
+              status.required("alerts").isEmpty() && status.at("/documents/alerts").isEmpty());
     }
   }
 
