@@ -157,6 +157,11 @@ public final class AgentCommand implements Callable<Integer> {
       description = "Interval between full checks of the daemon's pins (default 3600).")
   long verifySeconds;
 
+  /// The interval of the daemon's health check. The scrub's polls are multiples of it, so tests
+  /// shorten it.
+  @Option(names = "--probe-millis", hidden = true)
+  long probeMillis = AgentOptions.Times.DEFAULT.probe().toMillis();
+
   @Option(
       names = "--scrub",
       paramLabel = "SECONDS",
@@ -268,7 +273,7 @@ public final class AgentCommand implements Callable<Integer> {
                   times.workWait(),
                   times.gather(),
                   times.repeat(),
-                  times.probe(),
+                  Duration.ofMillis(Math.max(1, probeMillis)),
                   Duration.ofSeconds(verifySeconds),
                   CLOSE,
                   times.pauseMin(),

@@ -8,6 +8,7 @@ import dev.pinfold.acceptance.fixtures.Cids;
 import dev.pinfold.acceptance.fixtures.Http;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
+import dev.pinfold.systems.Scale;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,15 +28,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A server is killed and loses its disk, again and again, while 2,000 pins a second come and some
+/// A server is killed and loses its disk, again and again, while pins come and some
 /// go. It brings itself back each time, with all up to a moment and nothing beyond.
 ///
 /// It prints how much was lost. `-Dloss.rounds=30 -Dpinfold.optimized` makes it longer.
 @Tag("backups")
+@Tag("soak")
 class DiskLossTest {
 
-  private static final int ROUNDS = Integer.getInteger("loss.rounds", 5);
-  private static final int PER_SECOND = 2_000;
+  private static final int ROUNDS = Integer.getInteger("loss.rounds", Scale.of(2, 5));
+  private static final int PER_SECOND = Scale.of(400, 2_000);
   private static final int CLIENTS = 4;
   private static final int BATCH = 25;
 
@@ -82,7 +84,7 @@ class DiskLossTest {
             "--set=backup.to=" + archive,
             "--set=backup.restore-if-empty=true",
             "--set=backup.lease=3s",
-            "--set=backup.base-every=25s")) {
+            "--set=backup.base-every=" + Scale.of(10, 25) + "s")) {
       Backup backup = new Backup(server);
       backup.awaitComplete();
       Set<String> there = Set.of();
@@ -127,7 +129,8 @@ class DiskLossTest {
       backup.awaitComplete();
       backup.run("verify").orFail();
     }
-    for (Life life : List.of(lives.getFirst(), lives.get(ROUNDS / 2), lives.getLast())) {
+    for (Life life :
+        IntStream.of(0, ROUNDS / 2, ROUNDS - 1).distinct().mapToObj(lives::get).toList()) {
       Path data = Files.createTempDirectory(directory, "past");
       PinfoldCommand.run(
               "restore",

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A single server with pins and documents loses its disk.
 @Tag("backups")
+@Tag("soak")
 class DocumentRestoreTest {
 
   @TempDir Path directory;

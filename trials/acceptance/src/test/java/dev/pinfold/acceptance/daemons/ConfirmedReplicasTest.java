@@ -1,5 +1,6 @@
 package dev.pinfold.acceptance.daemons;
 
+import static dev.pinfold.acceptance.fixtures.AgentProcess.FAST_REPAIR;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -37,9 +38,9 @@ class ConfirmedReplicasTest {
     return ServerProcess.start("confirmed", directory.resolve("data"), "--set", "heartbeat=5m");
   }
 
-  private String pinOnBoth(ServerProcess server) throws Exception {
-    one.join(server);
-    two.join(server);
+  private String pinOnBoth(ServerProcess server, String... agentOptions) throws Exception {
+    one.join(server, agentOptions);
+    two.join(server, agentOptions);
     String cid = one.add(CONTENT);
     two.add(CONTENT);
     Pinset pinset = Pinset.of(server);
@@ -78,7 +79,7 @@ class ConfirmedReplicasTest {
   @Test
   void release_keeperHasASilentlyCorruptLeaf_keepsAnIntactCopy() throws Exception {
     try (ServerProcess server = serve()) {
-      String cid = pinOnBoth(server);
+      String cid = pinOnBoth(server, FAST_REPAIR);
       one.corrupt(one.daemon().run("refs", cid).lines().findFirst().orElseThrow());
       one.daemon().connect(two.daemon());
       keepOnlyOnOne(server, cid);

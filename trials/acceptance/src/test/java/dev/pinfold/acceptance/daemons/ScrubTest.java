@@ -1,5 +1,6 @@
 package dev.pinfold.acceptance.daemons;
 
+import static dev.pinfold.acceptance.fixtures.AgentProcess.FAST_REPAIR;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -39,8 +40,8 @@ class ScrubTest {
     sound = IpfsHost.start("scrub-2");
     server = ServerProcess.start("scrub", directory.resolve("data"), "--set=heartbeat=2s");
     pinset = Pinset.of(server);
-    scrubbed.join(server, "--scrub", "1", "--stall", "5");
-    sound.join(server, "--scrub", "0");
+    scrubbed.join(server, FAST_REPAIR, "--scrub", "1", "--stall", "5");
+    sound.join(server, FAST_REPAIR, "--scrub", "0");
   }
 
   @AfterAll
@@ -130,7 +131,7 @@ class ScrubTest {
     // The daemon still lists the pin, which must not convince a new agent.
     assertTrue(scrubbed.holds(cid));
     scrubbed.agent().close();
-    scrubbed.join(server, "--scrub", "0", "--stall", "5");
+    scrubbed.join(server, FAST_REPAIR, "--scrub", "0", "--stall", "5");
     pinset.pin(
         scrubbed.daemon().add(content(3)), "replication", "1", "user-allocations", scrubbed.id());
     pinset.awaitStatus(scrubbed.id(), scrubbed.daemon().add(content(3), "--only-hash"), "pinned");
@@ -146,6 +147,6 @@ class ScrubTest {
     awaitVerifiedAfter(requested, cid);
     assertEquals(0, server.admin().get(scrubPath()).json().path("damaged").asInt());
     scrubbed.agent().close();
-    scrubbed.join(server, "--scrub", "1", "--stall", "5");
+    scrubbed.join(server, FAST_REPAIR, "--scrub", "1", "--stall", "5");
   }
 }

@@ -20,17 +20,18 @@ import dev.pinfold.acceptance.fixtures.ServerProcess;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.Cluster;
 import dev.pinfold.shards.plan.Overview;
+import dev.pinfold.systems.Ports;
 import dev.pinfold.systems.SystemProcess;
 import dev.pinfold.systems.Systems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -52,7 +53,7 @@ class DocumentChangesTest {
 
   @TempDir Path directory;
 
-  private final int firstPort = 13_000 + 1_000 * ThreadLocalRandom.current().nextInt(7);
+  private final Map<Integer, Integer> firstPorts = new HashMap<>();
   private final List<AutoCloseable> open = new ArrayList<>();
   private final List<ServerProcess> servers = new ArrayList<>();
   private SystemProcess mongod;
@@ -77,7 +78,7 @@ class DocumentChangesTest {
   }
 
   private String address(int node, int offset) {
-    return "127.0.0.1:" + (firstPort + 100 * node + offset);
+    return "127.0.0.1:" + (firstPorts.computeIfAbsent(node, _ -> Ports.range(100)) + offset);
   }
 
   private String nodes(int offset) {

@@ -61,6 +61,9 @@ final class LoopbackNamespace {
             System.getProperty("java.class.path"),
             main.getName(),
             directory.toString()));
+    if (System.getProperty("pinfold.classes") instanceof String archive) {
+      command.add(command.indexOf("-cp"), "-Dpinfold.classes=" + archive);
+    }
     Path log = Folders.target("servers").resolve(main.getSimpleName() + ".log");
     Process process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();

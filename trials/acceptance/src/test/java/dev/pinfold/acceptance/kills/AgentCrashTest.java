@@ -6,8 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.acceptance.fixtures.AgentProcess;
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.Http;
+import dev.pinfold.acceptance.fixtures.IpfsHost;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
-import dev.pinfold.systems.Kubo;
+import dev.pinfold.systems.Scale;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,9 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// A server, an agent and an IPFS daemon, of which the first two are killed while there is work: in
 /// the end the daemon holds what is wanted, and nothing else.
 @Tag("kills")
+@Tag("soak")
 class AgentCrashTest {
 
-  private static final int ROUNDS = Integer.getInteger("crash.agent.rounds", 4);
+  private static final int ROUNDS = Integer.getInteger("crash.agent.rounds", Scale.of(2, 4));
   private static final int CIDS = 60;
 
   @TempDir Path directory;
@@ -32,13 +34,14 @@ class AgentCrashTest {
   @Test
   void theDaemonHoldsWhatIsWanted() throws Exception {
     Random random = new Random(1);
-    try (Kubo daemon = Kubo.start();
+    try (IpfsHost host = IpfsHost.start("agent");
         ServerProcess server = ServerProcess.start("agent-server", directory.resolve("data"));
         AgentProcess agent =
-            AgentProcess.start("agent", server.admin().base(), daemon.api(), "--stall", "10")) {
+            AgentProcess.start(
+                "agent", server.admin().base(), host.daemon().api(), "--stall", "10")) {
       List<String> cids = new ArrayList<>();
       for (int i = 0; i < CIDS; i++) {
-        cids.add(daemon.add(("content " + i).getBytes(StandardCharsets.UTF_8)));
+        cids.add(host.add(("content " + i).getBytes(StandardCharsets.UTF_8)));
       }
       Await.until(
           "the agent is known", () -> server.cluster().get("/peers"), AgentCrashTest::joined);
@@ -58,7 +61,7 @@ class AgentCrashTest {
           server.restart();
         }
         agent.restart();
-        awaitHeld(server.cluster(), daemon, wanted);
+        awaitHeld(server.cluster(), host, wanted);
       }
     }
   }
@@ -68,8 +71,8 @@ class AgentCrashTest {
         && peers.lines().stream().anyMatch(peer -> peer.path("peername").asText().equals("agent"));
   }
 
-  private static void awaitHeld(Http api, Kubo daemon, Set<String> wanted) throws Exception {
-    Await.until("the daemon holds what is wanted", () -> held(daemon), held -> held.equals(wanted));
+  private static void awaitHeld(Http api, IpfsHost host, Set<String> wanted) throws Exception {
+    Await.until("the daemon holds what is wanted", host::held, held -> held.equals(wanted));
     Await.until(
         "no work is left",
         () -> api.get("/pins?filter=pin_queued,pinning,pin_error,unpin_queued,unpinning"),
@@ -79,19 +82,5 @@ class AgentCrashTest {
       pinned.add(status.path("cid").asText());
     }
     assertEquals(wanted, pinned);
-  }
-
-  /// What the daemon itself says.
-  private static Set<String> held(Kubo daemon) throws Exception {
-    String query = "/api/v0/pin/ls?type=recursive";
-    Set<String> held = new TreeSet<>();
-    Http.at(daemon.api())
-        .post(query)
-        .expect(200)
-        .json()
-        .path("Keys")
-        .fieldNames()
-        .forEachRemaining(held::add);
-    return held;
   }
 }

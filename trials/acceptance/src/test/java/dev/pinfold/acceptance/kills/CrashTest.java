@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.Http;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
+import dev.pinfold.systems.Scale;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,9 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// A server that is killed again and again while clients of both APIs pin and unpin: what was
 /// acknowledged is so, nothing is there twice, and nothing is left half done.
 @Tag("kills")
+@Tag("soak")
 class CrashTest {
 
-  private static final int ROUNDS = Integer.getInteger("crash.rounds", 10);
+  private static final int ROUNDS = Integer.getInteger("crash.rounds", Scale.of(3, 10));
   private static final int CLIENTS = 8;
   private static final int PEERS = 3;
 

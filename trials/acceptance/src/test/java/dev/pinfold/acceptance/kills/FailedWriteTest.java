@@ -22,9 +22,7 @@ class FailedWriteTest {
   void writesGoOnOnceTheyCan() throws Exception {
     try (ServerProcess server =
         ServerProcess.start("failed-write", directory.resolve("data"), "--instant-peers", "1")) {
-      // With its ports by number: asked for any that is free, it takes others when it starts again.
-      server.stop();
-      server.restart();
+
       // A limit on the size of files is a full disk that needs no privileges.
       server.limitFiles("100000");
       int pins = 0;

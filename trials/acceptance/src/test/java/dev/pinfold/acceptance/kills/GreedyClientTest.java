@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.acceptance.fixtures.Cids;
 import dev.pinfold.acceptance.fixtures.Http;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
+import dev.pinfold.systems.Scale;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,12 +24,13 @@ import org.junit.jupiter.api.io.TempDir;
 /// One client does its worst while ten others go on. What that costs them is compared with the same
 /// client at a server of its own: on one machine it takes processors from them there, too.
 @Tag("kills")
+@Tag("soak")
 class GreedyClientTest {
 
   private static final int OTHERS = 10;
 
   /// How many pins each of the others makes, looks at and lists in a round.
-  private static final int PINS = Integer.getInteger("greedy.pins", 100);
+  private static final int PINS = Integer.getInteger("greedy.pins", Scale.of(10, 100));
 
   private static final int LARGE_PINS = 1_000;
 

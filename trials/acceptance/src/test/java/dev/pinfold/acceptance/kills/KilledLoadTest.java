@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.acceptance.fixtures.Cids;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
+import dev.pinfold.systems.Scale;
 import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `pinfold load` is killed again and again, each time later, until it comes to its end.
 @Tag("kills")
+@Tag("soak")
 class KilledLoadTest {
 
   private static final int PINS = 30_000;
@@ -42,7 +44,7 @@ class KilledLoadTest {
     int resumed = 0;
     for (Duration time = Duration.ZERO;
         !Files.exists(store);
-        time = time.plusMillis(100 + time.toMillis() / 10)) {
+        time = time.plusMillis(100 + time.toMillis() / Scale.of(2, 10))) {
       Process process = PinfoldCommand.of(words).redirectErrorStream(true).start();
       try (BufferedReader said = process.inputReader()) {
         // It has read the file, or need not.

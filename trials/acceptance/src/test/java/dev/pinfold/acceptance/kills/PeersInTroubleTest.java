@@ -6,6 +6,7 @@ import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.IpfsHost;
 import dev.pinfold.acceptance.fixtures.Pinset;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
+import dev.pinfold.systems.Scale;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,13 +26,19 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// `-Dtrouble.minutes=30 -Dtrouble.rate=200` makes it longer.
 @Tag("kills")
+@Tag("soak")
 class PeersInTroubleTest {
 
   private static final int PEERS = 5;
-  private static final int CIDS = 240;
+
+  /// Restarts overlap with the next faults, so one peer is spared: a pin request needs a live peer.
+  private static final int FAULTY_PEERS = PEERS - 1;
+
+  private static final int CIDS = Scale.of(80, 240);
+  private static final int KINDS_OF_FAULT = 6;
   private static final Duration LENGTH =
-      Duration.ofMinutes(Integer.getInteger("trouble.minutes", 1));
-  private static final int PER_SECOND = Integer.getInteger("trouble.rate", 50);
+      Duration.ofMinutes(Integer.getInteger("trouble.minutes", Scale.of(0, 1)));
+  private static final int PER_SECOND = Integer.getInteger("trouble.rate", Scale.of(20, 50));
   private static final long SEED = Long.getLong("trouble.seed", 1);
 
   /// The longest time that something is away: longer than it takes until others take over.
@@ -119,12 +126,14 @@ class PeersInTroubleTest {
   private void makeTrouble(ServerProcess server, Customers customers) throws Exception {
     Random random = new Random(SEED);
     long end = System.nanoTime() + LENGTH.toNanos();
-    while (System.nanoTime() < end) {
+    // Each kind of fault happens once, and then random ones follow until the time is up.
+    for (int round = 0; round < KINDS_OF_FAULT || System.nanoTime() < end; round++) {
       customers.check();
-      IpfsHost host = hosts.get(random.nextInt(PEERS));
-      IpfsHost other = hosts.get(random.nextInt(PEERS));
-      int away = random.nextInt(AWAY_MILLIS);
-      switch (random.nextInt(6)) {
+      IpfsHost host = hosts.get(random.nextInt(FAULTY_PEERS));
+      IpfsHost other =
+          hosts.get((hosts.indexOf(host) + random.nextInt(1, FAULTY_PEERS)) % FAULTY_PEERS);
+      int away = round == 0 ? AWAY_MILLIS : random.nextInt(AWAY_MILLIS);
+      switch (round < KINDS_OF_FAULT ? round : random.nextInt(KINDS_OF_FAULT)) {
         case 0 -> {
           note("agent killed");
           host.agent().kill();
@@ -154,10 +163,8 @@ class PeersInTroubleTest {
           Thread.sleep(away);
           host.daemon().restart();
           host.agent().restart();
-          if (other != host) {
-            other.daemon().restart();
-            other.agent().restart();
-          }
+          other.daemon().restart();
+          other.agent().restart();
         }
         case 4 -> {
           note("peer removed");

@@ -6,6 +6,7 @@ import dev.pinfold.acceptance.fixtures.Machines;
 import dev.pinfold.acceptance.fixtures.MemberClients;
 import dev.pinfold.acceptance.fixtures.Programs;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
+import dev.pinfold.systems.Scale;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -21,9 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dmembers.rounds=300` for more rounds, `-Dmembers.data=DIR` to begin with a copy of a single
 /// server's data.
 @Tag("members")
+@Tag("soak")
 class LeaderLossTest {
 
-  private static final int ROUNDS = Integer.getInteger("members.rounds", 12);
+  private static final int ROUNDS = Integer.getInteger("members.rounds", Scale.of(3, 12));
 
   private enum Loss {
     KILLED,

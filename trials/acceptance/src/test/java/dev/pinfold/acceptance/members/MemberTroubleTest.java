@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What else befalls the machine of a leader.
 @Tag("members")
+@Tag("soak")
 class MemberTroubleTest {
 
   @TempDir Path directory;

@@ -11,6 +11,7 @@ import dev.pinfold.acceptance.fixtures.NodeScript;
 import dev.pinfold.acceptance.fixtures.NpmProject;
 import dev.pinfold.acceptance.fixtures.RawHttp;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
+import dev.pinfold.systems.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +27,8 @@ class ThroughFollowerTest {
 
   @TempDir Path directory;
 
-  /// Each has an address of its own on this machine.
   private final String members =
-      "a=127.9.%1$d.1:19098,b=127.9.%1$d.2:19098".formatted(ProcessHandle.current().pid() % 256);
+      "a=127.0.0.1:%s,b=127.0.0.1:%s".formatted(Ports.free(), Ports.free());
 
   private ServerProcess start(String name, String... more) throws Exception {
     List<String> options =

@@ -1,5 +1,6 @@
 package dev.pinfold.acceptance.owners;
 
+import static dev.pinfold.acceptance.fixtures.AgentProcess.FAST_REPAIR;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -92,8 +93,8 @@ class PinningBusinessTest {
                 "--set=denylist.files=" + denylist,
                 "--set=" + WebhookReceiver.ALLOWED)) {
       server = started;
-      one.join(server, "--scrub", "0");
-      two.join(server, "--scrub", "1");
+      one.join(server, FAST_REPAIR, "--scrub", "0");
+      two.join(server, FAST_REPAIR, "--scrub", "1");
       Pinset pinset = Pinset.of(server);
       pinfold("owner", "create", "alice", "--bytes-max", "2MB").expect(0);
       receiver.subscribe(server.admin(), "alice");

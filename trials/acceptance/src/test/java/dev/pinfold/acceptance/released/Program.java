@@ -2,9 +2,12 @@ package dev.pinfold.acceptance.released;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -13,7 +16,27 @@ import java.util.stream.Stream;
 /// The `pinfold` command of the class path, which may be that of a release, as a process.
 public final class Program {
 
+  private static final Path NATIVE_LIBRARIES = extractRocksDb();
+
   private Program() {}
+
+  /// Otherwise each process extracts its own copy of the library, and a killed one leaves it
+  /// behind.
+  private static Path extractRocksDb() {
+    // On other platforms, RocksDB ignores this file and extracts its own.
+    String name = "librocksdbjni-linux64.so";
+    try (InputStream library = ClassLoader.getSystemResourceAsStream(name)) {
+      Path directory = Files.createDirectories(Path.of("target", "native").toAbsolutePath());
+      if (library != null) {
+        // The processes of other tests may be using the previous file.
+        Path copy = Files.write(Files.createTempFile(directory, name, ""), library.readAllBytes());
+        Files.move(copy, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+      }
+      return directory;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
   /// The command with its arguments, not yet started.
   static ProcessBuilder of(List<String> arguments) {
@@ -61,6 +84,7 @@ public final class Program {
         ? List.of("-cp", classPath())
         : List.of(
             "-XX:SharedArchiveFile=" + archive,
+            "-Djava.library.path=" + NATIVE_LIBRARIES,
             "-Xlog:disable",
             "-Xlog:all=warning,aot*=off,cds*=off:stderr",
             "-cp",

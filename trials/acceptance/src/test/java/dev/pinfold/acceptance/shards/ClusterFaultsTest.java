@@ -10,6 +10,7 @@ import dev.pinfold.acceptance.fixtures.Machines;
 import dev.pinfold.acceptance.fixtures.MemberClients;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
+import dev.pinfold.systems.Scale;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,10 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// Kills, pauses and partitions the nodes of one cluster while it stores pins and documents, splits
 /// shards, writes a backup and runs two feeds. `-Dcluster.rounds=100` runs more rounds.
 @Tag("shards")
+@Tag("soak")
 class ClusterFaultsTest {
 
-  private static final int ROUNDS = Integer.getInteger("cluster.rounds", 9);
+  private static final int ROUNDS = Integer.getInteger("cluster.rounds", Scale.of(3, 9));
   private static final int SPLITS = 3;
+  private static final int ROUNDS_FOR_A_SPLIT = 9;
 
   @TempDir Path directory;
 
@@ -61,7 +64,10 @@ class ClusterFaultsTest {
     Bank bank = keep(new Bank(driver));
     Random random = new Random(1);
     Bank.Moment middle = null;
-    for (int round = 0; round < ROUNDS; round++) {
+    // Each fault may roll its split back, so a short run continues until one split has finished.
+    for (int round = 0;
+        round < ROUNDS || (round < ROUNDS_FOR_A_SPLIT && shards(machines) == 1);
+        round++) {
       int shards = shards(machines);
       if (shards <= SPLITS && shards <= 1 + SPLITS * round / ROUNDS) {
         // The fault may roll the split back, or the shard may be busy; a later round asks again.

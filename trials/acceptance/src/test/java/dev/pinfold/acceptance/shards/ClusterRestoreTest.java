@@ -22,17 +22,20 @@ import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.base.Disk;
 import dev.pinfold.documents.Database;
 import dev.pinfold.shards.Cluster;
+import dev.pinfold.systems.Ports;
+import dev.pinfold.systems.Scale;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bson.Document;
@@ -44,11 +47,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// The continuous backup of sharded documents, while clients transfer money, shards split and
 /// merge, and the archive's writer is killed.
 @Tag("shards")
+@Tag("soak")
 class ClusterRestoreTest {
 
   @TempDir Path directory;
 
-  private final int firstPort = 21_000 + 1_000 * ThreadLocalRandom.current().nextInt(8);
+  private final Map<Integer, Integer> firstPorts = new HashMap<>();
   private final List<AutoCloseable> open = new ArrayList<>();
 
   @AfterEach
@@ -59,7 +63,7 @@ class ClusterRestoreTest {
   }
 
   private String address(int node, int offset) {
-    return "127.0.0.1:" + (firstPort + 100 * node + offset);
+    return "127.0.0.1:" + (firstPorts.computeIfAbsent(node, _ -> Ports.range(100)) + offset);
   }
 
   private String list(int... nodes) {
@@ -209,9 +213,10 @@ class ClusterRestoreTest {
     }
     // Between those moments, the clients' record gives only an order.
     Bank.Moment first = moments.getFirst();
-    Duration interval = Duration.between(first.time(), last.time()).dividedBy(20);
+    int steps = Scale.of(10, 20);
+    Duration interval = Duration.between(first.time(), last.time()).dividedBy(steps);
     List<Integer> transfers = new ArrayList<>();
-    for (int i = 1; i < 20; i++) {
+    for (int i = 1; i < steps; i++) {
       transfers.add(
           assertRestores(
               new Bank.Moment(

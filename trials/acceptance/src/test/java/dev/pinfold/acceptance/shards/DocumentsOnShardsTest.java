@@ -13,15 +13,20 @@ import com.mongodb.client.model.IndexOptions;
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
+import dev.pinfold.systems.Ports;
+import dev.pinfold.systems.Scale;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -37,12 +42,16 @@ import org.junit.jupiter.api.io.TempDir;
 /// Documents outgrow one server: they are loaded into shards, used by a driver through all nodes,
 /// spread over a further one, saved, and restored to another cluster.
 @Tag("shards")
+@Tag("soak")
 class DocumentsOnShardsTest {
   private static final int ORDERS = 2_000;
 
+  /// The time between payments, which leaves processor time for the nodes.
+  private static final Duration PAUSE = Duration.ofMillis(Scale.of(300, 0));
+
   @TempDir Path directory;
 
-  private final int firstPort = 21_000 + 1_000 * ThreadLocalRandom.current().nextInt(8);
+  private final Map<Integer, Integer> firstPorts = new HashMap<>();
   private final List<AutoCloseable> open = new ArrayList<>();
 
   @AfterEach
@@ -52,12 +61,16 @@ class DocumentsOnShardsTest {
     }
   }
 
+  private int port(int node) {
+    return firstPorts.computeIfAbsent(node, _ -> Ports.range(100));
+  }
+
   private String node(int node) {
-    return "n" + node + "=127.0.0.1:" + (firstPort + 100 * node);
+    return "n" + node + "=127.0.0.1:" + port(node);
   }
 
   private String mongo(int node) {
-    return "127.0.0.1:" + (firstPort + 100 * node + 99);
+    return "127.0.0.1:" + (port(node) + 99);
   }
 
   private String config(int node) {
@@ -175,6 +188,7 @@ class DocumentsOnShardsTest {
     servers.getFirst().kill();
     assertTrue(cluster(servers.get(1), "drain", "n0").contains("has no replicas"));
     ended.set(true);
+    assertTrue(paid.get() > 0);
     assertEquals(paid.get(), of(client, "payments").find().into(new ArrayList<>()).size());
     assertShop(client);
     Await.until(
@@ -332,6 +346,7 @@ class DocumentsOnShardsTest {
               }
               return of(client, "payments").insertOne(session, new Document());
             });
+        LockSupport.parkNanos(PAUSE.toNanos());
       }
     }
     return paid;
