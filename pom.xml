@@ -40,11 +40,11 @@
     <module>engine/replication</module>
     <module>engine/shards</module>
     <module>engine/mongo</module>
-    <module>engine/bom</module>
     <module>engine/verify</module>
     <module>storage/volumes</module>
     <module>storage/watch</module>
     <module>storage/backup</module>
+    <module>storage/bom</module>
     <module>pins/model</module>
     <module>pins/core</module>
     <module>pins/embedded</module>
