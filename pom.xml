@@ -83,8 +83,8 @@
     <pinfold.home>.</pinfold.home>
 
     <scylla-driver.version>4.18.0.2</scylla-driver.version>
-    <!-- The driver asks for an older one, which has known holes. -->
-    <netty.version>4.1.138.Final</netty.version>
+    <!-- Lettuce and the Neo4j driver need Netty 4.2. The CQL driver declares 4.1 and runs on both. -->
+    <netty.version>4.2.21.Final</netty.version>
     <flatten.version>1.7.3</flatten.version>
     <rocksdb.version>11.1.2</rocksdb.version>
     <ratis.version>3.3.0</ratis.version>
@@ -119,10 +119,9 @@
     <google-auth.version>1.60.0</google-auth.version>
     <snowflake.version>4.4.1</snowflake.version>
     <mongodb.version>5.15.0</mongodb.version>
-    <!-- These three: releases on the Netty that the driver of CQL takes. -->
-    <neo4j-driver.version>5.28.5</neo4j-driver.version>
-    <lettuce.version>6.8.1.RELEASE</lettuce.version>
-    <mongo-java-server.version>1.46.0</mongo-java-server.version>
+    <neo4j-driver.version>6.3.0</neo4j-driver.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <mongo-java-server.version>1.47.0</mongo-java-server.version>
     <xz.version>1.12</xz.version>
     <caffeine.version>3.2.4</caffeine.version>
     <archunit.version>1.5.0</archunit.version>

@@ -2,6 +2,7 @@ package dev.pinfold.feeds.caches;
 
 import dev.pinfold.feeds.Remote;
 import io.lettuce.core.ClientOptions;
+import io.lettuce.core.MaintNotificationsConfig;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisConnectionException;
@@ -76,6 +77,8 @@ final class RedisConnector implements AutoCloseable {
     ClientOptions.Builder options =
         ClientOptions.builder()
             .autoReconnect(false)
+            // RedisLink replaces failed connections itself.
+            .maintNotificationsConfig(MaintNotificationsConfig.disabled())
             .socketOptions(SocketOptions.builder().connectTimeout(CONNECTING).build());
     if (remote.authorities() != null) {
       options.sslOptions(SslOptions.builder().trustManager(remote.authorities().toFile()).build());
