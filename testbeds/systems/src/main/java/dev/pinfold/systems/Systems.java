@@ -2,8 +2,10 @@ package dev.pinfold.systems;
 
 import static dev.pinfold.systems.Installed.words;
 
+import dev.pinfold.base.Disk;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +19,19 @@ public final class Systems {
   public static final String SECRET = "a-secret:of/the@system";
 
   private static final String JAVA_HOME = System.getProperty("java.home");
+
+  /// Tests run without the optimizing compiler, and then so do their short-lived systems.
+  /// Benchmarks keep each system's defaults.
+  private static final List<String> JVM_OPTIONS =
+      ManagementFactory.getRuntimeMXBean().getInputArguments().contains("-XX:TieredStopAtLevel=1")
+          ? List.of(
+              "-XX:TieredStopAtLevel=1",
+              "-XX:ReservedCodeCacheSize=240m",
+              "-XX:-UseG1GC",
+              "-XX:+UseSerialGC",
+              "-XX:-AlwaysPreTouch",
+              "-Xverify:none")
+          : List.of();
 
   private Systems() {}
 
@@ -45,12 +60,23 @@ public final class Systems {
     Path home = system.home().resolve("opensearch");
     Installed.run(words("cp", "-rL", installed, home));
     Files.createDirectories(home.resolve("plugins"));
+    // The sink uses none of these modules, which are slow to load.
+    for (String module :
+        List.of(
+            "ingest-common",
+            "ingest-geoip",
+            "ingest-user-agent",
+            "lang-painless",
+            "transport-grpc")) {
+      Disk.deleteTree(home.resolve("modules").resolve(module));
+    }
     return system.run(
         "indices into cluster_state",
         unprivileged(
             system,
             "env",
             "OPENSEARCH_JAVA_HOME=" + JAVA_HOME,
+            "OPENSEARCH_JAVA_OPTS=" + String.join(" ", JVM_OPTIONS),
             "OPENSEARCH_TMPDIR=" + system.home(),
             home.resolve("bin/opensearch"),
             "-Ediscovery.type=single-node",
@@ -108,7 +134,8 @@ public final class Systems {
             system,
             "env",
             "ES_JAVA_HOME=" + JAVA_HOME,
-            "ES_JAVA_OPTS=-Xms1g -Xmx1g -XX:-AlwaysPreTouch -XX:TieredStopAtLevel=1",
+            "ES_JAVA_OPTS=-Xms1g -Xmx1g " + String.join(" ", JVM_OPTIONS),
+            "CLI_JAVA_OPTS=-XX:TieredStopAtLevel=1",
             "ES_TMPDIR=" + temporary,
             home.resolve("bin/elasticsearch"),
             "-Ediscovery.type=single-node",
@@ -300,6 +327,7 @@ public final class Systems {
         words(
             JAVA_HOME + "/bin/java",
             "-Xmx1500m",
+            JVM_OPTIONS,
             "-XX:+UseSerialGC",
             "-cp",
             libraries + "/*",

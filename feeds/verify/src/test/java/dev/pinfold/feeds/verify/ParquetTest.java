@@ -85,10 +85,10 @@ final class ParquetTest extends SinkContract {
   @Test
   @Tag("feeds")
   @SuppressWarnings("JUnitMethodInvoked") // Runs the inherited test with another setup.
-  void isRightAfterAHundredThousandChangesInAllTrouble() throws Exception {
+  void follow_systemKilledEmptiedFrozenAndFull_matchesTheStore() throws Exception {
     system.close();
     system = SystemProcess.disk(true);
-    super.isRightAfterAHundredThousandChangesInAllTrouble();
+    super.follow_systemKilledEmptiedFrozenAndFull_matchesTheStore();
   }
 
   @Test

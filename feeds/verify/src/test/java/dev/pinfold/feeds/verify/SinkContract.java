@@ -22,6 +22,7 @@ import dev.pinfold.feeds.carrier.Feed;
 import dev.pinfold.feeds.carrier.FeedStatus;
 import dev.pinfold.feeds.sources.CollectionRows;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.systems.Scale;
 import dev.pinfold.systems.SystemProcess;
 import java.io.IOException;
 import java.sql.Connection;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /// What every sink does with its real system. What it has is read by the system's own means.
+@Tag("soak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class SinkContract extends WithPins {
   SystemProcess system;
@@ -357,8 +359,10 @@ abstract class SinkContract extends WithPins {
 
   @Test
   @Tag("feeds")
-  void isRightAfterAHundredThousandChangesInAllTrouble() throws Exception {
-    Runnable changes = () -> pins.change(12_500, 15_000);
+  void follow_systemKilledEmptiedFrozenAndFull_matchesTheStore() throws Exception {
+    int total = Scale.of(10_000, 100_000);
+    int cids = total * 15 / 100;
+    Runnable changes = () -> pins.change(total / 8, cids);
     changes.run();
     Flaky flaky = new Flaky(sink(Row.Kind.PINS));
     Feed feed = feed(pins.source, flaky, Clock.systemUTC());
@@ -376,7 +380,7 @@ abstract class SinkContract extends WithPins {
     await(feed, status -> status.checked() > emptied);
     for (int stutter = 0; stutter < 10; stutter++) {
       system.freeze(stutter % 2 == 0);
-      pins.change(1_250, 15_000);
+      pins.change(total / 80, cids);
       Thread.sleep(stutter == 0 ? 6_000 : 100);
     }
     long failures = feed.status().failures();
@@ -385,7 +389,7 @@ abstract class SinkContract extends WithPins {
     await(
         feed,
         status -> {
-          pins.change(50, 15_000);
+          pins.change(50, cids);
           return !SystemProcess.IS_ROOT || status.failures() > failures;
         });
     system.fill(false);
