@@ -1,29 +1,19 @@
 package dev.pinfold.documents.query;
 
 import dev.pinfold.base.Operation;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import dev.pinfold.base.sort.SortRecord;
+import dev.pinfold.base.sort.SpilledRuns;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
-import java.nio.channels.SeekableByteChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Sorts rows by their sort positions. Rows beyond the memory budget are spilled as sorted runs to
-/// temporary files, which are merged on reading and disappear when the process ends.
+/// a temporary file, and merged on reading.
 ///
 /// Used by one thread. Must be closed.
 final class SortedRows implements AutoCloseable {
@@ -34,28 +24,20 @@ final class SortedRows implements AutoCloseable {
   /// What a row takes beside its bytes.
   private static final int ROW_BYTES = 200;
 
-  /// So many runs are merged into one before there are more: each takes a file and a buffer.
-  private static final int RUNS_MAX = 64;
-
-  private static final int BUFFER_BYTES = 64 << 10;
-
   /// If even this much memory is not available, the sort fails instead of writing tiny runs.
   private static final int RUN_BYTES_MIN = 1 << 20;
 
   private final long bytesMax;
   private final int keep;
   private final TreeMap<byte[], Row> inMemory = new TreeMap<>(Arrays::compareUnsigned);
-  private final List<Run> runs = new ArrayList<>();
-  private final PriorityQueue<Run> merged =
-      new PriorityQueue<>((a, b) -> Arrays.compareUnsigned(a.place(), b.place()));
+
   private final Operation operation = Operation.current();
   private long bytes;
 
-  /// The bytes reserved for the rows in memory.
+  /// The bytes reserved for the rows in memory, or for the merge.
   private long reserved;
 
-  /// The bytes reserved for the buffers and current rows of the runs.
-  private long reservedForRuns;
+  private @Nullable SpilledRuns runs;
 
   private boolean reading;
 
@@ -103,44 +85,29 @@ final class SortedRows implements AutoCloseable {
 
   /// Whether rows have gone to disk.
   boolean isOnDisk() {
-    return !runs.isEmpty() || !merged.isEmpty();
+    return runs != null;
   }
 
   private void spill() {
-    Run run = new Run();
-    runs.add(run);
-    inMemory.forEach(run::write);
-    run.rewind();
+    if (runs == null) {
+      runs = new SpilledRuns(_ -> {}, SortedRows::failed);
+    }
+    runs.append(
+        inMemory.entrySet().stream()
+            .map(entry -> SortRecord.of(entry.getKey(), encode(entry.getValue())))
+            .iterator());
     inMemory.clear();
     bytes = 0;
-    operation.release(reserved);
-    reserved = 0;
-    reserve(run);
-    if (runs.size() == RUNS_MAX) {
-      mergeAll();
-    }
+    account(-reserved);
   }
 
-  /// Reserves what a run needs while it is merged.
-  private void reserve(Run run) {
-    long needed = 2L * BUFFER_BYTES + run.largest;
-    operation.reserve(needed);
-    reservedForRuns += needed;
-  }
-
-  private void mergeAll() {
-    Run all = new Run();
-    try {
-      open();
-      for (int i = 0; (keep == 0 || i < keep) && nextOfRuns(); i++) {
-        all.write(place, row());
-      }
-      closeRuns();
-    } finally {
-      runs.add(all);
+  private void account(long change) {
+    if (change > 0) {
+      operation.reserve(change);
+    } else {
+      operation.release(-change);
     }
-    all.rewind();
-    reserve(all);
+    reserved += change;
   }
 
   /// Moves to the next row; the first call moves to the first, and no row may be added from then
@@ -148,13 +115,13 @@ final class SortedRows implements AutoCloseable {
   boolean next() {
     if (!reading) {
       reading = true;
-      if (!runs.isEmpty()) {
+      if (runs != null) {
         spill();
-        open();
+        runs.startMerge(RUN_BYTES_MIN, this::account);
       }
     }
-    if (isOnDisk()) {
-      return nextOfRuns();
+    if (runs != null) {
+      return nextOf(runs);
     }
     Map.Entry<byte[], Row> first = inMemory.pollFirstEntry();
     if (first == null) {
@@ -165,24 +132,13 @@ final class SortedRows implements AutoCloseable {
     return true;
   }
 
-  private void open() {
-    for (Run run : runs) {
-      if (run.next()) {
-        merged.add(run);
-      }
-    }
-  }
-
-  private boolean nextOfRuns() {
-    Run first = merged.poll();
+  private boolean nextOf(SpilledRuns spilled) {
+    SortRecord first = spilled.next();
     if (first == null) {
       return false;
     }
-    place = first.place();
-    row = first.row();
-    if (first.next()) {
-      merged.add(first);
-    }
+    place = first.key();
+    row = decode(first.value());
     return true;
   }
 
@@ -198,124 +154,38 @@ final class SortedRows implements AutoCloseable {
     return current;
   }
 
-  private void closeRuns() {
-    runs.forEach(Run::close);
-    runs.clear();
-    merged.clear();
-    operation.release(reservedForRuns);
-    reservedForRuns = 0;
-  }
-
   @Override
   public void close() {
     inMemory.clear();
-    closeRuns();
-    operation.release(reserved);
-    reserved = 0;
+    account(-reserved);
+    if (runs != null) {
+      runs.close();
+    }
   }
 
-  /// A sorted run in a file.
-  private static final class Run {
-    private final SeekableByteChannel file;
-    private final DataOutputStream out;
-    private @Nullable DataInputStream in;
-    private long largest;
-    private byte[] place = {};
-    private @Nullable Row row;
+  private static byte[] encode(Row row) {
+    byte[] id = row.id().getBytes(StandardCharsets.UTF_8);
+    return ByteBuffer.allocate(
+            2 * Integer.BYTES + row.key().length + id.length + row.packed().length)
+        .putInt(row.key().length)
+        .put(row.key())
+        .putInt(id.length)
+        .put(id)
+        .put(row.packed())
+        .array();
+  }
 
-    Run() {
-      try {
-        // Only this user may read it; its name is gone as soon as it is open.
-        Path path = Files.createTempFile("pinfold-sort", "");
-        file =
-            Files.newByteChannel(
-                path,
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.DELETE_ON_CLOSE);
-      } catch (IOException e) {
-        throw failed(e);
-      }
-      OutputStream raw = Channels.newOutputStream(file);
-      out = new DataOutputStream(new BufferedOutputStream(raw, BUFFER_BYTES));
-    }
+  private static Row decode(byte[] encoded) {
+    ByteBuffer in = ByteBuffer.wrap(encoded);
+    byte[] key = new byte[in.getInt()];
+    byte[] id = new byte[in.get(key).getInt()];
+    byte[] packed = new byte[in.get(id).remaining()];
+    in.get(packed);
+    return new Row(key, new String(id, StandardCharsets.UTF_8), packed);
+  }
 
-    private static UncheckedIOException failed(IOException e) {
-      return new UncheckedIOException(
-          "cannot write temporary sort files in " + System.getProperty("java.io.tmpdir"), e);
-    }
-
-    void write(byte[] at, Row written) {
-      largest = Math.max(largest, size(at, written));
-      Operation.progress(size(at, written));
-      try {
-        write(at);
-        write(written.key());
-        write(written.packed());
-        out.writeUTF(written.id());
-      } catch (IOException e) {
-        throw failed(e);
-      }
-    }
-
-    private void write(byte[] part) throws IOException {
-      out.writeInt(part.length);
-      out.write(part);
-    }
-
-    void rewind() {
-      try {
-        out.flush();
-        file.position(0);
-      } catch (IOException e) {
-        throw failed(e);
-      }
-      InputStream raw = Channels.newInputStream(file);
-      in = new DataInputStream(new BufferedInputStream(raw, BUFFER_BYTES));
-    }
-
-    boolean next() {
-      DataInputStream from = in;
-      if (from == null) {
-        throw new IllegalStateException("the run is still being written");
-      }
-      try {
-        from.mark(1);
-        if (from.read() < 0) {
-          return false;
-        }
-        from.reset();
-        place = read(from);
-        row = new Row(read(from), "", read(from));
-        row = new Row(row.key(), from.readUTF(), row.packed());
-        return true;
-      } catch (IOException e) {
-        throw failed(e);
-      }
-    }
-
-    private static byte[] read(DataInputStream from) throws IOException {
-      return from.readNBytes(from.readInt());
-    }
-
-    byte[] place() {
-      return place;
-    }
-
-    Row row() {
-      Row current = row;
-      if (current == null) {
-        throw new IllegalStateException("next() has not been called");
-      }
-      return current;
-    }
-
-    void close() {
-      try {
-        file.close();
-      } catch (IOException e) {
-        throw failed(e);
-      }
-    }
+  private static UncheckedIOException failed(IOException e) {
+    return new UncheckedIOException(
+        "cannot write temporary sort files in " + System.getProperty("java.io.tmpdir"), e);
   }
 }

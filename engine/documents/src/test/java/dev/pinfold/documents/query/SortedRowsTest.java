@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SortedRowsTest {
 
-  /// In memory; on disk; with more runs than may be open.
+  /// In memory; on disk; with hundreds of runs.
   @ParameterizedTest
   @CsvSource({"1000000, false", "20000, true", "900, true"})
   void rowsComeInOrder(int bytesMax, boolean onDisk) {

@@ -1,6 +1,7 @@
 package dev.pinfold.mongo.values;
 
 import dev.pinfold.base.Operation;
+import dev.pinfold.base.sort.SortRecord;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
@@ -8,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.PriorityQueue;
 import org.bson.BsonBinaryReader;
 import org.bson.BsonBinaryWriter;
 import org.bson.BsonDocument;
@@ -30,7 +30,7 @@ public final class ExternalSort implements AutoCloseable {
   private static final int RUN_BYTES_MIN = 128 << 10;
 
   private static final int ENTRY_BYTES = 72;
-  private static final int BLOCK_BYTES = 32 << 10;
+
   private static final int ESCAPE = 0xFF;
   private static final BsonDocumentCodec CODEC = new BsonDocumentCodec();
   private static final EncoderContext ENCODING = EncoderContext.builder().build();
@@ -38,7 +38,8 @@ public final class ExternalSort implements AutoCloseable {
 
   /// @param prefix the first bytes of the key, which decide most comparisons without a cache miss
   @SuppressWarnings("ArrayRecordComponent") // Entries are never tested for equality.
-  private record Entry(long prefix, byte[] key, byte[] value) implements Comparable<Entry> {
+  private record Entry(long prefix, byte[] key, byte[] value)
+      implements SortRecord, Comparable<Entry> {
     @Override
     public int compareTo(Entry other) {
       return prefix == other.prefix
@@ -53,13 +54,7 @@ public final class ExternalSort implements AutoCloseable {
 
   private final MemoryBudget memory;
   private final long wanted;
-  private final List<Run> runs = new ArrayList<>();
-  private final PriorityQueue<Run> merged =
-      new PriorityQueue<>(
-          (a, b) -> {
-            int order = Arrays.compareUnsigned(a.key, b.key);
-            return order != 0 ? order : Long.compare(a.end, b.end);
-          });
+
   private final Deque<Entry> sorted = new ArrayDeque<>();
   private List<Entry> buffer = new ArrayList<>();
   private SpillFiles.@Nullable File file;
@@ -141,41 +136,20 @@ public final class ExternalSort implements AutoCloseable {
   }
 
   private void spill() {
-    SpillFiles.File out = file == null ? memory.files().create() : file;
-    file = out;
-    long start = out.size();
-    ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-    List<Entry> all = takeSorted();
-    for (Entry entry : all.subList(0, (int) Math.min(wanted, all.size()))) {
-      Operation.progress(entry.bytes());
-      write(entry.key(), block, out);
-      write(entry.value(), block, out);
+    if (file == null) {
+      file = memory.files().create();
     }
-    out.append(block.flip());
-    runs.add(new Run(out, start, out.size()));
+    file.runs().append(takeSorted().stream().limit(wanted).iterator());
     release(reserved);
   }
 
-  private static void write(byte[] bytes, ByteBuffer block, SpillFiles.File out) {
-    if (block.remaining() < Integer.BYTES) {
-      out.append(block.flip());
-      block.clear();
+  private void account(long change) {
+    if (change > 0) {
+      memory.reserve(change);
+      reserved += change;
+    } else {
+      release(-change);
     }
-    block.putInt(bytes.length);
-    for (int at = 0; at < bytes.length; ) {
-      if (!block.hasRemaining()) {
-        out.append(block.flip());
-        block.clear();
-      }
-      int count = Math.min(block.remaining(), bytes.length - at);
-      block.put(bytes, at, count);
-      at += count;
-    }
-  }
-
-  private void reserve(long bytes) {
-    memory.reserve(bytes);
-    reserved += bytes;
   }
 
   private void release(long bytes) {
@@ -191,7 +165,7 @@ public final class ExternalSort implements AutoCloseable {
         sorted.addAll(takeSorted());
       } else {
         spill();
-        runs.forEach(Run::advance);
+        file.runs().startMerge(memory.bufferBytes(), this::account);
       }
     }
     Entry entry = sorted.poll();
@@ -199,77 +173,22 @@ public final class ExternalSort implements AutoCloseable {
       release(entry.bytes());
       return memory.carry(decode(entry.value()));
     }
-    Run run = merged.poll();
-    if (run == null) {
+    SortRecord merged = file == null ? null : file.runs().next();
+    if (merged == null) {
       close();
       return null;
     }
-    BsonDocument document = memory.carry(decode(run.read()));
-    run.advance();
-    return document;
+    return memory.carry(decode(merged.value()));
   }
 
   @Override
   public void close() {
     buffer = new ArrayList<>();
     sorted.clear();
-    merged.clear();
-    runs.clear();
+
     release(reserved);
     if (file != null) {
       file.close();
-    }
-  }
-
-  /// A sorted part of the file. Only the key of its next entry is in memory.
-  private final class Run {
-    private final SpillFiles.File in;
-    private final long end;
-    private long position;
-    private ByteBuffer block = ByteBuffer.allocate(0);
-    private byte[] key = {};
-
-    Run(SpillFiles.File in, long start, long end) {
-      this.in = in;
-      this.position = start;
-      this.end = end;
-    }
-
-    /// Reads the next key, if there is one, and queues the run for the merge.
-    void advance() {
-      if (block.hasRemaining() || position < end) {
-        release(key.length);
-        key = read();
-        reserve(key.length);
-        merged.add(this);
-      }
-    }
-
-    byte[] read() {
-      return read(ByteBuffer.wrap(read(Integer.BYTES)).getInt());
-    }
-
-    private byte[] read(int length) {
-      byte[] bytes = new byte[length];
-      for (int at = 0; at < length; ) {
-        if (!block.hasRemaining()) {
-          fill();
-        }
-        int count = Math.min(block.remaining(), length - at);
-        block.get(bytes, at, count);
-        at += count;
-      }
-      return bytes;
-    }
-
-    private void fill() {
-      if (block.capacity() == 0) {
-        int size = Math.clamp(memory.bufferBytes() / runs.size(), 512, BLOCK_BYTES);
-        reserve(size);
-        block = ByteBuffer.allocate(size);
-      }
-      in.read(block.clear().limit((int) Math.min(block.capacity(), end - position)), position);
-      position += block.flip().remaining();
     }
   }
 }

@@ -1,13 +1,9 @@
 package dev.pinfold.mongo.values;
 
 import dev.pinfold.base.MemoryPool;
-import java.io.EOFException;
+import dev.pinfold.base.sort.SpilledRuns;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -61,19 +57,9 @@ public final class SpillFiles implements AutoCloseable {
     Code.QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED.unless(
         allowed,
         "a sort or a group exceeded its memory limit and may not use the disk: pass allowDiskUse: true");
-    try {
-      File file =
-          new File(
-              FileChannel.open(
-                  Files.createTempFile(directory(), "pinfold-spill", ""),
-                  StandardOpenOption.READ,
-                  StandardOpenOption.WRITE,
-                  StandardOpenOption.DELETE_ON_CLOSE));
-      open.add(file);
-      return file;
-    } catch (IOException e) {
-      throw failed(e);
-    }
+    File file = new File();
+    open.add(file);
+    return file;
   }
 
   private static CommandException failed(IOException e) {
@@ -88,58 +74,27 @@ public final class SpillFiles implements AutoCloseable {
     }
   }
 
-  /// A file that is appended to, and read at any position.
+  /// A file of sorted runs and its reserved disk space.
   final class File {
-    private final FileChannel channel;
-    private long size;
+    private final SpilledRuns runs = new SpilledRuns(this::reserve, SpillFiles::failed);
     private long reserved;
 
-    private File(FileChannel channel) {
-      this.channel = channel;
+    SpilledRuns runs() {
+      return runs;
     }
 
-    long size() {
-      return size;
-    }
-
-    void append(ByteBuffer bytes) {
-      for (; reserved < size + bytes.remaining(); reserved += STEP) {
+    private void reserve(long size) {
+      for (; reserved < size; reserved += STEP) {
         Code.OUT_OF_DISK_SPACE.unless(
             disk.get().tryReserve(user, STEP),
             "sorts and groups exceeded the limit for temporary files: process less data at once, close idle cursors, or give the server a larger java.io.tmpdir");
-      }
-      try {
-        while (bytes.hasRemaining()) {
-          size += channel.write(bytes, size);
-        }
-      } catch (IOException e) {
-        throw failed(e);
-      }
-    }
-
-    /// Fills a buffer with the bytes from a position on.
-    void read(ByteBuffer into, long position) {
-      try {
-        for (long at = position; into.hasRemaining(); ) {
-          int count = channel.read(into, at);
-          if (count < 0) {
-            throw new EOFException("the file is truncated");
-          }
-          at += count;
-        }
-      } catch (IOException e) {
-        throw failed(e);
       }
     }
 
     void close() {
       if (open.remove(this)) {
         disk.get().release(user, reserved);
-        try {
-          channel.close();
-        } catch (IOException e) {
-          throw failed(e);
-        }
+        runs.close();
       }
     }
   }
