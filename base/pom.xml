@@ -11,7 +11,16 @@
 
   <artifactId>pinfold-base</artifactId>
   <name>Pinfold base</name>
-  <description>Structured errors, hashing, TLS files and other utilities for all modules. Depends on the JDK only.</description>
+  <description>Structured errors, hashing, TLS files and other utilities for all modules.</description>
+
+  <dependencies>
+    <!-- Issues certificates, and reads private keys in the formats before PKCS #8. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>${bouncycastle.version}</version>
+    </dependency>
+  </dependencies>
 
   <build>
     <resources>

@@ -137,8 +137,13 @@ public final class PemContext {
     String form = block.group(1) == null ? "" : block.group(1);
     byte[] pkcs8 =
         switch (form) {
-          case "RSA " -> Der.wrapRsaKey(der);
-          case "EC " -> Der.wrapEcKey(der);
+          case "RSA ", "EC " -> {
+            try {
+              yield LegacyKeys.toPkcs8(form + "PRIVATE KEY", der);
+            } catch (IOException e) {
+              throw unusable(file, "the key is invalid: " + e.getMessage(), e);
+            }
+          }
           case "ENCRYPTED " ->
               throw unusable(file, "the key is encrypted; provide an unencrypted key", null);
           default -> der;

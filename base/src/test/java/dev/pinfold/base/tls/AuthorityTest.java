@@ -4,15 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ProblemException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -20,6 +22,8 @@ import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Certificates are judged by Java's own TLS, over real connections.
 class AuthorityTest {
@@ -124,13 +128,39 @@ class AuthorityTest {
     assertEquals(null, TlsFailure.of(new IOException("connection reset")));
   }
 
+  /// Released versions identify a CA by this hash, and clients match it when they build a chain.
   @Test
-  void lengthsHaveTheirShortestForm() {
-    Map.of(127, "047f", 128, "048180", 255, "0481ff", 256, "04820100")
-        .forEach(
-            (length, head) ->
-                assertEquals(
-                    head + "00".repeat(length),
-                    HexFormat.of().formatHex(Der.element(Der.OCTETS, new byte[length]))));
+  void vouch_existingCa_keepsItsKeyIdentifier() throws Exception {
+    Authority authority = Authority.make(now);
+    byte[] caKey = certificate(authority.pair()).getPublicKey().getEncoded();
+    byte[] extension =
+        certificate(authority.vouch(List.of("host"), now)).getExtensionValue("2.5.29.35");
+    assertEquals(
+        "041830168014" + HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(caKey)),
+        HexFormat.of().formatHex(extension));
+  }
+
+  private X509Certificate certificate(Authority.Pair pair) throws IOException {
+    return (X509Certificate)
+        PemContext.certificates(write("read.pem", pair.certificate())).getFirst();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RSA, ''",
+    "RSA, MAA=",
+    "RSA, AgEB",
+    "RSA, MIIB",
+    "EC, ''",
+    "EC, MAA=",
+    "EC, AgEB",
+    "EC, MIIB"
+  })
+  void privateKey_malformedLegacyKey_isRejected(String type, String base64) throws IOException {
+    Path file =
+        write("bad.key", "-----BEGIN %s PRIVATE KEY-----\n%s\n-----END".formatted(type, base64));
+    assertEquals(
+        "unusable_tls_files",
+        assertThrows(ProblemException.class, () -> PemContext.privateKey(file)).problem().code());
   }
 }
