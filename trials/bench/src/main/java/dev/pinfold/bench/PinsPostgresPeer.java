@@ -5,7 +5,6 @@ import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Types;
@@ -124,18 +123,6 @@ public final class PinsPostgresPeer implements AutoCloseable {
     StringJoiner json = new StringJoiner(",", "{", "}");
     metadata.forEach((key, value) -> json.add("\"" + key + "\":\"" + value + "\""));
     return json.toString();
-  }
-
-  /// Bytes on disk of both tables with their indexes.
-  public long bytes() throws SQLException {
-    try (Connection connection = connect();
-        Statement statement = connection.createStatement();
-        ResultSet result =
-            statement.executeQuery(
-                "select pg_total_relation_size('pins') + pg_total_relation_size('requests')")) {
-      result.next();
-      return result.getLong(1);
-    }
   }
 
   @Override
