@@ -1,10 +1,10 @@
 package dev.pinfold.cli.backup;
 
 import dev.pinfold.backup.Moment;
+import dev.pinfold.base.DurationText;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.model.Rfc3339;
-import dev.pinfold.node.config.value.DurationText;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

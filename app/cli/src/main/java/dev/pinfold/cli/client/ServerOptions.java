@@ -1,6 +1,7 @@
 package dev.pinfold.cli.client;
 
 import dev.pinfold.base.ClosestName;
+import dev.pinfold.base.DurationText;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -13,7 +14,6 @@ import dev.pinfold.cli.command.TokenFile;
 import dev.pinfold.node.config.AdminConfig;
 import dev.pinfold.node.config.ClientProfile;
 import dev.pinfold.node.config.Endpoint;
-import dev.pinfold.node.config.value.DurationText;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

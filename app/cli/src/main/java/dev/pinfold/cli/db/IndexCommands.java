@@ -1,6 +1,7 @@
 package dev.pinfold.cli.db;
 
 import dev.pinfold.base.ClosestName;
+import dev.pinfold.base.DurationText;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -14,7 +15,6 @@ import dev.pinfold.documents.IndexOptions;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.query.IndexRule;
 import dev.pinfold.documents.value.Path;
-import dev.pinfold.node.config.value.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.pinfold.cli.servicejson;
 
+import dev.pinfold.base.DurationText;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Failures;
 import dev.pinfold.cli.command.Json;
-import dev.pinfold.node.config.value.DurationText;
 import dev.pinfold.node.config.value.ListenAddress;
 import java.io.IOException;
 import java.nio.file.Files;

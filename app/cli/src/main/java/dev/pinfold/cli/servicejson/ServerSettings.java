@@ -1,7 +1,7 @@
 package dev.pinfold.cli.servicejson;
 
+import dev.pinfold.base.DurationText;
 import dev.pinfold.cli.command.Json;
-import dev.pinfold.node.config.value.DurationText;
 import dev.pinfold.node.config.value.ListenAddress;
 import java.nio.file.Path;
 import java.time.Duration;

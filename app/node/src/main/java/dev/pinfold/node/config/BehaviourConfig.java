@@ -1,6 +1,6 @@
 package dev.pinfold.node.config;
 
-import dev.pinfold.node.config.value.DurationText;
+import dev.pinfold.base.DurationText;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.ServiceSettings;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.base.DurationText;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.schema.Replication;
@@ -11,7 +12,6 @@ import dev.pinfold.cql.session.Load;
 import dev.pinfold.cql.session.Patience;
 import dev.pinfold.cql.session.Slowness;
 import dev.pinfold.cql.session.TlsTrust;
-import dev.pinfold.node.config.value.DurationText;
 import dev.pinfold.node.config.value.LogLevel;
 import dev.pinfold.node.config.value.Secret;
 import dev.pinfold.node.config.value.SecretFiles;

@@ -1,12 +1,12 @@
 package dev.pinfold.node.relay;
 
+import dev.pinfold.base.DurationText;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.ForwardingPolicy;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.error.FailureException;
 import dev.pinfold.http.transport.Transport;
-import dev.pinfold.node.config.value.DurationText;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.replication.Leadership;
 import dev.pinfold.replication.Member;

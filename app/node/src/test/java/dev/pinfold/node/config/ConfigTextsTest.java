@@ -3,9 +3,9 @@ package dev.pinfold.node.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.pinfold.node.config.value.DurationText;
+import dev.pinfold.base.DurationText;
+import dev.pinfold.base.SizeText;
 import dev.pinfold.node.config.value.ListenAddress;
-import dev.pinfold.node.config.value.SizeText;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -3,7 +3,9 @@ package dev.pinfold.volumes.spec;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.pinfold.base.DurationText;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.SizeText;
 import dev.pinfold.volumes.tool.DatasetName;
 import dev.pinfold.volumes.tool.Host;
 import java.io.IOException;
@@ -17,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -45,10 +46,7 @@ public final class SpecFile {
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9_-]{0,62}");
   private static final Pattern USER = Pattern.compile("[a-z_][a-z0-9_-]{0,31}");
   private static final Pattern PROPERTY = Pattern.compile("[a-z][a-z0-9_]{0,63}");
-  private static final Pattern SIZE = Pattern.compile("(\\d{1,15})(B|([KMGTP])(iB)?)?");
-  private static final Pattern SPAN = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
-  private static final String UNITS = "KMGTP";
-  private static final int UNIT_BITS = 10;
+
   private static final String SIZES = "a size such as 200GiB";
   private static final String SPANS = "a duration such as 30s, 10m, 1h or 1d";
   private static final String GRID = "1x1h(keep=all) | 24x1h | 35x1d | 6x30d";
@@ -230,29 +228,23 @@ public final class SpecFile {
 
   /// Bytes of a text such as `200GiB`, or `200G` as ZFS has it.
   static long size(String text) {
-    Matcher matcher = SIZE.matcher(text);
-    if (!matcher.matches()) {
+    long bytes = SizeText.parse(text);
+    if (bytes < 0) {
       throw new IllegalArgumentException(text);
     }
-    int unit = matcher.group(3) == null ? 0 : 1 + UNITS.indexOf(matcher.group(3));
-    return Math.multiplyExact(Long.parseLong(matcher.group(1)), 1L << (unit * UNIT_BITS));
+    return bytes;
   }
 
   /// The time that a text such as `10m` is.
   ///
   /// @throws IllegalArgumentException if it is none
   public static Duration span(String text) {
-    Matcher matcher = SPAN.matcher(text);
-    if (!matcher.matches()) {
+    // DurationText stops at 292 years, but files may use 999999d for "never".
+    Duration span =
+        text.matches("\\d{1,9}d") ? Duration.parse("P" + text) : DurationText.parse(text);
+    if (span == null) {
       throw new IllegalArgumentException(text);
     }
-    long count = Long.parseLong(matcher.group(1));
-    return switch (matcher.group(2)) {
-      case "ms" -> Duration.ofMillis(count);
-      case "s" -> Duration.ofSeconds(count);
-      case "m" -> Duration.ofMinutes(count);
-      case "h" -> Duration.ofHours(count);
-      default -> Duration.ofDays(count);
-    };
+    return span;
   }
 }

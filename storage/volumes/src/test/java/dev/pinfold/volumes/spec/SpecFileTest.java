@@ -175,7 +175,8 @@ class SpecFileTest {
     assertEquals(200L << 30, SpecFile.size("200G"));
     assertEquals(7L << 50, SpecFile.size("7PiB"));
     assertEquals(7, SpecFile.size("7B"));
-    assertThrows(IllegalArgumentException.class, () -> SpecFile.size("7GB"));
+    assertEquals(7_000_000_000L, SpecFile.size("7GB"));
+    assertThrows(IllegalArgumentException.class, () -> SpecFile.size("7XB"));
   }
 
   @Test

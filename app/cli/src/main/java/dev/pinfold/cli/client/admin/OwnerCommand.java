@@ -161,7 +161,7 @@ public final class OwnerCommand {
         body.put("pins_max", pins);
       }
       if (bytesMax != null) {
-        long bytes = dev.pinfold.node.config.value.SizeText.parse(bytesMax);
+        long bytes = dev.pinfold.base.SizeText.parse(bytesMax);
         if (bytes < 0) {
           throw common.usage("--bytes-max must be a size such as 1048576, 500GB or 2TiB");
         }

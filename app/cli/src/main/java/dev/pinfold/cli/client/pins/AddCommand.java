@@ -2,6 +2,7 @@ package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.pinfold.base.DurationText;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
@@ -11,7 +12,6 @@ import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Interruption;
 import dev.pinfold.cli.command.Progress;
-import dev.pinfold.node.config.value.DurationText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package dev.pinfold.node.config.value;
 
+import dev.pinfold.base.SizeText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,6 +1,8 @@
 package dev.pinfold.node.config.value;
 
+import dev.pinfold.base.DurationText;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.SizeText;
 import dev.pinfold.model.Multiaddr;
 import dev.pinfold.pins.service.Peer;
 import java.net.URI;

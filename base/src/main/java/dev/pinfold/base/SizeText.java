@@ -1,4 +1,4 @@
-package dev.pinfold.node.config.value;
+package dev.pinfold.base;
 
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -14,14 +14,17 @@ public final class SizeText {
   private static final Map<String, Long> UNITS = new LinkedHashMap<>();
 
   static {
+    UNITS.put("pib", 1L << 50);
     UNITS.put("tib", 1L << 40);
     UNITS.put("gib", 1L << 30);
     UNITS.put("mib", 1L << 20);
     UNITS.put("kib", 1L << 10);
+    UNITS.put("pb", 1_000_000_000_000_000L);
     UNITS.put("tb", 1_000_000_000_000L);
     UNITS.put("gb", 1_000_000_000L);
     UNITS.put("mb", 1_000_000L);
     UNITS.put("kb", 1_000L);
+    UNITS.put("p", 1L << 50);
     UNITS.put("t", 1L << 40);
     UNITS.put("g", 1L << 30);
     UNITS.put("m", 1L << 20);

@@ -1,4 +1,4 @@
-package dev.pinfold.node.config.value;
+package dev.pinfold.base;
 
 import java.math.BigDecimal;
 import java.time.Duration;
