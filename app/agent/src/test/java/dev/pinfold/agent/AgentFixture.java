@@ -1,12 +1,12 @@
 package dev.pinfold.agent;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinfold.agent.protocol.Placement;
 import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.agent.session.AgentOptions.Limits;
+import dev.pinfold.base.Sha256;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.KuboClient.PinKind;
 import dev.pinfold.content.kubo.KuboTimeouts;
@@ -18,8 +18,6 @@ import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -170,14 +168,10 @@ abstract class AgentFixture {
   }
 
   private String block(long codec, String content) {
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(content.getBytes(UTF_8));
-      String cid = Cid.v1(codec, Multihash.of(Multihash.SHA2_256, digest)).toString();
-      contents.put(cid, content);
-      return cid;
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError(e);
-    }
+    byte[] digest = Sha256.of(content);
+    String cid = Cid.v1(codec, Multihash.of(Multihash.SHA2_256, digest)).toString();
+    contents.put(cid, content);
+    return cid;
   }
 
   /// Stores a block in the daemon.

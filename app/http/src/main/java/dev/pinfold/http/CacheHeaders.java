@@ -1,8 +1,7 @@
 package dev.pinfold.http;
 
+import dev.pinfold.base.Sha256;
 import dev.pinfold.http.transport.Transport;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
@@ -36,12 +35,6 @@ record CacheHeaders(Duration shared, String tag) {
   }
 
   private static String digest(byte[] body) {
-    try {
-      return Base64.getUrlEncoder()
-          .encodeToString(
-              Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(body), DIGEST_BYTES));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    return Base64.getUrlEncoder().encodeToString(Arrays.copyOf(Sha256.of(body), DIGEST_BYTES));
   }
 }

@@ -1,7 +1,7 @@
 package dev.pinfold.backup;
 
+import dev.pinfold.base.Sha256;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,13 +23,9 @@ record Chunk(String sha256, long offset, int length, String file) {
 
   /// Returns the chunk that consists of the first `length` bytes of a buffer.
   static Chunk of(String file, long offset, byte[] buffer, int length) {
-    try {
-      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-      sha256.update(buffer, 0, length);
-      return new Chunk(HexFormat.of().formatHex(sha256.digest()), offset, length, file);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    MessageDigest sha256 = Sha256.newDigest();
+    sha256.update(buffer, 0, length);
+    return new Chunk(HexFormat.of().formatHex(sha256.digest()), offset, length, file);
   }
 
   static Chunk parse(String line) {

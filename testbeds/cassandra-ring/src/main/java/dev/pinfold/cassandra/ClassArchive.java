@@ -1,6 +1,7 @@
 package dev.pinfold.cassandra;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -52,12 +52,7 @@ final class ClassArchive {
   }
 
   private static String fingerprint(NodeCommand command) throws IOException {
-    MessageDigest digest;
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every JDK has SHA-256", e);
-    }
+    MessageDigest digest = Sha256.newDigest();
     digest.update(Files.readAllBytes(command.java().release()));
     for (Path jar : command.classPath().jars()) {
       String described =

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Sha256;
 import dev.pinfold.base.tls.TlsFailure;
 import dev.pinfold.content.http.Deadline;
 import dev.pinfold.content.http.HttpEndpoint;
@@ -17,8 +18,6 @@ import dev.pinfold.content.http.Response;
 import dev.pinfold.model.Cid;
 import java.io.IOException;
 import java.net.URI;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -253,11 +252,7 @@ public final class RemotePinset implements AutoCloseable {
   }
 
   private static String sha256(byte[] content) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    return HexFormat.of().formatHex(Sha256.of(content));
   }
 
   @Override

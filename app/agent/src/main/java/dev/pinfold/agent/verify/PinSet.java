@@ -1,9 +1,9 @@
 package dev.pinfold.agent.verify;
 
+import dev.pinfold.base.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /// A compact set of CIDs, stored as 16-byte hashes in at most 24 bytes each. Each entry records
 /// whether the pin is recursive and whether it has been marked. Not thread-safe.
@@ -47,11 +47,7 @@ final class PinSet {
     if (Integer.bitCount(slices) != 1 || slice < 0 || slice >= slices) {
       throw new IllegalArgumentException("Invalid slice " + slice + " of " + slices);
     }
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    digest = Sha256.newDigest();
     ByteBuffer.wrap(this.salt).putLong(salt);
     this.slices = slices;
     this.slice = slice;

@@ -1,13 +1,13 @@
 package dev.pinfold.http.idempotency;
 
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Sha256;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.error.FailureException;
 import dev.pinfold.pins.Operation;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -73,12 +73,8 @@ public final class IdempotencyKey {
   }
 
   private static byte[] hash(String method, String path, byte[] content) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      digest.update((method + " " + path + "\n").getBytes(StandardCharsets.UTF_8));
-      return digest.digest(content);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    MessageDigest digest = Sha256.newDigest();
+    digest.update((method + " " + path + "\n").getBytes(StandardCharsets.UTF_8));
+    return digest.digest(content);
   }
 }

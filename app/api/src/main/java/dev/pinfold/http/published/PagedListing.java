@@ -2,6 +2,7 @@ package dev.pinfold.http.published;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.Sha256;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
@@ -17,8 +18,6 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -178,12 +177,7 @@ final class PagedListing implements AutoCloseable {
   }
 
   private static String digest(byte[] content) {
-    try {
-      return HexFormat.of()
-          .formatHex(MessageDigest.getInstance("SHA-256").digest(content), 0, DIGEST_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    return HexFormat.of().formatHex(Sha256.of(content), 0, DIGEST_BYTES);
   }
 
   /// Returns the JSON document that lists the pages.

@@ -2,6 +2,7 @@ package dev.pinfold.http.admin;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Sha256;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.transaction.Durability;
@@ -43,8 +44,6 @@ import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.TimedCache;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -231,13 +230,8 @@ final class TestServer implements AutoCloseable {
 
   /// A CID of its own for each text.
   static String cid(String text) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-      return Cid.v1(Cid.RAW, Multihash.of(Multihash.SHA2_256, digest)).toString();
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    byte[] digest = Sha256.of(text);
+    return Cid.v1(Cid.RAW, Multihash.of(Multihash.SHA2_256, digest)).toString();
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.pinfold.http.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import dev.pinfold.base.Sha256;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.transaction.Durability;
@@ -35,8 +36,6 @@ import dev.pinfold.pins.service.Sweeps;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -193,13 +192,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public static Cid cid(String text) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-      return Cid.v1(Cid.RAW, Multihash.of(Multihash.SHA2_256, digest));
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError(e);
-    }
+    byte[] digest = Sha256.of(text);
+    return Cid.v1(Cid.RAW, Multihash.of(Multihash.SHA2_256, digest));
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.pinfold.http.pinning;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import dev.pinfold.base.Sha256;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.transaction.Durability;
@@ -39,8 +40,6 @@ import dev.pinfold.pins.service.Services;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -219,13 +218,8 @@ final class TestPinning implements AutoCloseable {
   }
 
   static Cid cid(String text) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-      return Cid.v1(Cid.RAW, Multihash.of(Multihash.SHA2_256, digest));
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError(e);
-    }
+    byte[] digest = Sha256.of(text);
+    return Cid.v1(Cid.RAW, Multihash.of(Multihash.SHA2_256, digest));
   }
 
   // ---- what happens elsewhere

@@ -1,8 +1,6 @@
 package dev.pinfold.http.auth;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.pinfold.base.Sha256;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +57,7 @@ public final class TokenAuthenticator implements Authenticator {
 
   /// Returns the digest by which [TokenLookup] finds a token.
   public static byte[] sha256(String token) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    return Sha256.of(token);
   }
 
   @Override

@@ -2,11 +2,11 @@ package dev.pinfold.http.server;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Sha256;
 import dev.pinfold.base.tls.PemContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.slf4j.Logger;
@@ -80,15 +80,13 @@ final class RenewableCertificate {
   /// Returns a digest of both files, or a constant if either is unreadable.
   private byte[] digest() {
     try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      MessageDigest digest = Sha256.newDigest();
       digest.update(Files.readAllBytes(files.certificateChain()));
       digest.update(Files.readAllBytes(files.privateKey()));
       return digest.digest();
     } catch (IOException _) {
       // The subsequent attempt to load the files reports the reason.
       return new byte[] {0};
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.node.role;
 
+import dev.pinfold.base.Sha256;
 import dev.pinfold.http.cluster.ServerIdentity;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
@@ -8,7 +9,6 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
@@ -53,12 +53,8 @@ public final class Identity {
 
   /// Returns the peer ID of a simulated peer, which is stable across restarts.
   public static PeerId instant(int number) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      return ofKey(digest.digest(("instant peer " + number).getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    MessageDigest digest = Sha256.newDigest();
+    return ofKey(digest.digest(("instant peer " + number).getBytes(StandardCharsets.UTF_8)));
   }
 
   private static PeerId ofKey(byte[] bytes) {

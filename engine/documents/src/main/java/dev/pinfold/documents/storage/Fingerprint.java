@@ -1,8 +1,8 @@
 package dev.pinfold.documents.storage;
 
+import dev.pinfold.base.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ public record Fingerprint(@Nullable Envelope last, long records, String sha256) 
   ///
   /// @throws CancellationException if the thread is interrupted
   public static Fingerprint of(Store.View view) {
-    MessageDigest digest = digest();
+    MessageDigest digest = Sha256.newDigest();
     ByteBuffer head = ByteBuffer.allocate(3 * Integer.BYTES);
     long records = 0;
     try (view) {
@@ -53,14 +53,6 @@ public record Fingerprint(@Nullable Envelope last, long records, String sha256) 
       }
       return new Fingerprint(
           Store.lastEntry(view), records, HexFormat.of().formatHex(digest.digest()));
-    }
-  }
-
-  private static MessageDigest digest() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java runtime does not support SHA-256", e);
     }
   }
 }

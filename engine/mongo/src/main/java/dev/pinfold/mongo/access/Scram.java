@@ -2,6 +2,7 @@ package dev.pinfold.mongo.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.Sha256;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Values;
 import java.security.GeneralSecurityException;
@@ -78,7 +79,7 @@ final class Scram {
           "iterations",
           ITERATIONS,
           "stored",
-          digest(sign(salted, "Client Key")),
+          Sha256.of(sign(salted, "Client Key")),
           "server",
           sign(salted, "Server Key"));
     } catch (GeneralSecurityException e) {
@@ -100,7 +101,7 @@ final class Scram {
     for (int i = 0; i < clientKey.length; i++) {
       clientKey[i] ^= signature[i];
     }
-    require(MessageDigest.isEqual(digest(clientKey), key("stored")));
+    require(MessageDigest.isEqual(Sha256.of(clientKey), key("stored")));
     return "v=" + base64(sign(key("server"), all));
   }
 
@@ -122,14 +123,6 @@ final class Scram {
       return mac.doFinal(text.getBytes(UTF_8));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("HmacSHA256 is not available", e);
-    }
-  }
-
-  private static byte[] digest(byte[] bytes) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(bytes);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 

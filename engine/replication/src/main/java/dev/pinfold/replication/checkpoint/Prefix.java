@@ -1,11 +1,11 @@
 package dev.pinfold.replication.checkpoint;
 
+import dev.pinfold.base.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 
@@ -24,7 +24,7 @@ record Prefix(long bytes, String sha256) {
   static Prefix of(Path file, long bytes) throws IOException {
     long left = bytes;
     try (InputStream in = Files.newInputStream(file)) {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      MessageDigest digest = Sha256.newDigest();
       byte[] chunk = new byte[CHUNK];
       for (int read;
           (read = in.readNBytes(chunk, 0, (int) Math.min(CHUNK, left))) > 0;
@@ -32,8 +32,6 @@ record Prefix(long bytes, String sha256) {
         digest.update(chunk, 0, read);
       }
       return new Prefix(bytes - left, HexFormat.of().formatHex(digest.digest()));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

@@ -1,11 +1,10 @@
 package dev.pinfold.pins.requests;
 
+import dev.pinfold.base.Sha256;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -51,12 +50,8 @@ public final class ClusterDag {
       out.write(0); // The multibase prefix of binary data.
       out.writeBytes(link);
     }
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(out.toByteArray());
-      return Cid.v1(Cid.DAG_CBOR, Multihash.of(Multihash.SHA2_256, digest));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java runtime does not provide SHA-256", e);
-    }
+    byte[] digest = Sha256.of(out.toByteArray());
+    return Cid.v1(Cid.DAG_CBOR, Multihash.of(Multihash.SHA2_256, digest));
   }
 
   /// Writes the head of a CBOR item.

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Sha256;
 import dev.pinfold.documents.Database;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -27,8 +28,6 @@ import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -86,20 +85,14 @@ class MoveTest {
   }
 
   private static Cid cid(int n) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256")
-              .digest(Integer.toString(n).getBytes(StandardCharsets.UTF_8));
-      byte[] bytes = new byte[36];
-      bytes[0] = 1;
-      bytes[1] = 0x55;
-      bytes[2] = 0x12;
-      bytes[3] = 32;
-      System.arraycopy(digest, 0, bytes, 4, 32);
-      return Cid.of(bytes);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    byte[] digest = Sha256.of(Integer.toString(n));
+    byte[] bytes = new byte[36];
+    bytes[0] = 1;
+    bytes[1] = 0x55;
+    bytes[2] = 0x12;
+    bytes[3] = 32;
+    System.arraycopy(digest, 0, bytes, 4, 32);
+    return Cid.of(bytes);
   }
 
   private Command.Want want(int n, String name) {

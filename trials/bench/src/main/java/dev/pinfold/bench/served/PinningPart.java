@@ -1,7 +1,6 @@
 package dev.pinfold.bench.served;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.pinfold.base.Sha256;
 import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.served.harness.LocalContent;
@@ -15,8 +14,6 @@ import dev.pinfold.model.Multihash;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -211,8 +208,8 @@ final class PinningPart {
     return admin.ask("GET", "/v1/pins/" + cid, "", "").orThrow();
   }
 
-  private static String rawCid(String content) throws NoSuchAlgorithmException {
-    byte[] digest = MessageDigest.getInstance("SHA-256").digest(content.getBytes(UTF_8));
+  private static String rawCid(String content) {
+    byte[] digest = Sha256.of(content);
     return Cid.v1(Cid.RAW, Multihash.of(Multihash.SHA2_256, digest)).toString();
   }
 

@@ -2,12 +2,11 @@ package dev.pinfold.fleet.kubo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.Sha256;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,13 +44,7 @@ public record Block(String name, Cid cid, byte[] data, List<Block> links) {
   }
 
   public static Multihash hash(byte[] data, int length) {
-    try {
-      return Multihash.of(
-          Multihash.SHA2_256,
-          Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(data), length));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    return Multihash.of(Multihash.SHA2_256, Arrays.copyOf(Sha256.of(data), length));
   }
 
   /// Returns this block and its descendants.

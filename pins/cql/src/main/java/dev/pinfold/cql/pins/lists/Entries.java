@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins.lists;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.Sha256;
 import dev.pinfold.cql.pins.rows.Columns;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -14,8 +15,6 @@ import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.RequestQuery.NameMatch;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Set;
@@ -84,12 +83,8 @@ public final class Entries {
   }
 
   private static ByteBuffer hash(byte[] bytes) {
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
-      return ByteBuffer.wrap(Arrays.copyOf(digest, HASH_BYTES));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java runtime does not provide SHA-256", e);
-    }
+    byte[] digest = Sha256.of(bytes);
+    return ByteBuffer.wrap(Arrays.copyOf(digest, HASH_BYTES));
   }
 
   // ---- queues
