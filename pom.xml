@@ -101,6 +101,7 @@
     <japicmp.version>0.27.0</japicmp.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <junit.version>5.14.4</junit.version>
+    <awaitility.version>4.4.0</awaitility.version>
     <jqwik.version>1.9.3</jqwik.version>
     <jazzer.version>0.30.0</jazzer.version>
     <!-- The version that MongoDB collates with. Later ones have other rules for some characters and locales. -->

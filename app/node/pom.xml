@@ -143,5 +143,10 @@
       <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-mongo</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-systems</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

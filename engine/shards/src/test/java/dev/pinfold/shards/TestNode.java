@@ -1,7 +1,5 @@
 package dev.pinfold.shards;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.storage.StoreOptions;
@@ -11,6 +9,7 @@ import dev.pinfold.shards.leader.Steering;
 import dev.pinfold.shards.map.Node;
 import dev.pinfold.shards.plan.Overview;
 import dev.pinfold.shards.plan.Policy;
+import dev.pinfold.systems.Poll;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -110,13 +109,7 @@ final class TestNode implements AutoCloseable {
   }
 
   void await(String what, BooleanSupplier condition) {
-    for (long start = System.nanoTime();
-        !condition.getAsBoolean();
-        LockSupport.parkNanos(50_000_000)) {
-      assertTrue(
-          System.nanoTime() - start < TIMEOUT.toNanos(),
-          () -> "Timed out waiting until " + what + ": " + node.status());
-    }
+    Poll.every(50, TIMEOUT).until(() -> what + ": " + node.status(), condition::getAsBoolean);
   }
 
   @Override

@@ -10,6 +10,8 @@ import dev.pinfold.cli.CommandRun;
 import dev.pinfold.cli.client.RunningServer;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
+import dev.pinfold.node.config.MemberAddress;
+import dev.pinfold.systems.Poll;
 import dev.pinfold.systems.Ports;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -75,11 +78,7 @@ class OptionalPartsTest {
   }
 
   private static <T> void await(Supplier<T> value, Predicate<T> condition) {
-    long start = System.nanoTime();
-    for (T now = value.get(); !condition.test(now); now = value.get()) {
-      assertTrue(System.nanoTime() - start < Duration.ofMinutes(2).toNanos(), now::toString);
-      LockSupport.parkNanos(200_000_000);
-    }
+    Poll.every(200, Duration.ofMinutes(2)).until("the expected response", value::get, condition);
   }
 
   private static void until(RunningServer server, String... words) {

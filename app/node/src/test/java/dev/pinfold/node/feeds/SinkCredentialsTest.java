@@ -13,6 +13,7 @@ import dev.pinfold.feeds.Sink;
 import dev.pinfold.node.config.CachesConfig;
 import dev.pinfold.node.config.FeedConfig;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.systems.Poll;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLDecoder;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -73,13 +75,12 @@ class SinkCredentialsTest {
     return service.requests.getLast();
   }
 
-  private MockService.Request openUntil(Sink sink, Predicate<String> authorization)
-      throws InterruptedException {
-    for (int attempt = 0; !authorization.test(open(sink).header("Authorization")); attempt++) {
-      assertTrue(attempt < 600, "the new secret is not used");
-      Thread.sleep(100);
-    }
-    return service.requests.getLast();
+  private MockService.Request openUntil(Sink sink, Predicate<String> authorization) {
+    return Poll.every(100, Duration.ofMinutes(3))
+        .until(
+            "the new secret is used",
+            () -> open(sink),
+            request -> authorization.test(request.header("Authorization")));
   }
 
   private static String basic(String password) {

@@ -43,6 +43,7 @@ import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Wish;
+import dev.pinfold.systems.Poll;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -222,10 +223,8 @@ class DeliveryTest {
         .orThrow();
   }
 
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      Thread.sleep(10);
-    }
+  private static void await(BooleanSupplier condition) {
+    Poll.every(10, Duration.ofMinutes(5)).until("the expected deliveries", condition::getAsBoolean);
   }
 
   private List<Message> log() {

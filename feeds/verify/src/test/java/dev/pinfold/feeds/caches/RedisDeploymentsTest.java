@@ -8,6 +8,7 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.documents.DocumentRegistry;
+import dev.pinfold.systems.Poll;
 import dev.pinfold.systems.Ports;
 import dev.pinfold.systems.SystemProcess;
 import dev.pinfold.systems.Systems;
@@ -26,6 +27,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -111,11 +113,8 @@ final class RedisDeploymentsTest {
     two = started(new Channel(current, registry, Clock.systemUTC()));
   }
 
-  private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-    for (int attempt = 0; !condition.getAsBoolean(); attempt++) {
-      assertTrue(attempt < 1_200, "timed out: " + what);
-      Thread.sleep(100);
-    }
+  private static void await(String what, BooleanSupplier condition) {
+    Poll.every(100, Duration.ofMinutes(3)).until(what, condition::getAsBoolean);
   }
 
   /// Waits until values pass through Redis under keys of many slots, and invalidations arrive.

@@ -3,7 +3,6 @@ package dev.pinfold.feeds.verify;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.feeds.Sink;
 import dev.pinfold.feeds.Source;
@@ -11,6 +10,7 @@ import dev.pinfold.feeds.carrier.Feed;
 import dev.pinfold.feeds.carrier.FeedPlan;
 import dev.pinfold.feeds.carrier.FeedStatus;
 import dev.pinfold.feeds.carrier.Notes;
+import dev.pinfold.systems.Poll;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -76,11 +76,9 @@ abstract class WithPins {
     return carry(feed).differences();
   }
 
-  static void await(Feed feed, Predicate<FeedStatus> condition) throws InterruptedException {
-    for (int look = 0; !condition.test(feed.status()); look++) {
-      assertTrue(look < 30_000, () -> "it never came: " + feed.status());
-      Thread.sleep(10);
-    }
+  static void await(Feed feed, Predicate<FeedStatus> condition) {
+    Poll.every(10, Duration.ofMinutes(5))
+        .until("the expected feed status", feed::status, condition);
   }
 
   void awaitCurrent(Feed feed) throws InterruptedException {

@@ -16,8 +16,10 @@ import dev.pinfold.cql.session.Decision;
 import dev.pinfold.cql.session.Mutations;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.testkit.Samples;
+import dev.pinfold.systems.Poll;
 import java.nio.ByteBuffer;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -179,10 +181,8 @@ class SlicedListTest {
     return slices;
   }
 
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      Thread.sleep(5);
-    }
+  private static void await(BooleanSupplier condition) {
+    Poll.every(5, Duration.ofMinutes(5)).until("the expected state", condition::getAsBoolean);
   }
 
   private static List<Entry> sorted(Set<Entry> entries, boolean newestFirst) {

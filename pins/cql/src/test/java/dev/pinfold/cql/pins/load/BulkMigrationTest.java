@@ -23,6 +23,7 @@ import dev.pinfold.pins.move.MoveState;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.move.Phase;
 import dev.pinfold.pins.testkit.Samples;
+import dev.pinfold.systems.Poll;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -72,12 +73,12 @@ class BulkMigrationTest {
     keyspace.close();
   }
 
-  private void await(Predicate<MoveState> condition) throws InterruptedException {
-    long deadline = System.nanoTime() + Duration.ofMinutes(5).toNanos();
-    while (!condition.test(mover.status().state())) {
-      assertTrue(System.nanoTime() < deadline, mover.status()::toString);
-      Thread.sleep(20);
-    }
+  private void await(Predicate<MoveState> condition) {
+    Poll.every(20, Duration.ofMinutes(5))
+        .until(
+            "the expected migration state",
+            mover::status,
+            status -> condition.test(status.state()));
   }
 
   private void assertEqualStores() {
