@@ -219,11 +219,14 @@ final class Installed {
 
   /// Runs a command, which must succeed.
   static void run(List<String> command) throws IOException {
-    Process process =
-        new ProcessBuilder(command).directory(new File("/")).redirectErrorStream(true).start();
+    run(new ProcessBuilder(command).directory(new File("/")));
+  }
+
+  static void run(ProcessBuilder command) throws IOException {
+    Process process = command.redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), UTF_8);
     if (process.onExit().join().exitValue() != 0) {
-      throw new IOException(command + " failed: " + said);
+      throw new IOException(command.command() + " failed: " + said);
     }
   }
 }

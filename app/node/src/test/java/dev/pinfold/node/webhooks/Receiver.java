@@ -4,9 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.pinfold.feeds.RowJson;
+import dev.pinfold.systems.WebhookServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +36,7 @@ final class Receiver implements AutoCloseable {
   final List<Received> received = new CopyOnWriteArrayList<>();
   final Map<String, String> responseHeaders = new ConcurrentHashMap<>();
   volatile ToIntFunction<Received> status = _ -> 204;
-  private final HttpServer server;
+  private final WebhookServer server;
 
   Receiver() throws IOException {
     this(HttpServer.create());
@@ -45,32 +44,26 @@ final class Receiver implements AutoCloseable {
 
   /// @param server not yet bound
   Receiver(HttpServer server) throws IOException {
-    this.server = server;
-    server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-    server.createContext("/", this::handle);
-    server.start();
+    this.server = new WebhookServer(server, this::handle);
   }
 
-  private void handle(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      Map<String, List<String>> headers = new HashMap<>();
-      exchange
-          .getRequestHeaders()
-          .forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), values));
-      Received request =
-          new Received(
-              headers,
-              new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-      ToIntFunction<Received> decide = status;
-      received.add(request);
-      responseHeaders.forEach(exchange.getResponseHeaders()::add);
-      exchange.sendResponseHeaders(decide.applyAsInt(request), -1);
-    }
+  private int handle(HttpExchange exchange) throws IOException {
+    Map<String, List<String>> headers = new HashMap<>();
+    exchange
+        .getRequestHeaders()
+        .forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), values));
+    Received request =
+        new Received(
+            headers, new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+    ToIntFunction<Received> decide = status;
+    received.add(request);
+    responseHeaders.forEach(exchange.getResponseHeaders()::add);
+    return decide.applyAsInt(request);
   }
 
   String url() {
-    return "http://127.0.0.1:" + server.getAddress().getPort() + "/hook";
+    return server.url();
   }
 
   List<Received> ofType(String type) {
@@ -79,6 +72,6 @@ final class Receiver implements AutoCloseable {
 
   @Override
   public void close() {
-    server.stop(0);
+    server.close();
   }
 }

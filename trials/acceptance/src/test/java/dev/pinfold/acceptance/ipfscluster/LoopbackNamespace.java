@@ -8,7 +8,6 @@ import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.Folders;
 import dev.pinfold.acceptance.fixtures.Programs;
 import java.io.IOException;
-import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,13 +71,6 @@ final class LoopbackNamespace {
       assertEquals(0, process.exitValue(), Files.readString(log));
     } finally {
       process.destroyForcibly().waitFor();
-    }
-  }
-
-  /// Fails if this process can reach any network but the loopback one.
-  static void require() throws IOException {
-    for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
-      assertTrue(each.isLoopback() || !each.isUp(), "not in a loopback-only namespace: " + each);
     }
   }
 }

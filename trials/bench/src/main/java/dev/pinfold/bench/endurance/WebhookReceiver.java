@@ -2,11 +2,9 @@ package dev.pinfold.bench.endurance;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import dev.pinfold.bench.served.harness.Client;
+import dev.pinfold.systems.WebhookServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -18,7 +16,7 @@ final class WebhookReceiver implements AutoCloseable {
 
   private record Event(String type, String cid) {}
 
-  private final HttpServer server;
+  private final WebhookServer server;
 
   /// The time from which each event is due, in epoch milliseconds.
   private final Map<Event, Long> expected = new ConcurrentHashMap<>();
@@ -26,13 +24,11 @@ final class WebhookReceiver implements AutoCloseable {
   private final LongAdder gaps = new LongAdder();
 
   WebhookReceiver() throws IOException {
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1_024);
-    server.createContext("/", this::receive);
-    server.start();
+    server = new WebhookServer(this::handle);
   }
 
   String url() {
-    return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
+    return server.url();
   }
 
   /// Call this before sending the request, because the event can arrive before the response.
@@ -44,20 +40,18 @@ final class WebhookReceiver implements AutoCloseable {
     expected.remove(new Event(type, cid));
   }
 
-  private void receive(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      JsonNode event = Client.JSON.readTree(exchange.getRequestBody().readAllBytes());
-      String type = event.path("type").asText();
-      String cid = event.path("data").path("cid").asText();
-      forget(type, cid);
-      switch (type) {
-        // The server does not report a status of a request that has been removed meanwhile.
-        case "pin.removed", "pin.expired" -> forget("pin.pinned", cid);
-        case "webhook.events_missed" -> gaps.increment();
-        default -> {}
-      }
-      exchange.sendResponseHeaders(204, -1);
+  private int handle(HttpExchange exchange) throws IOException {
+    JsonNode event = Client.JSON.readTree(exchange.getRequestBody().readAllBytes());
+    String type = event.path("type").asText();
+    String cid = event.path("data").path("cid").asText();
+    forget(type, cid);
+    switch (type) {
+      // The server does not report a status of a request that has been removed meanwhile.
+      case "pin.removed", "pin.expired" -> forget("pin.pinned", cid);
+      case "webhook.events_missed" -> gaps.increment();
+      default -> {}
     }
+    return 204;
   }
 
   /// Returns the number of events that are due and have not arrived.
@@ -73,6 +67,6 @@ final class WebhookReceiver implements AutoCloseable {
 
   @Override
   public void close() {
-    server.stop(0);
+    server.close();
   }
 }

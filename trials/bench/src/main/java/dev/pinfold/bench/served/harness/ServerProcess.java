@@ -2,23 +2,20 @@ package dev.pinfold.bench.served.harness;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.systems.Ports;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -187,22 +184,15 @@ public final class ServerProcess implements AutoCloseable {
     return Path.of(System.getProperty("java.home"), "bin", name).toString();
   }
 
-  /// Ports that are below those that systems give to clients: who tries to connect to one of these
-  /// before anybody listens could be given the very same, and would be connected with itself.
+  /// Returns free ports on the loopback address.
   public static int[] freePorts(int count) {
     int[] ports = new int[count];
-    int found = 0;
-    while (found < count) {
-      int port = ThreadLocalRandom.current().nextInt(15_000, 30_000);
-      if (Arrays.stream(ports).anyMatch(taken -> taken == port)) {
-        continue;
+    try {
+      for (int i = 0; i < count; i++) {
+        ports[i] = Ports.free();
       }
-      try (ServerSocket socket = new ServerSocket()) {
-        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        ports[found++] = port;
-      } catch (IOException e) {
-        // Somebody listens there.
-      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
     return ports;
   }
