@@ -6,7 +6,7 @@
 # lint [JVM OPTIONS]        lints the code, scripts and workflow, and checks the format; requires build_all
 
 readonly REPORTS=${root:?}/target/test-reports
-readonly CHECKED_SCRIPTS=(dev .ci/run etc/{check,suites,find-tools}.sh)
+readonly CHECKED_SCRIPTS=(dev .ci/run etc/{check,suites,find-tools,find-kubo,find-test-programs}.sh etc/locks/update-conda)
 
 modules() { sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$root/pom.xml"; }
 
@@ -154,6 +154,6 @@ check() {
   echo "./dev: suites to run: ${suites[*]:-none}"
   if $dry_run || [ ${#suites[@]} = 0 ]; then return; fi
   require_tools jdk maven
-  has_kubo || { can_install_kubo && install_kubo; } || true
+  provide_test_programs "${suites[@]}"
   run_suites
 }
