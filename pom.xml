@@ -468,6 +468,12 @@
         </exclusions>
       </dependency>
       <dependency>
+        <!-- Lettuce and the Neo4j driver declare different versions. -->
+        <groupId>io.projectreactor</groupId>
+        <artifactId>reactor-core</artifactId>
+        <version>3.8.7</version>
+      </dependency>
+      <dependency>
         <groupId>io.lettuce</groupId>
         <artifactId>lettuce-core</artifactId>
         <version>${lettuce.version}</version>
