@@ -287,7 +287,8 @@ public final class Systems {
   }
 
   public static SystemProcess mongo(boolean fillable) throws IOException {
-    return mongo(fillable, List.of());
+    // The journal is preallocated, so only a checkpoint notices a full disk.
+    return mongo(fillable, fillable ? List.of("--syncdelay", "2") : List.of());
   }
 
   public static SystemProcess mongo(boolean fillable, List<String> options) throws IOException {

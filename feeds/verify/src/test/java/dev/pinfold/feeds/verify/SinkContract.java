@@ -389,7 +389,11 @@ abstract class SinkContract extends WithPins {
     await(
         feed,
         status -> {
-          pins.change(50, cids);
+          // A system may have preallocated space, so it gets more changes whenever it has caught
+          // up.
+          if (status.position() >= pins.source.last()) {
+            pins.change(total / 20, cids);
+          }
           return !SystemProcess.IS_ROOT || status.failures() > failures;
         });
     system.fill(false);
