@@ -2,7 +2,6 @@ package dev.pinfold.systems;
 
 import static dev.pinfold.systems.Installed.words;
 
-import dev.pinfold.base.Disk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -60,16 +59,7 @@ public final class Systems {
     Path home = system.home().resolve("opensearch");
     Installed.run(words("cp", "-rL", installed, home));
     Files.createDirectories(home.resolve("plugins"));
-    // The sink uses none of these modules, which are slow to load.
-    for (String module :
-        List.of(
-            "ingest-common",
-            "ingest-geoip",
-            "ingest-user-agent",
-            "lang-painless",
-            "transport-grpc")) {
-      Disk.deleteTree(home.resolve("modules").resolve(module));
-    }
+
     return system.run(
         "indices into cluster_state",
         unprivileged(

@@ -46,6 +46,7 @@ import dev.pinfold.pins.service.UsageLedger;
 import dev.pinfold.pins.state.StateExport;
 import dev.pinfold.pins.state.StateImport;
 import dev.pinfold.pins.usage.UsageChange;
+import dev.pinfold.systems.Scale;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -80,6 +81,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// shared CIDs, late sizes, removed and recreated owners, hand-overs, outages, a stalled feed, a
 /// store migration, a restore and deleted files.
 @Tag("feeds")
+@Tag("soak")
 final class BillingTest {
 
   private static final LocalDate START = LocalDate.of(2025, 1, 20);
@@ -374,7 +376,7 @@ final class BillingTest {
   }
 
   private static LongStream seeds() {
-    return LongStream.rangeClosed(1, 8);
+    return LongStream.rangeClosed(1, Scale.of(3, 8));
   }
 
   @ParameterizedTest
