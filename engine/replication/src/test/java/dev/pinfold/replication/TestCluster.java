@@ -1,7 +1,6 @@
 package dev.pinfold.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -10,6 +9,7 @@ import dev.pinfold.documents.storage.Fingerprint;
 import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.replication.link.Link;
 import dev.pinfold.replication.link.MutualTls;
+import dev.pinfold.systems.Poll;
 import dev.pinfold.systems.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,7 +30,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -296,17 +295,10 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public void await(String what, BooleanSupplier condition) {
-    for (long start = System.nanoTime();
-        !condition.getAsBoolean();
-        LockSupport.parkNanos(20_000_000)) {
-      assertTrue(
-          System.nanoTime() - start < NEVER.toNanos(),
-          () ->
-              "It never came to be that "
-                  + what
-                  + ": "
-                  + running.keySet().stream().map(this::report).toList());
-    }
+    Poll.every(20, NEVER)
+        .until(
+            () -> what + ": " + running.keySet().stream().map(this::report).toList(),
+            condition::getAsBoolean);
   }
 
   @Override

@@ -56,10 +56,19 @@ public final class Poll {
           .pollDelay(Duration.ZERO)
           .pollInterval(interval)
           .atMost(timeout)
-          .until(condition);
+          .until(() -> checkInterruptibly(condition));
     } catch (ConditionTimeoutException e) {
       throw new AssertionError("timed out waiting: " + what.get(), e);
     }
+  }
+
+  /// Awaitility ignores interrupts, which JUnit's timeouts rely on.
+  private static boolean checkInterruptibly(Callable<Boolean> condition) throws Exception {
+    boolean met = condition.call();
+    if (!met && Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    return met;
   }
 
   /// Waits until a value is accepted, and returns it. A timeout reports the last value.

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.Cluster;
 import dev.pinfold.shards.plan.Overview;
+import dev.pinfold.systems.Poll;
 import dev.pinfold.systems.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -250,19 +250,15 @@ public final class Nodes implements AutoCloseable {
   }
 
   public void await(String what, BooleanSupplier condition) {
-    for (long start = System.nanoTime();
-        !condition.getAsBoolean();
-        LockSupport.parkNanos(200_000_000)) {
-      assertTrue(
-          System.nanoTime() - start < NEVER.toNanos(),
-          () ->
-              "It never came to be that "
-                  + what
-                  + "; logs are in target/nodes/"
-                  + log
-                  + "*"
-                  + (cluster == null ? "" : ": " + overview()));
-    }
+    Poll.every(200, NEVER)
+        .until(
+            () ->
+                what
+                    + "; logs are in target/nodes/"
+                    + log
+                    + "*"
+                    + (cluster == null ? "" : ": " + overview()),
+            condition::getAsBoolean);
   }
 
   @Override
