@@ -6,7 +6,6 @@ import dev.pinfold.systems.Ports;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Runs `pinfold serve` as a separate process.
@@ -186,15 +186,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /// Returns free ports on the loopback address.
   public static int[] freePorts(int count) {
-    int[] ports = new int[count];
-    try {
-      for (int i = 0; i < count; i++) {
-        ports[i] = Ports.free();
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return ports;
+    return IntStream.generate(Ports::free).limit(count).toArray();
   }
 
   /// Runs a command of `pinfold` to its end, and returns what it said.
