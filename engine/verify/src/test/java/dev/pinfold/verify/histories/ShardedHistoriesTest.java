@@ -41,7 +41,7 @@ class ShardedHistoriesTest {
 
   @Test
   void showNoAnomaly(@TempDir Path directory) throws Exception {
-    try (Nodes nodes = new Nodes(directory, 4, 6, "balances=true")) {
+    try (Nodes nodes = new Nodes(directory, 4, Scale.of(3, 6), "balances=true")) {
       FutureTask<Boolean> troubles = new FutureTask<>(() -> trouble(nodes), true);
       Thread.ofPlatform().daemon().start(troubles);
       Database database = nodes.cluster().database();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.ReadView;
+import dev.pinfold.systems.Scale;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
@@ -31,9 +32,13 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/// The engine's own tests, as they are compiled, on four nodes with eight shards that balance by
+/// The engine's own tests, as they are compiled, on shards that balance by
 /// themselves: wherever they open a database, they get the cluster's.
+///
+/// These tests cause no faults, and replication is most of their cost, so only the soak run
+/// replicates the shards.
 @Tag("shards")
+@Tag("soak")
 public final class EngineOnShardsTest {
   private static final String TESTS = "dev.pinfold.documents.";
 
@@ -60,7 +65,13 @@ public final class EngineOnShardsTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) {
-    nodes = new Nodes(directory, 4, 8, "balances=true");
+    nodes =
+        new Nodes(
+            directory,
+            Scale.of(2, 4),
+            Scale.of(3, 8),
+            "replicas=" + Scale.of(1, 3),
+            "balances=true");
   }
 
   @AfterAll

@@ -34,7 +34,7 @@ final class NodeProcess {
             false);
     Policy policy =
         new Policy(
-            3,
+            Integer.getInteger("replicas", 3),
             Long.getLong("splitBytes", 1L << 30),
             5_000,
             2,
