@@ -134,8 +134,8 @@ check() {
         ;;
       soak | long) suites+=(soak) ;;
       *)
-        if [[ " ${SUITES[*]} " != *" $1 "* ]]; then
-          echo "./dev: unknown option or suite \"$1\"; the suites are: ${SUITES[*]}" >&2
+        if [[ " ${ALL_SUITES[*]} " != *" $1 "* ]]; then
+          echo "./dev: unknown option or suite \"$1\"; the suites are: ${ALL_SUITES[*]}" >&2
           return 2
         fi
         suites+=("$1")
@@ -144,7 +144,7 @@ check() {
     shift
   done
   if [ ${#suites[@]} = 0 ]; then
-    if $all; then suites=("${SUITES[@]}"); else suites=(quick); fi
+    if $all; then suites=("${ALL_SUITES[@]}"); else suites=(quick); fi
   fi
   hashes=$(hash_inputs)
   if $resume; then

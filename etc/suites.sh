@@ -8,7 +8,7 @@
 : "${root:?}"
 
 # The suites of ./dev check --all. The soak run is separate.
-readonly SUITES=(quick lengths contracts nodes members shards kills imports daemons backups feeds drivers console models histories packages zfs)
+readonly ALL_SUITES=(quick lengths contracts nodes members shards kills imports daemons backups feeds drivers console models histories packages zfs)
 
 # The file SUITE-HASH contains the status, the number of tests, the wall and CPU seconds, and the date of the latest run.
 readonly RESULTS=${XDG_CACHE_HOME:-$HOME/.cache}/pinfold/test-results
@@ -17,7 +17,7 @@ in_repository() { git -C "$root" -c core.quotePath=false "$@"; }
 
 # Reads lines that start with a path, up to a tab. Prints each line once for each suite that it affects, after the suite's name.
 affected_suites() {
-  awk -v all="${SUITES[*]} soak" '
+  awk -v all="${ALL_SUITES[*]} soak" '
     function module(path) { sub(/\/(src\/.*|[^\/]*)$/, "", path); return path }
     part == "rules" && NF && !/^#/ { pattern[++rules] = $1; $1 = ""; targets[rules] = $0 " " }
     part == "tags" { split($0, words, "\""); tagged[module($0), words[2] == "long" ? "soak" : words[2]] = 1 }
@@ -45,7 +45,7 @@ hash_inputs() (
     GIT_INDEX_FILE=$scratch/index in_repository update-index -z --add --remove --info-only --stdin; } || exit
   GIT_INDEX_FILE=$scratch/index in_repository ls-files --stage | awk -F '\t' '{ print $2 "\t" $1 }' |
     affected_suites >"$scratch/inputs" || exit
-  for suite in "${SUITES[@]}" soak; do
+  for suite in "${ALL_SUITES[@]}" soak; do
     echo "$suite $(grep "^$suite " "$scratch/inputs" | git hash-object --stdin)"
   done
 )
