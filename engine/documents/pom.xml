@@ -80,7 +80,7 @@
         </configuration>
         <executions>
           <execution>
-            <id>for-tests-on-shards</id>
+            <id>for-tests-of-other-modules</id>
             <goals>
               <goal>test-jar</goal>
             </goals>
