@@ -49,11 +49,6 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>dev.pinfold</groupId>
-      <artifactId>pinfold-systems</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -142,6 +137,24 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Copying the libraries resolves test dependencies too. The product build lacks this module, and any other profile
+           of this POM deactivates this one. -->
+      <id>tests</id>
+      <activation>
+        <activeByDefault>true</activeByDefault>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.pinfold</groupId>
+          <artifactId>pinfold-systems</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>product</id>
+    </profile>
     <profile>
       <id>licenses</id>
       <build>
