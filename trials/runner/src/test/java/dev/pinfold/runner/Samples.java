@@ -1,6 +1,7 @@
 package dev.pinfold.runner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.util.List;
@@ -51,7 +52,7 @@ final class Samples {
   static class FailingSetupTest extends FailingTest {
     @BeforeAll
     static void setUp() {
-      throw new AssertionError("no server");
+      fail("no server");
     }
   }
 

@@ -118,6 +118,8 @@ public final class KuboClient implements AutoCloseable {
     pinAdd(command, cid, recursive, progress, _ -> {}, () -> {});
   }
 
+  /// Pins a CID and reports its progress.
+  ///
   /// @param fetched receives the bytes fetched so far, if the daemon reports them; it may throw to
   ///     cancel the pin
   /// @param blocked runs repeatedly while the pin waits for a garbage collection, which is not a

@@ -2,15 +2,16 @@ package dev.pinfold.feeds.caches;
 
 import dev.pinfold.feeds.Remote;
 import io.lettuce.core.ClientOptions;
+import io.lettuce.core.CredentialsProvider;
 import io.lettuce.core.MaintNotificationsConfig;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisCredentials;
-import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.SetArgs;
 import io.lettuce.core.SocketOptions;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.api.StatefulConnection;
@@ -161,7 +162,7 @@ final class RedisConnector implements AutoCloseable {
   private static void probe(RedisClusterCommands<String, String> redis, String prefix) {
     String key = prefix + "probe";
     Long _ = redis.eval(PROBE, ScriptOutputType.INTEGER, key);
-    redis.psetex(key, 1_000, "");
+    redis.set(key, "", SetArgs.Builder.px(1_000));
     redis.getrange(key, 0, 0);
   }
 
@@ -198,7 +199,7 @@ final class RedisConnector implements AutoCloseable {
     return remotes.get().secret() == null
         ? uri
         : uri.withAuthentication(
-            RedisCredentialsProvider.from(
+            CredentialsProvider.from(
                 () -> RedisCredentials.just(remotes.get().user(), remotes.get().secret())));
   }
 

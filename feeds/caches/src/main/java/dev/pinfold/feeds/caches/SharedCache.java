@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.state.StateJson;
+import io.lettuce.core.SetArgs;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -111,7 +112,7 @@ public final class SharedCache implements ReadCache {
     if (text.length() <= VALUE_CHARS_MAX) {
       near.put(key, new Kept(time, subject, value, text.length()));
       channel.link.send(
-          redis -> redis.psetex(channel.prefix + key, KEPT.toMillis(), signed(key, text)));
+          redis -> redis.set(channel.prefix + key, signed(key, text), SetArgs.Builder.px(KEPT)));
     }
   }
 

@@ -64,7 +64,7 @@ public final class Feed implements AutoCloseable {
     this.lease =
         new Lease<>(
             () -> notes.get(Notes.Kind.LEASE),
-            change -> notes.update(Notes.Kind.LEASE, change),
+            change -> notes.update(Notes.Kind.LEASE, change::apply),
             FeedStatus.class,
             timing);
     this.status = FeedStatus.starting(clock.millis());

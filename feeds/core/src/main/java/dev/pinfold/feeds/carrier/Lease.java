@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.feeds.RowJson;
 import java.time.Duration;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +34,13 @@ public final class Lease<S> {
   /// Changes the lease record atomically, and returns the new record.
   @FunctionalInterface
   public interface Updater {
-    byte[] update(Function<byte @Nullable [], byte[]> change);
+    byte[] update(Change change);
+  }
+
+  /// Computes the new lease record from the stored one, which is null if there is none.
+  @FunctionalInterface
+  public interface Change {
+    byte[] apply(byte @Nullable [] stored);
   }
 
   /// Starts the name of a holder that yields to any other server.

@@ -208,7 +208,7 @@ final class RedisDeploymentsTest {
     SystemProcess redis = redis();
     Remote remote = remote(redis.url("redis", "").toString());
     for (String command :
-        List.of("eval", "time", "get", "set", "publish", "subscribe", "psetex", "getrange")) {
+        List.of("eval", "time", "get", "set", "publish", "subscribe", "getrange")) {
       run(redis, CommandType.ACL, "SETUSER pinfold -" + command);
       String failure = String.valueOf(RedisProbe.failure(remote));
       assertTrue(failure.contains("'" + command + "'"), failure);

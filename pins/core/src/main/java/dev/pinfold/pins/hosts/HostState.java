@@ -134,6 +134,8 @@ public record HostState(
             session, generation, measures, daemon, since, counted, confirmed, other.synced));
   }
 
+  /// Returns the state as the placement rules see it.
+  ///
   /// @param heard false if the peer is only presumed to be alive, because the server has just
   ///     started. No unpin relies on such a peer
   public Confirmations.Host snapshot(boolean heard) {

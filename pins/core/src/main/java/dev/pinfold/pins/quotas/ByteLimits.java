@@ -29,6 +29,8 @@ public final class ByteLimits {
 
   private static final int LOCKS = 256;
 
+  /// An owner's byte quota.
+  ///
   /// @param bytes 0 for no limit
   /// @param sinceMillis when the limit was introduced or last lowered. Earlier requests never fail
   ///     because of it, so that a size that is measured late cannot remove accepted content

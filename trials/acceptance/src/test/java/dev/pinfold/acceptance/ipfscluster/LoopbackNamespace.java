@@ -60,7 +60,8 @@ final class LoopbackNamespace {
             System.getProperty("java.class.path"),
             main.getName(),
             directory.toString()));
-    if (System.getProperty("pinfold.classes") instanceof String archive) {
+    String archive = System.getProperty("pinfold.classes");
+    if (archive != null) {
       command.add(command.indexOf("-cp"), "-Dpinfold.classes=" + archive);
     }
     Path log = Folders.target("servers").resolve(main.getSimpleName() + ".log");

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// Writes audit events for the caller of a request.
 public record Audit(AuditLog log) {
 
+  /// Records an audit event for the request's caller.
+  ///
   /// @param owner the affected owner; null if no owner is affected
   /// @param details a description of the change, without secrets
   public void note(

@@ -24,6 +24,8 @@ public final class Parameters {
     this.query = query;
   }
 
+  /// Reads a request's query parameters.
+  ///
   /// @param known the route's parameter names; a name that ends in a dot is a prefix
   /// @throws FailureException 400 if the query has any other parameter
   public static Parameters of(Exchange exchange, String... known) {

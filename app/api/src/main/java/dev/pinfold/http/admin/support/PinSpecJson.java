@@ -41,6 +41,8 @@ public final class PinSpecJson {
     this.clock = clock;
   }
 
+  /// Reads the parameters of a pin request.
+  ///
   /// @param more additional fields to allow
   public PinSpec read(Members wish, String... more) {
     List<String> known = new ArrayList<>(MEMBERS);
