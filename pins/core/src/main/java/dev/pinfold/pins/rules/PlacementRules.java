@@ -104,7 +104,7 @@ final class PlacementRules {
     if (confirmations != null) {
       current = union(current, SurplusRule.reclaimed(pin, confirmations));
       if (current.size() > max) {
-        current = union(SurplusRule.confirmed(pin, current, confirmations), current);
+        current = union(SurplusRule.keepers(pin, current, confirmations), current);
       }
     }
     List<String> chosen =

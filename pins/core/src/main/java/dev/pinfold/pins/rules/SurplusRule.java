@@ -7,6 +7,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Confirmations;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -149,8 +150,16 @@ public final class SurplusRule {
         .toList();
   }
 
+  /// Returns those of `peers` that have a confirmed replica, the best keepers first. A replica that
+  /// its agent cannot hash may be damaged, so it is released before one that can be hashed.
+  static List<String> keepers(Pin pin, List<String> peers, Confirmations confirmations) {
+    return confirmed(pin, peers, confirmations).stream()
+        .sorted(Comparator.comparing(confirmations::isLegacy))
+        .toList();
+  }
+
   /// Returns those of `peers` that have a confirmed replica, in their order.
-  static List<String> confirmed(Pin pin, List<String> peers, Confirmations confirmations) {
+  private static List<String> confirmed(Pin pin, List<String> peers, Confirmations confirmations) {
     return peers.stream()
         .filter(peer -> confirmations.isConfirmed(peer, pin.placements().get(peer)))
         .toList();

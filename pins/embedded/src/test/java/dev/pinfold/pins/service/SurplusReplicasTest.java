@@ -246,6 +246,23 @@ class SurplusReplicasTest {
   }
 
   @Test
+  void lowerFactor_firstPeerCannotHash_keepsTheReplicaThatWasHashed() throws InterruptedException {
+    heartbeatOfVersion2("b");
+    run(10, "a");
+    prefer("b", "a");
+    measure("b");
+    assertEquals(List.of("b", "a"), stage.pin(CID).allocations());
+    stage.want(owner, CID, PinSpec.DEFAULT.toBuilder().replication(1, 1).build());
+    assertEquals(List.of("a"), stage.pin(CID).allocations());
+    assertFalse(unpins("a"));
+    assertFalse(unpins("b"));
+    hash("a");
+    heartbeatOfVersion2("b");
+    run(10, "a");
+    assertTrue(unpins("b"));
+  }
+
+  @Test
   void move_agentOfVersion2_keepsTheSourceUntilTheCopyIsMeasured() throws InterruptedException {
     measure("a");
     heartbeatOfVersion2("b");
