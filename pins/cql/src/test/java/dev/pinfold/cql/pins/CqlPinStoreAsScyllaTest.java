@@ -12,4 +12,11 @@ class CqlPinStoreAsScyllaTest extends CqlPinStoreContract {
   CqlPinStoreAsScyllaTest() {
     super(CLUSTER);
   }
+
+  /// Only the large sizes reach the limit of a batch and every kind of conflict. The soak run has
+  /// them for all sections, in [CqlPinStoreAtLengthTest].
+  @Override
+  protected boolean atLength(String section) {
+    return section.equals("Batches") || section.equals("Linearizability");
+  }
 }

@@ -66,7 +66,7 @@ abstract class ContractSection {
 
   /// How many there are of something: `few`, or `many` if the contract is tried at length.
   final int count(int few, int many) {
-    return contract.atLength() ? many : few;
+    return contract.atLength(getClass().getSimpleName()) ? many : few;
   }
 
   void reopen() {

@@ -38,6 +38,11 @@ public abstract class PinStoreContract {
     return false;
   }
 
+  /// Returns whether the nested class with this simple name uses the large sizes.
+  protected boolean atLength(String section) {
+    return atLength();
+  }
+
   @Nested
   class Requests extends RequestsContract {
     Requests() {
