@@ -104,7 +104,12 @@ final class PlacementRules {
     if (confirmations != null) {
       current = union(current, SurplusRule.reclaimed(pin, confirmations));
       if (current.size() > max) {
-        current = union(SurplusRule.keepers(pin, current, confirmations), current);
+        current =
+            union(
+                SurplusRule.confirmed(
+                    pin, SurplusRule.hashingFirst(current, confirmations), confirmations),
+                current);
+        preferred = SurplusRule.hashingFirst(preferred, confirmations);
       }
     }
     List<String> chosen =

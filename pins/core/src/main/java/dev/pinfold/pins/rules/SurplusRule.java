@@ -150,16 +150,14 @@ public final class SurplusRule {
         .toList();
   }
 
-  /// Returns those of `peers` that have a confirmed replica, the best keepers first. A replica that
-  /// its agent cannot hash may be damaged, so it is released before one that can be hashed.
-  static List<String> keepers(Pin pin, List<String> peers, Confirmations confirmations) {
-    return confirmed(pin, peers, confirmations).stream()
-        .sorted(Comparator.comparing(confirmations::isLegacy))
-        .toList();
+  /// Moves the peers whose agents cannot hash to the end. Their replicas may be damaged, so they
+  /// are the first to be released.
+  static List<String> hashingFirst(List<String> peers, Confirmations confirmations) {
+    return peers.stream().sorted(Comparator.comparing(confirmations::isLegacy)).toList();
   }
 
   /// Returns those of `peers` that have a confirmed replica, in their order.
-  private static List<String> confirmed(Pin pin, List<String> peers, Confirmations confirmations) {
+  static List<String> confirmed(Pin pin, List<String> peers, Confirmations confirmations) {
     return peers.stream()
         .filter(peer -> confirmations.isConfirmed(peer, pin.placements().get(peer)))
         .toList();

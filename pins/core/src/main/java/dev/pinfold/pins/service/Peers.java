@@ -285,6 +285,7 @@ public final class Peers {
       // If the write fails, the next heartbeat repeats it.
       kept.remove(peer.id());
       RecordKind.PEERS.put(registry, peer.id(), PeerRecord.encode(peer, state, downSince(peer)));
+      rejectIfRemoved(peer.id(), report.session());
       kept.put(peer.id(), now);
     }
     return before == null;
@@ -397,15 +398,33 @@ public final class Peers {
       return now;
     }
     if (PeerRecord.session(removed).equals(session)) {
-      throw new ProblemException(
-          Problem.of(
-                  Problem.Kind.CONFLICT,
-                  ErrorCodes.PEER_REMOVED,
-                  "the peer was removed; restart its agent to rejoin")
-              .with("peer", id));
+      throw removedError(id);
     }
     RecordKind.REMOVED_PEERS.remove(registry, id);
     return PeerRecord.time(RecordJson.read(removed), "joined", now);
+  }
+
+  /// Undoes the write of a peer's record if another server has removed the peer. That server
+  /// records
+  /// the removal before it deletes the record, so one of the two deletions follows the write.
+  @GuardedBy("this")
+  private void rejectIfRemoved(String id, String session) {
+    byte[] removed = RecordKind.REMOVED_PEERS.get(registry, id);
+    if (removed != null && PeerRecord.session(removed).equals(session)) {
+      forget(id);
+      changes++;
+      RecordKind.PEERS.remove(registry, id);
+      throw removedError(id);
+    }
+  }
+
+  private static ProblemException removedError(String id) {
+    return new ProblemException(
+        Problem.of(
+                Problem.Kind.CONFLICT,
+                ErrorCodes.PEER_REMOVED,
+                "the peer was removed; restart its agent to rejoin")
+            .with("peer", id));
   }
 
   /// Removes a peer. Later heartbeats of an agent that runs on are refused.

@@ -43,7 +43,7 @@ public record ReportFilter(
                 report.observation() == Observation.PINNED
                     && report.size() == 0
                     && onlyMeasures.test(report.peer()),
-            (_, pin) -> replacesMeasuredReplica(pin));
+            (report, pin) -> needsSize(pin, report.peer()));
     return early.isEmpty()
         ? reports
         : reports.stream().map(report -> deferred(report, early.get(report), now)).toList();
@@ -77,9 +77,16 @@ public record ReportFilter(
                     && (hasLeftovers.test(report.peer()) || onlyMeasures.test(report.peer())),
             (report, pin) ->
                 onlyMeasures.test(report.peer())
-                    ? replacesMeasuredReplica(pin)
+                    ? needsSize(pin, report.peer())
                     : !pin.placements().containsKey(report.peer()))
         .keySet();
+  }
+
+  /// Once a size was required, it stays required, even if no unpin depends on it any longer.
+  private static boolean needsSize(Pin pin, String peer) {
+    Placement placement = pin.placements().get(peer);
+    return replacesMeasuredReplica(pin)
+        || (placement != null && List.of(MEASURING, UNMEASURED).contains(placement.error()));
   }
 
   private static boolean replacesMeasuredReplica(Pin pin) {

@@ -2,8 +2,11 @@ package dev.pinfold.pins.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinSpec;
@@ -25,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests when the server hands out the unpin of a surplus replica. The pin starts on the peer `a`.
 class SurplusReplicasTest {
@@ -245,14 +250,22 @@ class SurplusReplicasTest {
     assertTrue(unpins("b"));
   }
 
-  @Test
-  void lowerFactor_firstPeerCannotHash_keepsTheReplicaThatWasHashed() throws InterruptedException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lowerFactor_firstPeerCannotHash_keepsTheReplicaThatWasHashed(boolean named)
+      throws InterruptedException {
     heartbeatOfVersion2("b");
     run(10, "a");
     prefer("b", "a");
     measure("b");
     assertEquals(List.of("b", "a"), stage.pin(CID).allocations());
-    stage.want(owner, CID, PinSpec.DEFAULT.toBuilder().replication(1, 1).build());
+    stage.want(
+        owner,
+        CID,
+        PinSpec.DEFAULT.toBuilder()
+            .replication(1, 1)
+            .userAllocations(named ? List.of("b", "a") : List.of())
+            .build());
     assertEquals(List.of("a"), stage.pin(CID).allocations());
     assertFalse(unpins("a"));
     assertFalse(unpins("b"));
@@ -302,6 +315,33 @@ class SurplusReplicasTest {
     moveToB();
     heartbeatOfVersion2("b");
     assertFalse(unpins("a"));
+  }
+
+  @Test
+  void acknowledge_sizeIsOverdueAndNoUnpinDependsOnIt_failsTheReplica() {
+    measure("a");
+    heartbeatOfVersion2("b");
+    moveToB();
+    prefer("b", "a");
+    for (int i = 0; i < 4; i++) {
+      run(10, "a");
+      heartbeatOfVersion2("b");
+    }
+    stage.work.verify(List.of(new Command.Verify(CID, "b", true)));
+    stage.tell(CID, "b", Observation.PINNED);
+    assertEquals(PlacementStatus.FAILED, status("b"));
+  }
+
+  @Test
+  void heartbeat_anotherServerRemovedThePeer_isRejected() {
+    otherServer().peers().remove("a");
+    stage.clock.advance(Duration.ofSeconds(20));
+    ProblemException rejected =
+        assertThrows(
+            ProblemException.class, () -> stage.work.heartbeat(Stage.peer("a", 100), report(0, 0)));
+    assertEquals("peer_removed", rejected.problem().code());
+    assertNull(stage.peers.find("a"));
+    assertNull(otherServer().peers().find("a"));
   }
 
   private void heartbeatOfVersion2(String peer) {
