@@ -10,6 +10,7 @@ import dev.pinfold.mongo.language.Operators;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.CommandException;
 import dev.pinfold.mongo.values.Values;
+import dev.pinfold.systems.Scale;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Grows requests and stored data in every dimension, on a server with a heap of 256 MB. Each
@@ -55,12 +57,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// in the function table are generated. `target/growth.txt` reports the cases that grow faster than
 /// linearly or overrun `maxTimeMS`; times are not asserted.
 @Tag("drivers")
+@Tag("soak")
 final class GrowthTest {
   private static final long SEED = Long.getLong("pinfold.seed", 49);
 
   /// The largest size of a growth is tried in one of this many cases, which the seed selects.
   private static final int SAMPLED = Integer.getInteger("pinfold.growth.sampled", 4);
 
+  /// One in this many combinations of an example and a dimension runs.
+  private static final int STRIDE = Scale.of(6, 1);
+
+  private static final List<String> DIMENSIONS =
+      List.of("length", "elements", "objects", "fields", "depth", "documents");
   private static final int MAX_TIME_MILLIS = 1_000;
   private static final int INTERNAL_ERROR = 1;
   private static final String USER = "grown";
@@ -288,11 +296,13 @@ final class GrowthTest {
 
   @Test
   void requestsGrow() throws IOException {
+    int offset = 0;
     List<Example> generated = generated();
     for (Example example : Stream.concat(written().stream(), generated.stream()).toList()) {
       boolean isGenerated = generated.contains(example);
       reset("c", List.of(json(SMALL)));
-      for (Growth growth : Growth.of(example.value())) {
+      List<Growth> growths = Growth.of(example.value());
+      for (Growth growth : sample(growths, offset++)) {
         // The functions share their parser, and get large arguments from stored documents.
         if (!isGenerated || growth.name().equals("depth") || random.nextInt(4 * SAMPLED) == 0) {
           List<Integer> sizes = growth.sizes();
@@ -305,6 +315,14 @@ final class GrowthTest {
         }
       }
     }
+  }
+
+  private static <T> List<T> sample(List<T> all, int offset) {
+    int stride = Math.min(STRIDE, all.size());
+    return IntStream.range(0, all.size())
+        .filter(i -> i % stride == offset % stride)
+        .mapToObj(all::get)
+        .toList();
   }
 
   private static List<BsonDocument> stored(String dimension, int size) {
@@ -346,7 +364,7 @@ final class GrowthTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"length", "elements", "objects", "fields", "depth", "documents"})
+  @FieldSource("DIMENSIONS")
   void storedDataGrows(String dimension) throws IOException {
     List<Integer> sizes = List.of(10_000, 100_000);
     List<Example> generated = generated();
@@ -354,7 +372,8 @@ final class GrowthTest {
       reset("c" + size, stored(dimension, size));
     }
     // Reads come first, because the other examples change the data.
-    for (Example example : Stream.concat(generated.stream(), written().stream()).toList()) {
+    List<Example> examples = Stream.concat(generated.stream(), written().stream()).toList();
+    for (Example example : sample(examples, DIMENSIONS.indexOf(dimension))) {
       grow(
           example + " on stored " + dimension,
           sizes,
