@@ -1,7 +1,6 @@
 package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.base.SizeText;
 import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.Column;
@@ -162,7 +161,7 @@ public final class OwnerCommand {
         body.put("pins_max", pins);
       }
       if (bytesMax != null) {
-        long bytes = SizeText.parse(bytesMax);
+        long bytes = dev.pinfold.base.SizeText.parse(bytesMax);
         if (bytes < 0) {
           throw common.usage("--bytes-max must be a size such as 1048576, 500GB or 2TiB");
         }
