@@ -130,7 +130,15 @@ final class AgainstMongoTest {
         unsupported.incrementAndGet();
       } else if (differences.size() < SHRUNK) {
         Scenario small = shrunk(scenario.upTo(at));
-        report(seed, Replay.text(command) + "\nshrunk to:\n" + small + "\n" + difference(small));
+        report(
+            seed,
+            Replay.text(command)
+                + "\n"
+                + difference(theirs, result)
+                + "\nshrunk to:\n"
+                + small
+                + "\n"
+                + difference(small));
       } else {
         report(seed, Replay.text(command) + "\n" + difference(theirs, result));
       }
