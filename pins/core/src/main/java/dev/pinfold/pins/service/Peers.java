@@ -407,8 +407,7 @@ public final class Peers {
   /// Undoes the write of a peer's record if another server has removed the peer. That server
   /// records
   /// the removal before it deletes the record, so one of the two deletions follows the write.
-  @GuardedBy("this")
-  private void rejectIfRemoved(String id, String session) {
+  private synchronized void rejectIfRemoved(String id, String session) {
     byte[] removed = RecordKind.REMOVED_PEERS.get(registry, id);
     if (removed != null && PeerRecord.session(removed).equals(session)) {
       forget(id);
