@@ -32,11 +32,9 @@ final class Durations {
     return job.suite() == Suite.QUICK ? job.methods() / 2 : 30 + job.methods() * 5;
   }
 
-  void record(Job job, Duration wall) {
+  /// Stores a time immediately, so that an interrupted run also improves the next order.
+  void record(Job job, Duration wall) throws IOException {
     seconds.setProperty(job.toString(), Long.toString(wall.toSeconds()));
-  }
-
-  void save() throws IOException {
     Path next = Path.of(file + "." + ProcessHandle.current().pid());
     try (OutputStream out = Files.newOutputStream(next)) {
       seconds.store(out, null);

@@ -57,7 +57,6 @@ public final class Runner {
       }
     }
     new Scheduler(jobs, options, durations, report).run();
-    durations.save();
     return report.summarize();
   }
 
