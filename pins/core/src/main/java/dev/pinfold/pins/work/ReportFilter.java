@@ -82,11 +82,12 @@ public record ReportFilter(
         .keySet();
   }
 
-  /// Once a size was required, it stays required, even if no unpin depends on it any longer.
+  /// An awaited size stays required until the placement fails, which allocates a substitute. If
+  /// there is none, the next report is accepted, because the agent scrubs only pinned placements.
   private static boolean needsSize(Pin pin, String peer) {
     Placement placement = pin.placements().get(peer);
     return replacesMeasuredReplica(pin)
-        || (placement != null && List.of(MEASURING, UNMEASURED).contains(placement.error()));
+        || (placement != null && placement.error().equals(MEASURING));
   }
 
   private static boolean replacesMeasuredReplica(Pin pin) {
