@@ -3,6 +3,7 @@ package dev.pinfold.node.backup;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Archiver;
 import dev.pinfold.backup.Pruning;
+import dev.pinfold.base.Backoff;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.doctor.Finding.Status;
 import java.io.IOException;
@@ -51,6 +52,7 @@ final class BackupWork implements RunningBackup {
 
   private volatile @Nullable String pruningFailure;
   private long nextUpkeep = System.nanoTime();
+  private final Backoff upkeepRetries = new Backoff(SECOND, RETRY_MAX);
   private final AlertLog log;
 
   /// @param archive the archive, which the caller closes
@@ -95,8 +97,12 @@ final class BackupWork implements RunningBackup {
     // Prune first, even while writes fail, because that may free space on a full destination.
     if (archiver.progress() != null && System.nanoTime() - nextUpkeep >= 0) {
       pruningFailure = BackupTask.attempt(this::upkeep);
+      if (pruningFailure == null) {
+        upkeepRetries.reset();
+      }
       nextUpkeep =
-          System.nanoTime() + (pruningFailure == null ? UPKEEP_EVERY : RETRY_MAX).toNanos();
+          System.nanoTime()
+              + (pruningFailure == null ? UPKEEP_EVERY : upkeepRetries.next()).toNanos();
     }
     if (journal.failure() == null && archiver.base()) {
       LOG.atInfo().addKeyValue("to", archive.location()).log("base backup completed");
