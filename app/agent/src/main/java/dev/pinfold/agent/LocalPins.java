@@ -1,10 +1,12 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.blocks.BlockChecker;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.KuboClient.PinKind;
 import dev.pinfold.model.Cid;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -13,8 +15,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Pins content that the daemon already has, without using the network.
+/// Pins and unpins content that the daemon already has, without using the network.
 ///
 /// CIDs that arrive while a call is in flight share the next call, which saves the daemon
 /// the cost of a request per pin. A CID that arrives alone is sent immediately. Calls have a short
@@ -89,6 +92,29 @@ final class LocalPins {
           ? Result.ROOT_MISSING
           : Result.INCOMPLETE;
     }
+  }
+
+  /// Removes a pin, if there is one.
+  ///
+  /// Kubo rejects every call on a CID that its own denylist blocks, whether it is pinned or not.
+  /// Only
+  /// the list of all pins then has the answer. That list is expensive, so retries do not read it.
+  void unpin(WorkItem item) {
+    try {
+      daemon.pinRm(item.cid());
+    } catch (ProblemException e) {
+      if (!DaemonProblem.isBlocked(e) || item.attempts() > 0 || isListed(item.cid())) {
+        throw e;
+      }
+    }
+  }
+
+  private boolean isListed(String cid) {
+    AtomicBoolean listed = new AtomicBoolean();
+    for (PinKind kind : List.of(PinKind.RECURSIVE, PinKind.DIRECT)) {
+      daemon.pinLs(kind, pin -> listed.compareAndSet(false, pin.cid().equals(cid)));
+    }
+    return listed.get();
   }
 
   private boolean isMissing(String cid) {

@@ -147,7 +147,7 @@ final class Worker {
                   "ipfs unpinning is disallowed by configuration on this peer"));
         }
         canaries.remove(item.cid());
-        daemon.pinRm(item.cid());
+        localPins.unpin(item);
         damage.forget(item.cid());
         yield null;
       }

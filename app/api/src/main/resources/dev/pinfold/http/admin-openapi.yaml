@@ -647,8 +647,13 @@ paths:
       tags: [denylist]
       summary: List denied pins (the dry run of a removal)
       description: |-
-        Each request scans up to 20,000 pins. Repeat it until `next` is null.
+        Each request scans up to 20,000 pins. Repeat it until `next` is null. A removed pin is listed, with 0
+        requests, until all its peers have unpinned it.
       parameters:
+        - name: cid
+          in: query
+          description: Checks only this CID, without a scan.
+          schema: {type: string}
         - name: after
           in: query
           description: The `next` of the previous page.
@@ -671,6 +676,15 @@ paths:
                         cid: {type: string}
                         requests: {type: integer}
                         owners: {type: array, maxItems: 100, items: {type: string}}
+                        peers:
+                          type: array
+                          description: The peers that may have the content pinned.
+                          items:
+                            type: object
+                            properties:
+                              peer: {type: string}
+                              status: {type: string}
+                              error: {type: [string, "null"], description: The reason why the peer does not complete its unpin.}
                         list: {type: string, description: The name of the list.}
                         line: {type: integer}
                         reason: {type: string}
@@ -683,7 +697,7 @@ paths:
       summary: Remove denied pins for all owners
       description: |-
         Removes all requests on the given CIDs if the denylist still denies them, and writes an audit event for
-        each CID. Requires the permission `administer`.
+        each CID. Retries failed unpins, and does not wait for the peers. Requires the permission `administer`.
       requestBody:
         required: true
         content:
@@ -706,7 +720,7 @@ paths:
                   requests: {type: integer}
                   skipped:
                     type: array
-                    description: The CIDs that are not denied or not pinned.
+                    description: The CIDs that are not denied or have no requests.
                     items: {type: string}
         default:
           $ref: "#/components/responses/Problem"

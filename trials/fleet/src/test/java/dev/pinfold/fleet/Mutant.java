@@ -26,7 +26,7 @@ enum Mutant {
   UNCHECKED_HANDOUT(Patch.assuming("pins.rules.SurplusRule", "judge", "isLeaving", 0)),
   /// The response to a stale acknowledgement bypasses the check of an unpin.
   UNPIN_IN_STALE_RESPONSE(
-      Patch.assuming("pins.service.PeerWork", "withoutUnsafeUnpin", "isLeaving", 0)),
+      Patch.assuming("pins.service.PeerWork", "withoutUnsafeAction", "isLeaving", 0)),
   /// A replaced root is released on the plain reports of its successor's peers.
   EARLY_REPLACEMENT(Patch.assuming("pins.rules.SurplusRule", "isSafe", "isLegacy", 1)),
   /// Two peers on one daemon count as two replicas.

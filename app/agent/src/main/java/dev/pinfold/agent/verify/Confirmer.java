@@ -116,7 +116,7 @@ public final class Confirmer {
   private boolean isPresent(Placement placement) throws InterruptedException {
     String cid = placement.cid();
     boolean suspect = placement.check() || scrubber.isDamaged(cid);
-    return daemon.holds(cid, placement.recursive())
+    return daemon.provides(cid, placement.recursive())
         && scrubber.inspect(cid, suspect && placement.recursive());
   }
 

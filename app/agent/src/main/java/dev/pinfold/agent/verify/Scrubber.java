@@ -310,7 +310,7 @@ public final class Scrubber {
   private boolean isLostRoot(Placement placement, Damage damage) {
     return damage.kind() == Damage.Kind.MISSING
         && damage.block().toString().equals(placement.cid())
-        && daemon.holds(placement.cid(), placement.recursive());
+        && daemon.provides(placement.cid(), placement.recursive());
   }
 
   /// Reports a damaged replica and returns its first damage. Returns null if there is none.
@@ -328,7 +328,7 @@ public final class Scrubber {
     sync();
     Drift.Answer answer =
         coordinator.drift(options.peer(), List.of(new Drift(cid, false))).getFirst();
-    if (answer.action() == Drift.Action.IGNORED && !daemon.holds(cid, placement.recursive())) {
+    if (answer.action() == Drift.Action.IGNORED && !daemon.provides(cid, placement.recursive())) {
       // The pin was removed, and perhaps collected, since the page was read.
       ledger.forget(cid);
       found.stream()

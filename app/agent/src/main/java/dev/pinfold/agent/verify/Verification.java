@@ -242,7 +242,7 @@ public final class Verification {
           onConfirmed.accept(placement);
         } else if (busy.test(cid)) {
           verified.invalidate(cid);
-        } else if (!daemon.holds(cid, placement.recursive())) {
+        } else if (!daemon.provides(cid, placement.recursive())) {
           report.add(new Drift(cid, false));
         }
       }

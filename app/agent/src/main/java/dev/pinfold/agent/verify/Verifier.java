@@ -152,14 +152,14 @@ public final class Verifier {
 
   private void check(String cid, boolean recursive, Predicate<String> busy)
       throws InterruptedException {
-    boolean pinned = daemon.holds(cid, recursive);
+    boolean pinned = daemon.provides(cid, recursive);
     boolean hasRoot = pinned && scrubber.inspect(cid, false);
     if (pinned && !hasRoot) {
       onLoss.run();
     }
     // Reading all blocks can take long enough for the pin to be removed.
     boolean intact =
-        hasRoot && (!recursive || scrubber.inspect(cid, true)) && daemon.holds(cid, recursive);
+        hasRoot && (!recursive || scrubber.inspect(cid, true)) && daemon.provides(cid, recursive);
     checks.finished(cid);
     if (!intact || !busy.test(cid)) {
       coordinator.drift(options.peer(), List.of(new Drift(cid, intact)));

@@ -51,9 +51,10 @@ const remove = (matches, show) => typedDialog(`${t('action.remove')}: ${t('pins.
 
 const matchTable = matches => [table(matches.slice(0, SHOWN_MAX), [
   [t('pin'), pinLink],
-  [t('denylist.rule'), rule, 'wide'],
+  [t('denylist.rule'), match => [rule(match), match.peers.map(({ peer, error }) => reason(error && `${peer}: ${error}`))], 'wide'],
   [t('owners'), match => chips(match.owners)],
-  [t('requests'), match => number(match.requests), 'figure']
+  [t('requests'), match => number(match.requests), 'figure'],
+  [t('peers'), match => number(match.peers.length), 'figure']
 ], t('denylist.clean')), matches[SHOWN_MAX] && quiet(t('more', { count: matches.length - SHOWN_MAX }))]
 
 function purgeCard () {

@@ -54,9 +54,15 @@ record ContentPath(boolean ipns, String name, @Nullable Cid cid, String subpath)
       } else if (!ipns) {
         throw e;
       }
-      return new ContentPath(
-          true, root.toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""), null, subpath);
+      return new ContentPath(true, domain(root), null, subpath);
     }
+  }
+
+  /// Normalizes a domain name. A name without dots is in the inlined form of subdomain gateways,
+  /// where `-` stands for a dot and `--` for a hyphen.
+  private static String domain(String name) {
+    String dotted = name.contains(".") ? name : name.replace('-', '.').replace("..", "-");
+    return dotted.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
   }
 
   /// Returns the multihash that a string encodes in base 58, or null.

@@ -79,7 +79,8 @@ final class RuleSet {
   ///
   /// @throws IllegalArgumentException if the item is invalid
   void add(String item, int line, @Nullable String reason) {
-    boolean denies = !item.startsWith("!");
+    // The specification negates with "!". Kubo also accepts "+" and "-".
+    boolean denies = "!+-".indexOf(item.charAt(0)) < 0;
     String rule = denies ? item : item.substring(1);
     int value = 2 * line + (denies ? 1 : 0);
     if (rule.startsWith("//")) {

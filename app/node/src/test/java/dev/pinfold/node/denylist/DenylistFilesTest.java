@@ -91,6 +91,33 @@ class DenylistFilesTest {
         list("//" + HexFormat.of().formatHex(sha256(cid(1) + "/"))), forms, other + "\n" + raw);
   }
 
+  @Test
+  void everyExceptionPrefixOfKuboAllowsContent() throws IOException {
+    for (String prefix : List.of("!", "+", "-")) {
+      assertDenied(
+          list("/ipfs/%s\n/ipfs/%s\n%s/ipfs/%2$s".formatted(cid(1), cid(2), prefix)),
+          cid(1).toString(),
+          cid(2).toString());
+    }
+  }
+
+  @Test
+  void rulesForEmptyContentAreIgnored() throws IOException {
+    for (String hex : List.of("", "0a020801", "0a0408021800", "a0", "7b7d")) {
+      byte[] digest = DoubleHash.digest("SHA-256", HexFormat.of().parseHex(hex));
+      Cid empty = Cid.v1(Cid.RAW, Multihash.of(Multihash.SHA2_256, digest));
+      assertDenied(
+          list("/ipfs/" + empty, "//" + HexFormat.of().formatHex(sha256(empty + "/"))),
+          "",
+          empty.toString());
+    }
+  }
+
+  @Test
+  void aDomainRuleDeniesTheInlinedName() throws IOException {
+    assertDenied(list("/ipns/my-site.example"), "/ipns/my--site-example", "/ipns/my-site-example");
+  }
+
   /// The hashes are the known answers that IPIP-383 gives.
   @Test
   void matchesTheDoubleHashesOfTheSpecification() throws IOException {

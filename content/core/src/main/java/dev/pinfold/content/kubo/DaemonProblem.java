@@ -41,6 +41,12 @@ public final class DaemonProblem {
     return said.contains("not found") || said.contains("could not find");
   }
 
+  /// Returns whether a call failed because the daemon's own denylist has its CID.
+  public static boolean isBlocked(ProblemException failure) {
+    return String.valueOf(failure.problem().details().get("said"))
+        .contains("is blocked and cannot be provided");
+  }
+
   /// Returns whether a failure has the given code.
   public static boolean is(ProblemException failure, String code) {
     return failure.problem().code().equals(code);

@@ -252,6 +252,19 @@ public final class KuboClient implements AutoCloseable {
     return holds(cid, PinKind.RECURSIVE) || (!recursive && holds(cid, PinKind.DIRECT));
   }
 
+  /// Like [#holds(String, boolean)], but returns false for a CID that the daemon's own denylist
+  /// blocks.
+  public boolean provides(String cid, boolean recursive) {
+    try {
+      return holds(cid, recursive);
+    } catch (ProblemException e) {
+      if (DaemonProblem.isBlocked(e)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
   private static String word(PinKind kind) {
     return kind.name().toLowerCase(Locale.ROOT);
   }

@@ -44,6 +44,9 @@ public final class PinRules {
   /// The most characters that are kept of a peer's error.
   public static final int ERROR_CHARS_MAX = 1_000;
 
+  /// The error of a placement whose content was denied while it was waiting. It is not retried.
+  public static final String DENIED = "the content is on the server's denylist";
+
   private final RetryPolicy retries;
 
   public PinRules(RetryPolicy retries) {
@@ -203,7 +206,8 @@ public final class PinRules {
         placement.status().intent() == PinIntent.HELD
             ? PlacementStatus.FAILED
             : PlacementStatus.UNPIN_FAILED;
-    return placement.failed(failed, error, now, retries.next(now, placement.attempts() + 1));
+    Instant due = error.equals(DENIED) ? null : retries.next(now, placement.attempts() + 1);
+    return placement.failed(failed, error, now, due);
   }
 
   private static Change recover(Pin pin, Command.Recover recover, Instant now, long version) {

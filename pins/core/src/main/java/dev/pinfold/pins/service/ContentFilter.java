@@ -12,4 +12,9 @@ public interface ContentFilter {
 
   /// Returns why a path such as `/ipns/example.org/a` may not be resolved, or null if it may.
   @Nullable Problem rejection(String path);
+
+  /// Returns whether a CID may not be pinned, for a check that rejects no client's request.
+  default boolean denies(Cid cid) {
+    return rejection(cid) != null;
+  }
 }

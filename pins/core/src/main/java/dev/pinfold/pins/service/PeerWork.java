@@ -14,8 +14,10 @@ import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.hosts.HostState;
 import dev.pinfold.pins.quotas.FetchLimits;
 import dev.pinfold.pins.quotas.SizeDisputes;
+import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.SurplusRule;
 import dev.pinfold.pins.work.Arrivals;
+import dev.pinfold.pins.work.DeniedWork;
 import dev.pinfold.pins.work.FairQueue;
 import dev.pinfold.pins.work.Leases;
 import dev.pinfold.pins.work.PinWriter;
@@ -53,6 +55,7 @@ public final class PeerWork {
   private final Peers peers;
   private final Leases leases;
   private final ReportFilter filter;
+  private final DeniedWork denied;
   private final SizeDisputes sizeDisputes;
   private final FetchLimits fetchLimits;
   private final ServiceSettings settings;
@@ -105,6 +108,7 @@ public final class PeerWork {
     this.settings = settings;
     this.sweeps = sweeps;
     this.mark = mark;
+    this.denied = new DeniedWork(store, service::isDenied);
     this.clock = clock;
     this.filter = new ReportFilter(store, this::mayHaveLeftovers, this::onlyMeasures);
   }
@@ -188,7 +192,8 @@ public final class PeerWork {
     while (true) {
       long seen = arrivals.count(peer);
       boolean idle = store.isIdle(peer);
-      List<Pin> work = idle ? List.of() : due(peer, turn, wanted);
+      List<Pin> work =
+          idle ? List.of() : denied.allowed(peer, due(peer, turn, wanted), this::acknowledge);
       if (!work.isEmpty() || !await(peer, seen, idle, end)) {
         return work;
       }
@@ -218,7 +223,7 @@ public final class PeerWork {
           queue.select(new FairQueue.Poll(turn, wanted, perGroup, !mark.holdsUnpins(), gate, now));
       gate.finish();
       if (!work.isEmpty()) {
-        return work;
+        return denied.allowed(peer, work, this::acknowledge);
       }
       if (!queue.hasMore()) {
         // Asking the store costs a seek over the queue's deleted entries, so it is done only after
@@ -318,7 +323,7 @@ public final class PeerWork {
   /// @return one outcome per acknowledgement, in order
   public List<Outcome> acknowledge(List<Command.Acknowledge> reports) {
     Instant now = clock.instant();
-    List<Command.Acknowledge> told = filter.measured(reports, now);
+    List<Command.Acknowledge> told = filter.measured(denied.screened(reports), now);
     Set<String> roomy = new HashSet<>();
     List<Outcome> outcomes =
         fetchLimits.acknowledge(
@@ -340,13 +345,17 @@ public final class PeerWork {
         .forEach(roomy::add);
     arrivals.arrive(roomy);
     return IntStream.range(0, told.size())
-        .mapToObj(i -> withoutUnsafeUnpin(told.get(i), outcomes.get(i)))
+        .mapToObj(i -> withoutUnsafeAction(told.get(i), outcomes.get(i)))
         .toList();
   }
 
-  /// Removes an unpin from a stale outcome, which the agent would execute immediately, if unpins
-  /// are suspended or it has to pass the [UnpinGate]. Epoch 0 means no action.
-  private Outcome withoutUnsafeUnpin(Command.Acknowledge report, Outcome outcome) {
+  /// Removes the action from a stale outcome, which the agent would execute immediately, if it is a
+  /// denied fetch, a suspended unpin, or an unpin that has to pass the [UnpinGate]. Epoch 0 means
+  /// no action.
+  private Outcome withoutUnsafeAction(Command.Acknowledge report, Outcome outcome) {
+    if (outcome instanceof Outcome.Stale && report.error().equals(PinRules.DENIED)) {
+      return new Outcome.Stale(PinIntent.RELEASED, 0);
+    }
     if (!(outcome instanceof Outcome.Stale(PinIntent now, long epoch))
         || now != PinIntent.RELEASED
         || epoch == 0) {
@@ -384,7 +393,8 @@ public final class PeerWork {
   ///
   /// @return one outcome per result, in order
   public List<Outcome> verify(List<Command.Verify> found) {
-    Set<Command.Verify> unchecked = filter.unchecked(found);
+    Set<Command.Verify> unchecked = new HashSet<>(filter.unchecked(found));
+    found.stream().filter(each -> denied.stops(each.cid(), each.peer())).forEach(unchecked::add);
     Iterator<Outcome> applied =
         record(found.stream().filter(each -> !unchecked.contains(each)).toList()).iterator();
     return found.stream()

@@ -134,6 +134,11 @@ public final class PinService {
     writer.filter(chosen::rejection);
   }
 
+  boolean isDenied(Cid cid) {
+    ContentFilter current = filter;
+    return current != null && current.denies(cid);
+  }
+
   /// Starts a prediction of which requests would be rejected, for a dry run.
   public AdmissionPreview preview() {
     return new AdmissionPreview(store, quotas, byteQuotas, filter);

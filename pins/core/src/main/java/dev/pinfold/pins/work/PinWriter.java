@@ -87,17 +87,23 @@ public final class PinWriter {
         : submit(submissions, submission -> admit(current, submission), next);
   }
 
-  /// Retentions are exempt, so that an owner can replace rejected content.
-  private static Submission admit(Function<Cid, @Nullable Problem> filter, Submission submission) {
+  /// Retentions are exempt, so that an owner can replace rejected content. Recovering a pin without
+  /// requests only retries its unpins.
+  private Submission admit(Function<Cid, @Nullable Problem> filter, Submission submission) {
     Command command = submission.command();
     boolean fetches =
         command instanceof Command.Recover
             || (command instanceof Command.Want want && !want.id().isRetention());
     Problem rejection = fetches ? filter.apply(command.cid()) : null;
-    if (rejection != null) {
+    if (rejection != null && !(command instanceof Command.Recover && isRemoved(command.cid()))) {
       throw new ProblemException(rejection);
     }
     return submission;
+  }
+
+  private boolean isRemoved(Cid cid) {
+    Pin pin = store.pin(cid);
+    return pin != null && pin.requests().isEmpty();
   }
 
   /// Applies commands, and wakes the peers that have new work by them.

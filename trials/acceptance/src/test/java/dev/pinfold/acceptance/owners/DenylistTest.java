@@ -1,5 +1,6 @@
 package dev.pinfold.acceptance.owners;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -102,6 +103,74 @@ class DenylistTest {
       pinning.get("/pins/" + kept).expect(200);
       Await.until("the upload's pin is gone", () -> !host.holds(DENIED));
     }
+  }
+
+  @Test
+  void aPurgeSucceedsOnlyWhenKuboHasUnpinned() throws Exception {
+    try (IpfsHost host = IpfsHost.start("takedown");
+        ServerProcess server =
+            ServerProcess.start(
+                "denylist-takedown",
+                directory.resolve("data"),
+                "--set",
+                "denylist.files=" + file)) {
+      Path lists = Files.createDirectory(host.daemon().repository().resolve("denylists"));
+      Path kuboList = Files.writeString(lists.resolve("own.deny"), "# takedowns\n");
+      host.daemon().restart();
+      host.join(server);
+      Http admin = server.admin();
+      String plain = host.add("plain".getBytes(UTF_8));
+      String blocked = host.add("blocked".getBytes(UTF_8));
+      String late = Cids.of("late");
+      String absent = Cids.of("absent");
+      List<String> all = List.of(plain, blocked, late, absent);
+      for (String cid : all) {
+        server.cluster().post("/pins/" + cid).expect(200);
+      }
+      Await.until("the pins", host::held, Set.of(plain, blocked)::equals);
+
+      for (String cid : all) {
+        append(file, "/ipfs/" + cid);
+      }
+      Await.until("the reload", () -> admin.get("/v1/denylist").json().path("rules").asInt() == 6);
+      assertEquals(late, host.add("late".getBytes(UTF_8)));
+      Await.until(
+          "the waiting pin fails",
+          () -> server.cluster().get("/pins/" + late).body(),
+          body -> body.contains("pin_error") && body.contains("server's denylist"));
+
+      append(kuboList, "/ipfs/" + absent + "\n/ipfs/" + blocked);
+      Await.until("Kubo's rule", () -> isBlocked(host, blocked));
+      String errors = cli(server, "purge", "--yes").expect(1).errors();
+      assertTrue(
+          errors.contains(blocked + " is still pinned on " + host.id())
+              && errors.contains("is blocked"),
+          errors);
+      assertEquals(Set.of(blocked), host.held());
+      assertEquals(
+          List.of(blocked), admin.get("/v1/denylist/matches").json().findValuesAsText("cid"));
+
+      append(kuboList, "!/ipfs/" + blocked);
+      Await.until("Kubo's exception", () -> !isBlocked(host, blocked));
+      cli(server, "purge", "--yes").orFail();
+      assertEquals(Set.of(), host.held());
+      append(kuboList, "/ipfs/" + blocked);
+      Await.until("Kubo's rule", () -> isBlocked(host, blocked));
+      host.daemon().run("repo", "gc");
+      assertEquals(
+          List.of(), host.daemon().run("refs", "local").lines().filter(all::contains).toList());
+    }
+  }
+
+  private static void append(Path list, String rule) throws IOException {
+    Files.writeString(list, rule + "\n", StandardOpenOption.APPEND);
+  }
+
+  private static boolean isBlocked(IpfsHost host, String cid) throws Exception {
+    return Http.at(host.daemon().api())
+        .post("/api/v0/block/stat?offline=true&arg=" + cid)
+        .body()
+        .contains("is blocked");
   }
 
   @Test

@@ -17,17 +17,22 @@ import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Services;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the denylist routes. Removal has two stateless steps: a dry run lists the denied pins
-/// page by page, and a second request removes exactly the CIDs that the operator confirms.
+/// page by page, and a second request removes exactly the CIDs that the operator confirms. The dry
+/// run lists a removed pin until all its peers have unpinned it.
 public record DenylistResource(Denylist denylist, Services services, Audit audit) {
 
   public static final Routes<DenylistResource> ROUTES =
@@ -89,9 +94,28 @@ public record DenylistResource(Denylist denylist, Services services, Audit audit
 
   /// Scans pins, because a double hash does not reveal its CID.
   void matches(Exchange exchange) {
-    String after = Parameters.of(exchange, "after").text("after");
+    Parameters parameters = Parameters.of(exchange, "after", "cid");
+    String after = parameters.text("after");
+    String cid = parameters.text("cid");
     Cid from = after == null ? null : Cid.parse(after);
-    exchange.json(Json.document(json -> scan(from, json)));
+    exchange.json(
+        Json.document(
+            json -> {
+              if (cid == null) {
+                scan(from, json);
+              } else {
+                lookUp(Cid.parse(cid), json);
+              }
+            }));
+  }
+
+  private void lookUp(Cid cid, JsonWriter json) {
+    Pin pin = services.store().pin(cid);
+    json.beginObject().beginArray("matches");
+    if (pin != null) {
+      printIfDenied(pin, json);
+    }
+    json.endArray().number("scanned", pin == null ? 0 : 1).text("next", null).endObject();
   }
 
   private void scan(@Nullable Cid after, JsonWriter json) {
@@ -102,14 +126,7 @@ public record DenylistResource(Denylist denylist, Services services, Audit audit
     do {
       List<Pin> page = PinBatches.page(services.store(), last, PAGE);
       for (Pin pin : page) {
-        Denylist.Denial denial = pin.isReleased() ? null : denylist.find(pin.cid());
-        if (denial != null) {
-          matches++;
-          print(denial, json.beginObject().text("cid", pin.cid().toString()))
-              .number("requests", pin.requests().size())
-              .texts("owners", owners(pin))
-              .endObject();
-        }
+        matches += printIfDenied(pin, json) ? 1 : 0;
       }
       scanned += page.size();
       last = page.isEmpty() ? null : page.getLast().cid();
@@ -118,6 +135,42 @@ public record DenylistResource(Denylist denylist, Services services, Audit audit
         .number("scanned", scanned)
         .text("next", last == null ? null : last.toString())
         .endObject();
+  }
+
+  private boolean printIfDenied(Pin pin, JsonWriter json) {
+    Denylist.Denial denial = denylist.find(pin.cid());
+    if (denial == null) {
+      return false;
+    }
+    print(denial, json.beginObject().text("cid", pin.cid().toString()))
+        .number("requests", pin.requests().size())
+        .texts("owners", owners(pin))
+        .beginArray("peers");
+    Outages outages = services.peers().outages();
+    pin.placements()
+        .forEach(
+            (peer, placement) ->
+                json.beginObject()
+                    .text("peer", peer)
+                    .text("status", placement.status().word())
+                    .text("error", obstacle(peer, placement, outages))
+                    .endObject());
+    json.endArray().endObject();
+    return true;
+  }
+
+  /// Returns the reason why a peer does not complete its unpin, or null.
+  private @Nullable String obstacle(String peer, Placement placement, Outages outages) {
+    if (placement.status().intent() == PinIntent.HELD) {
+      return null;
+    }
+    if (placement.status() == PlacementStatus.UNPIN_FAILED) {
+      return placement.error();
+    }
+    if (services.work().restoreMark().holdsUnpins()) {
+      return "unpins are suspended after a restore";
+    }
+    return outages.reason(peer) == null ? null : "the peer is unavailable";
   }
 
   private List<String> owners(Pin pin) {
@@ -140,10 +193,13 @@ public record DenylistResource(Denylist denylist, Services services, Audit audit
     for (Cid cid : texts.stream().map(Cid::parse).distinct().toList()) {
       Denylist.Denial denial = denylist.find(cid);
       Pin pin = denial == null ? null : services.store().pin(cid);
-      if (denial == null || pin == null || pin.isReleased()) {
+      if (denial == null || pin == null || pin.requests().isEmpty()) {
         skipped.add(cid.toString());
       } else {
         removed.add(remove(exchange, pin, denial));
+      }
+      if (pin != null) {
+        retryUnpins(pin);
       }
     }
     exchange.json(
@@ -154,6 +210,13 @@ public record DenylistResource(Denylist denylist, Services services, Audit audit
                     .number("requests", removed.stream().mapToLong(Integer::longValue).sum())
                     .texts("skipped", skipped)
                     .endObject()));
+  }
+
+  private void retryUnpins(Pin pin) {
+    if (pin.placements().values().stream()
+        .anyMatch(placement -> placement.status() == PlacementStatus.UNPIN_FAILED)) {
+      applied(services.pins().recover(List.of(pin.cid()), null));
+    }
   }
 
   /// Writes the audit event first, so that no removal is unrecorded. Returns the number of removed
@@ -172,14 +235,19 @@ public record DenylistResource(Denylist denylist, Services services, Audit audit
                 denial.reason().isEmpty() ? "" : ", reason " + denial.reason(),
                 pin.requests().size(),
                 String.join(", ", owners)));
-    int removed = 0;
-    for (Outcome outcome : services.pins().evict(pin)) {
+    return applied(services.pins().evict(pin));
+  }
+
+  /// Counts the applied commands, and throws any failure except that of an absent pin or request.
+  private static int applied(List<Outcome> outcomes) {
+    int applied = 0;
+    for (Outcome outcome : outcomes) {
       if (!(outcome instanceof Outcome.Refused(Problem problem))
           || !problem.code().equals(ErrorCodes.NOT_PINNED)) {
         outcome.orThrow();
-        removed++;
+        applied++;
       }
     }
-    return removed;
+    return applied;
   }
 }

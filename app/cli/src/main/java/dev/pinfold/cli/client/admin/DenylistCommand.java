@@ -1,6 +1,7 @@
 package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.DurationText;
 import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.Column;
@@ -12,6 +13,7 @@ import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Progress;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -29,6 +31,7 @@ public final class DenylistCommand {
   public static final String NAME = "denylist";
 
   private static final int REMOVALS = 100;
+  private static final Duration POLL = Duration.ofMillis(250);
 
   private DenylistCommand() {}
 
@@ -125,7 +128,8 @@ public final class DenylistCommand {
   @Command(
       name = "purge",
       description =
-          "Lists the pins that the denylist denies. With --yes, also removes them for all owners.",
+          "Lists the pins that the denylist denies. With --yes, also removes them for all owners,"
+              + " waits for the peers to unpin them, and exits with 1 if content is still pinned.",
       footer = {"", "Examples:", "  pinfold denylist purge", "  pinfold denylist purge --yes"})
   static final class Purge implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
@@ -134,11 +138,22 @@ public final class DenylistCommand {
     @Option(names = "--yes", description = "Remove the pins. Without it, this is a dry run.")
     boolean yes;
 
+    @Option(
+        names = "--wait-timeout",
+        paramLabel = "TIME",
+        description = "Maximum time to wait for the peers to unpin (default: 1m).")
+    String waitTimeout = "1m";
+
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
+      Duration timeout = DurationText.parse(waitTimeout);
+      if (timeout == null) {
+        throw common.usage("--wait-timeout must be a duration such as 30s or 5m");
+      }
       ApiClient admin = server.admin();
       Output output = common.output();
-      List<String> cids = scan(admin, output);
+      List<String> placed = new ArrayList<>();
+      List<String> cids = scan(admin, output, placed);
       if (!yes) {
         output.note(
             cids.isEmpty()
@@ -156,21 +171,63 @@ public final class DenylistCommand {
         pins += removed.path("pins").asLong();
         requests += removed.path("requests").asLong();
       }
+      int remaining = awaitUnpins(admin, output, placed, timeout);
       output.note(
-          Json.object("pins", pins, "requests", requests),
+          Json.object("pins", pins, "requests", requests, "still_pinned", remaining),
           "removed pins: " + pins + "; removed requests: " + requests);
-      return ExitCode.DONE.number();
+      if (remaining == 0) {
+        return ExitCode.DONE.number();
+      }
+      output.note(
+          "the purge is incomplete; CIDs still pinned: "
+              + remaining
+              + "; fix the cause and run it again (see docs/guides/denylist.md)");
+      return ExitCode.NOT_FOUND.number();
+    }
+
+    /// Waits until each pin is gone or its peers cannot unpin it. Returns the number that remain.
+    private static int awaitUnpins(
+        ApiClient admin, Output output, List<String> cids, Duration timeout)
+        throws InterruptedException {
+      long start = System.nanoTime();
+      int remaining = 0;
+      for (String cid : cids) {
+        JsonNode peers = peers(admin, cid);
+        while (peers.valueStream().anyMatch(peer -> !peer.hasNonNull("error"))
+            && Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) < 0) {
+          Thread.sleep(POLL);
+          peers = peers(admin, cid);
+        }
+        for (JsonNode peer : peers) {
+          output.note(
+              "%s is still pinned on %s: %s"
+                  .formatted(
+                      cid,
+                      peer.path("peer").asText(),
+                      peer.path("error")
+                          .asText("timed out with the status " + peer.path("status").asText())));
+        }
+        remaining += peers.isEmpty() ? 0 : 1;
+      }
+      return remaining;
+    }
+
+    private static JsonNode peers(ApiClient admin, String cid) {
+      return get(admin, "/matches?cid=" + cid).at("/matches/0/peers");
     }
 
     /// Prints the denied pins and returns their CIDs.
-    private static List<String> scan(ApiClient admin, Output output) {
+    ///
+    /// @param placed receives the CIDs for which the server lists peers; older servers list none
+    private static List<String> scan(ApiClient admin, Output output, List<String> placed) {
       List<String> cids = new ArrayList<>();
       try (Table table =
               output.table(
                   Column.whole("CID"),
                   Column.number("REQUESTS"),
                   Column.text("OWNERS", 10),
-                  Column.text("RULE", 10));
+                  Column.text("RULE", 10),
+                  Column.number("PEERS"));
           Progress progress = output.progress("pins", 0)) {
         long scanned = 0;
         String next = "";
@@ -187,7 +244,11 @@ public final class DenylistCommand {
                     .valueStream()
                     .map(JsonNode::asText)
                     .collect(Collectors.joining(",")),
-                rule(match));
+                rule(match),
+                String.valueOf(match.path("peers").size()));
+            if (match.has("peers")) {
+              placed.add(cids.getLast());
+            }
           }
           scanned += page.path("scanned").asLong();
           progress.at(scanned);
