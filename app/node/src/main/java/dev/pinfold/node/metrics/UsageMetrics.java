@@ -34,6 +34,10 @@ public final class UsageMetrics implements MultiCollector {
         "pinfold_size_disputed_peers",
         "Peers that have reported a size that other reports contradict.",
         services.work().sizeDisputes().suspects().size());
+    scrape.gauge(
+        "pinfold_usage_clock_alerts",
+        "Number of firing alerts about a wrong clock or reopened days of the usage ledger.",
+        ledger.alerts().size());
     try {
       UsageCounters usage = services.store().usage();
       scrape.gauge(

@@ -1,6 +1,7 @@
 package dev.pinfold.node.role;
 
 import dev.pinfold.http.Router;
+import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.cluster.IpfsDaemon;
 import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.node.config.ClusterConfig;
@@ -116,6 +117,7 @@ public record Leader(
     housekeeping.start();
     UsageLedger ledger = new UsageLedger(services);
     closing.add("usage ledger", ledger.start());
+    running.add(new Part.Running(Router.EMPTY, () -> Alert.all("usage", "", ledger.alerts())));
     closing.add("metrics", metrics.offer(new UsageMetrics(services, ledger)));
     Jobs jobs = new Jobs(services);
     closing.add("jobs", jobs::close);

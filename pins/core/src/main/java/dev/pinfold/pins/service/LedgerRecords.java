@@ -7,25 +7,31 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.usage.LedgerClock;
 import dev.pinfold.pins.usage.Usage;
 import dev.pinfold.pins.usage.UsageChange;
 import java.math.BigInteger;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.YearMonth;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The closed days of the [UsageLedger] in the registry. There is one record per owner and month:
 ///
 /// ```
-/// 2026-11/42    {"days": {"2026-11-01": [pins, bytes, pin-seconds, "byte-seconds"]}}
+/// 2026-11/42    {"days": {"2026-11-01": [pins, bytes, pin-seconds, "byte-seconds", generation]}}
 /// ```
 ///
-/// A day that is in a record is never changed. Days without usage are omitted.
+/// Days without usage are omitted. Reopening days starts a new generation. Their entries are
+/// ignored
+/// while they are open, and are replaced when they close again. No other entry ever changes.
 public final class LedgerRecords {
 
   /// The registry kind of the monthly records.
@@ -38,6 +44,26 @@ public final class LedgerRecords {
   /// @param since the first day of the ledger
   /// @param firstOpen the first day that is not closed for all owners
   public record Progress(LocalDate since, LocalDate firstOpen) {}
+
+  /// The stored state of the ledger.
+  ///
+  /// @param generation the number of times that days were reopened
+  /// @param reopened the time of the last reopening, or null
+  record State(Progress progress, LedgerClock clock, int generation, @Nullable Instant reopened) {
+    State with(LedgerClock changed) {
+      return new State(progress, changed, generation, reopened);
+    }
+
+    /// Accepts an earlier time, and reopens its day and all later ones.
+    State returnTo(Instant now) {
+      LocalDate today = UsageChange.dayOf(now);
+      if (!today.isBefore(progress.firstOpen())) {
+        return with(clock.returnTo(now));
+      }
+      LocalDate since = today.isBefore(progress.since()) ? today : progress.since();
+      return new State(new Progress(since, today), clock.returnTo(now), generation + 1, now);
+    }
+  }
 
   /// Receives an owner's change on an open day.
   @FunctionalInterface
@@ -53,34 +79,102 @@ public final class LedgerRecords {
 
   /// Returns the extent of the ledger, or null if it has not been started.
   public @Nullable Progress progress() {
+    State state = state();
+    return state == null ? null : state.progress();
+  }
+
+  @Nullable State state() {
     byte[] json = RecordKind.SERVER.get(registry, PROGRESS);
     return json == null ? null : decode(json);
   }
 
-  private static Progress decode(byte[] json) {
+  private static State decode(byte[] json) {
     ObjectNode node = RecordJson.read(json);
-    return new Progress(
-        LocalDate.parse(node.path("since").asText()),
-        LocalDate.parse(node.path("first_open").asText()));
+    LocalDate firstOpen = LocalDate.parse(node.path("first_open").asText());
+    return new State(
+        new Progress(LocalDate.parse(node.path("since").asText()), firstOpen),
+        new LedgerClock(
+            node.has("seen")
+                ? time(node.path("seen"))
+                : firstOpen.atStartOfDay().toInstant(ZoneOffset.UTC),
+            node.path("gaps")
+                .valueStream()
+                .map(
+                    gap ->
+                        new LedgerClock.Gap(
+                            time(gap.path(0)), time(gap.path(1)), time(gap.path(2))))
+                .toList(),
+            node.has("ahead_through")
+                ? LocalDate.parse(node.path("ahead_through").asText())
+                : null),
+        node.path("generation").asInt(),
+        node.has("reopened") ? time(node.path("reopened")) : null);
   }
 
-  /// Starts the ledger on this day, or moves its first open day forward to it.
-  Progress advance(LocalDate firstOpen) {
+  private static Instant time(JsonNode text) {
+    return Instant.parse(text.asText());
+  }
+
+  private static byte[] encode(State state) {
+    LedgerClock clock = state.clock();
+    ObjectNode node =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("since", state.progress().since().toString())
+            .put("first_open", state.progress().firstOpen().toString())
+            .put("generation", state.generation())
+            .put("seen", clock.seen().toString());
+    for (LedgerClock.Gap gap : clock.gaps()) {
+      node.withArrayProperty("gaps")
+          .addArray()
+          .add(gap.from().toString())
+          .add(gap.earliest().toString())
+          .add(gap.to().toString());
+    }
+    if (clock.aheadThrough() != null) {
+      node.put("ahead_through", clock.aheadThrough().toString());
+    }
+    if (state.reopened() != null) {
+      node.put("reopened", state.reopened().toString());
+    }
+    return RecordJson.write(node);
+  }
+
+  /// Returns the state, and first starts the ledger at this time if necessary.
+  State startAt(Instant now) {
+    State stored = state();
+    if (stored != null) {
+      return stored;
+    }
+    LocalDate today = UsageChange.dayOf(now);
+    byte[] first =
+        encode(new State(new Progress(today, today), LedgerClock.startingAt(now), 0, null));
+    return decode(
+        Objects.requireNonNull(
+            RecordKind.SERVER.update(registry, PROGRESS, json -> json == null ? first : json)));
+  }
+
+  /// Changes the state of a started ledger atomically, and returns the result.
+  State update(UnaryOperator<State> change) {
     return decode(
         Objects.requireNonNull(
             RecordKind.SERVER.update(
                 registry,
                 PROGRESS,
-                json -> {
-                  Progress old = json == null ? null : decode(json);
-                  return old != null && !old.firstOpen().isBefore(firstOpen)
-                      ? json
-                      : RecordJson.write(
-                          JsonNodeFactory.instance
-                              .objectNode()
-                              .put("since", (old == null ? firstOpen : old.since()).toString())
-                              .put("first_open", firstOpen.toString()));
-                })));
+                json -> encode(change.apply(decode(Objects.requireNonNull(json)))))));
+  }
+
+  /// Moves the first open day forward, unless days were reopened since this generation.
+  State advance(LocalDate firstOpen, int generation) {
+    return update(
+        old ->
+            old.generation() == generation && old.progress().firstOpen().isBefore(firstOpen)
+                ? new State(
+                    new Progress(old.progress().since(), firstOpen),
+                    old.clock(),
+                    generation,
+                    old.reopened())
+                : old);
   }
 
   /// Visits the changes of all owners on all open days, including empty changes. A copy of the
@@ -150,7 +244,15 @@ public final class LedgerRecords {
   }
 
   /// Records days of one month, except those that another server has already recorded.
-  void add(int owner, YearMonth month, List<UsageDay> days) {
+  ///
+  /// @param state the state from which the days were computed
+  void add(int owner, YearMonth month, List<UsageDay> days, State state) {
+    if (days.isEmpty()
+        && (state.generation() == 0
+            || days(owner, month).stream()
+                .allMatch(day -> day.day().isBefore(state.progress().firstOpen())))) {
+      return;
+    }
     RecordKind.USAGE.update(
         registry,
         id(owner, month),
@@ -158,6 +260,12 @@ public final class LedgerRecords {
           ObjectNode record =
               json == null ? JsonNodeFactory.instance.objectNode() : RecordJson.read(json);
           ObjectNode recorded = record.withObjectProperty("days");
+          recorded
+              .properties()
+              .removeIf(
+                  day ->
+                      day.getValue().path(4).asInt() < state.generation()
+                          && !LocalDate.parse(day.getKey()).isBefore(state.progress().firstOpen()));
           for (UsageDay day : days) {
             if (!recorded.has(day.day().toString())) {
               recorded
@@ -165,7 +273,8 @@ public final class LedgerRecords {
                   .add(day.end().pins())
                   .add(day.end().bytes())
                   .add(day.pinSeconds())
-                  .add(day.byteSeconds().toString());
+                  .add(day.byteSeconds().toString())
+                  .add(state.generation());
             }
           }
           return RecordJson.write(record);

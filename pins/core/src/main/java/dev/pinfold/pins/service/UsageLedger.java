@@ -3,6 +3,8 @@ package dev.pinfold.pins.service;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.LedgerRecords.Progress;
+import dev.pinfold.pins.service.LedgerRecords.State;
+import dev.pinfold.pins.usage.LedgerClock;
 import dev.pinfold.pins.usage.Usage;
 import dev.pinfold.pins.usage.UsageChange;
 import dev.pinfold.pins.usage.UsageCounters;
@@ -13,18 +15,26 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.YearMonth;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The byte-seconds and pin-seconds of each owner number and UTC day.
 ///
 /// Open days are computed from the store's [UsageCounters], backwards from the current usage.
 /// Nothing is sampled, so outages and failovers do not affect the result. Shortly after midnight, a
 /// background task closes the past days by writing them to [LedgerRecords].
+///
+/// Days reopen if the [LedgerClock] shows that they were closed too early. A change that a wrong
+/// clock
+/// dated to a closed or future day is only in the current usage, so it counts from the first open
+/// day.
 ///
 /// Thread-safe. Several servers may close the same day.
 public final class UsageLedger {
@@ -36,11 +46,19 @@ public final class UsageLedger {
 
   private static final Duration INTERVAL = Duration.ofMinutes(1);
 
+  /// How long a reopening raises an alert, and delays the acceptance of another jump.
+  private static final Duration REOPENED_FOR = Duration.ofDays(1);
+
+  /// A jump of this server's clock from the ledger's time, which has not been accepted yet.
+  private record Jump(Instant from, Instant to) {}
+
   private final PinStore store;
   private final QuotaFailures quotaFailures;
   private final Owners owners;
   private final LedgerRecords records;
   private final Clock clock;
+  private volatile Map<String, String> alerts = Map.of();
+  private @Nullable Jump jump;
 
   public UsageLedger(Services services) {
     this.store = services.store();
@@ -62,19 +80,20 @@ public final class UsageLedger {
   /// @param progress a result of [#progress()]
   public List<UsageDay> days(int owner, LocalDate first, LocalDate last, Progress progress) {
     SortedMap<LocalDate, UsageDay> days = new TreeMap<>();
-    // The counters are read first. If a day is closed meanwhile, its record replaces their result.
+
     if (!last.isBefore(progress.firstOpen())) {
-      openDays(owner, progress).forEach(day -> days.put(day.day(), day));
+      openDays(owner, progress, clock.instant()).forEach(day -> days.put(day.day(), day));
     }
     YearMonth month = YearMonth.from(first.isBefore(progress.since()) ? progress.since() : first);
     for (; !month.isAfter(YearMonth.from(last)); month = month.plusMonths(1)) {
-      records.days(owner, month).forEach(day -> days.put(day.day(), day));
+      records.days(owner, month).stream()
+          .filter(day -> day.day().isBefore(progress.firstOpen()))
+          .forEach(day -> days.put(day.day(), day));
     }
     return List.copyOf(days.subMap(first, last.plusDays(1)).values());
   }
 
-  private List<UsageDay> openDays(int owner, Progress progress) {
-    Instant now = clock.instant();
+  private List<UsageDay> openDays(int owner, Progress progress, Instant now) {
     LocalDate today = UsageChange.dayOf(now);
     LocalDate day = progress.firstOpen();
     UsageCounters.Reading reading = store.usage().read(owner, day, today);
@@ -106,17 +125,133 @@ public final class UsageLedger {
         .orElse(Usage.ZERO);
   }
 
-  /// Starts the ledger if necessary, and closes the days that have ended. Days stay open while the
-  /// store's counters are incomplete.
+  /// Returns the messages of the alerts that the last [#closeDays] found, by name. Does not block.
+  public Map<String, String> alerts() {
+    return alerts;
+  }
+
+  /// Accepts this server's clock as correct, and reopens today and all later days.
   ///
-  /// @param cancelled ends the work early; the next call repeats it
-  public void closeDays(BooleanSupplier cancelled) {
-    Progress progress = records.progress();
-    if (progress == null) {
-      progress = records.advance(UsageChange.dayOf(clock.instant()));
+  /// @return false if today was open
+  public synchronized boolean reopen() {
+    Instant now = clock.instant();
+    if (!isClosed(records.startAt(now), now)) {
+      return false;
     }
-    LocalDate firstOpen = UsageChange.dayOf(clock.instant().minus(GRACE));
-    boolean due = firstOpen.isAfter(progress.firstOpen());
+    discardFutureChanges(records.update(old -> old.returnTo(now)), () -> false);
+    return true;
+  }
+
+  private static boolean isClosed(State state, Instant time) {
+    return UsageChange.dayOf(time).isBefore(state.progress().firstOpen());
+  }
+
+  private static boolean wasJustReopened(State state) {
+    return state.reopened() != null
+        && state.clock().seen().isBefore(state.reopened().plus(REOPENED_FOR));
+  }
+
+  /// Returns the state after a clock reading.
+  private State observe(State state, Instant now) {
+    LedgerClock stored = state.clock();
+    if (stored.skipsTo(now) && wasJustReopened(state)) {
+      // Servers whose clocks disagree would close and reopen the same days in turn.
+      // The later clock therefore waits until no other server advances the ledger's time.
+      if (jump == null || !jump.from().equals(stored.seen()) || now.isBefore(jump.to())) {
+        jump = new Jump(stored.seen(), now);
+      }
+      if (now.isBefore(jump.to().plus(LedgerClock.STEP_MAX))) {
+        return state.with(stored.withChangesAt(now));
+      }
+    }
+    if (stored.isCorrectedBy(now)) {
+      return state.returnTo(now);
+    }
+    return now.isBefore(stored.seen().plus(LedgerClock.TICK))
+        ? state
+        : state.with(stored.advanceTo(now));
+  }
+
+  /// Stores a clock reading if one is due, and updates the alerts.
+  private State readClock(Instant now, BooleanSupplier cancelled) {
+    State before = records.startAt(now);
+    State proposed = observe(before, now);
+    State state =
+        proposed.equals(before)
+            ? before
+            : records.update(old -> old.equals(before) ? proposed : old);
+    Map<String, String> firing = alertsOf(state, now);
+    firing.forEach(
+        (name, message) -> {
+          if (!alerts.containsKey(name)) {
+            LOG.log(Logger.Level.WARNING, message);
+          }
+        });
+    alerts = firing;
+    // Only the server that stored the reading discards, because two would subtract twice.
+    if (state.clock().seen().equals(now)) {
+      discardFutureChanges(state, cancelled);
+    }
+    return state;
+  }
+
+  private static Map<String, String> alertsOf(State state, Instant now) {
+    Map<String, String> firing = new TreeMap<>();
+    if (wasJustReopened(state)) {
+      firing.put(
+          "usage_days_reopened",
+          "a clock that was ahead closed days of the usage ledger too early; they were reopened at "
+              + state.reopened()
+              + ". Repeat the usage reports that were created with the wrong clock");
+    }
+    if (isClosed(state, now)) {
+      firing.put(
+          "usage_clock_wrong",
+          "this server's date is before the first open day of the usage ledger, "
+              + state.progress().firstOpen()
+              + ". Correct the clock; if it is correct, run `pinfold owner reopen-usage`");
+    } else if (state.clock().skipsTo(now)) {
+      firing.put(
+          "usage_clock_wrong",
+          "this server's clock is ahead of the usage ledger's time, "
+              + state.clock().seen()
+              + ", so it closes no days yet. Check the clocks of all servers");
+    }
+    return Collections.unmodifiableMap(firing);
+  }
+
+  /// Deletes the changes that are dated to future days, where they would count a second time.
+  private void discardFutureChanges(State state, BooleanSupplier cancelled) {
+    LocalDate last = state.clock().aheadThrough();
+    if (last == null) {
+      return;
+    }
+    for (int owner = owners.lastNumber(); owner > 0; owner--) {
+      if (cancelled.getAsBoolean()) {
+        return;
+      }
+      LocalDate day = UsageChange.dayOf(clock.instant().plus(GRACE)).plusDays(1);
+      for (UsageChange change : store.usage().read(owner, day, last).changes()) {
+        if (!change.equals(UsageChange.NONE)) {
+          store.usage().install(owner, day, UsageChange.NONE);
+        }
+        day = day.plusDays(1);
+      }
+    }
+    records.update(old -> old.with(old.clock().withoutChangesThrough(last)));
+  }
+
+  /// Starts the ledger if necessary, reopens days that were closed too early, and closes the days
+  /// that
+  /// have ended. Days stay open while the store's counters are incomplete.
+  ///
+  /// @param cancelled ends the work early; a later call repeats it
+  public synchronized void closeDays(BooleanSupplier cancelled) {
+    Instant now = clock.instant();
+    State state = readClock(now, cancelled);
+    Progress progress = state.progress();
+    LocalDate firstOpen = UsageChange.dayOf(now.minus(GRACE));
+    boolean due = firstOpen.isAfter(progress.firstOpen()) && !state.clock().skipsTo(now);
     UsageCounters counters = store.usage();
     if (due || !counters.isComplete()) {
       counters.settle(cancelled);
@@ -128,18 +263,25 @@ public final class UsageLedger {
       if (cancelled.getAsBoolean()) {
         return;
       }
-      closeDays(owner, progress, firstOpen);
+      // Commands may run meanwhile, so the counters are read up to the current day.
+      closeDays(owner, state, firstOpen, Collections.max(List.of(now, clock.instant())));
     }
-    records.advance(firstOpen);
-    counters.forget(firstOpen.minusDays(1));
+    LocalDate uncertain =
+        records.advance(firstOpen, state.generation()).clock().firstUncertainDay();
+    // A concurrent report may still compute the days that were just closed.
+    counters.forget(Collections.min(List.of(uncertain, progress.firstOpen())).minusDays(1));
     quotaFailures.forgetExpired();
   }
 
-  private void closeDays(int owner, Progress progress, LocalDate firstOpen) {
-    openDays(owner, progress).stream()
-        .filter(day -> day.day().isBefore(firstOpen))
-        .collect(Collectors.groupingBy(day -> YearMonth.from(day.day())))
-        .forEach((month, days) -> records.add(owner, month, days));
+  private void closeDays(int owner, State state, LocalDate firstOpen, Instant now) {
+    Map<YearMonth, List<UsageDay>> ended =
+        openDays(owner, state.progress(), now).stream()
+            .filter(day -> day.day().isBefore(firstOpen))
+            .collect(Collectors.groupingBy(day -> YearMonth.from(day.day())));
+    YearMonth month = YearMonth.from(state.progress().firstOpen());
+    for (; month.atDay(1).isBefore(firstOpen); month = month.plusMonths(1)) {
+      records.add(owner, month, ended.getOrDefault(month, List.of()), state);
+    }
   }
 
   /// Closes days in the background, and returns the action that stops it.

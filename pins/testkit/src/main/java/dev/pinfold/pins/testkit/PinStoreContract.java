@@ -135,6 +135,13 @@ public abstract class PinStoreContract {
   }
 
   @Nested
+  class Ledger extends LedgerContract {
+    Ledger() {
+      super(PinStoreContract.this);
+    }
+  }
+
+  @Nested
   class Concurrency extends ConcurrencyContract {
     Concurrency() {
       super(PinStoreContract.this);
