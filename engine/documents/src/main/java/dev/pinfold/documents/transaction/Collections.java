@@ -1,7 +1,6 @@
 package dev.pinfold.documents.transaction;
 
 import dev.pinfold.documents.index.IndexEntry;
-import dev.pinfold.documents.lock.rules.LockRequest;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.query.IndexRule;
 import dev.pinfold.documents.storage.Keys;
@@ -43,9 +42,8 @@ public final class Collections {
           }
           CollectionState empty = engine.emptyLike(collection);
           List<IndexDefinition> indexes = new ArrayList<>();
-          int next = engine.catalog().nextIndex();
           for (IndexDefinition index : collection.readableIndexes()) {
-            IndexDefinition same = index.withId(next++);
+            IndexDefinition same = index.withId(engine.indexIds().allocate(transaction));
             indexes.add(same);
             IndexRule rule = collection.rule(index);
             empty.rule(same, rule);
@@ -54,7 +52,6 @@ public final class Collections {
                 .putIndex(
                     transaction.writes(), empty.id(), new Catalog.StoredIndex(true, same, rule));
           }
-          engine.catalog().putNextIndex(transaction.writes(), next);
           empty.indexes(indexes, indexes);
           transaction.touch(empty);
           delete(collection, transaction.writes());
@@ -86,13 +83,6 @@ public final class Collections {
   }
 
   private void exclusively(CollectionState collection, String label, Consumer<Transaction> body) {
-    engine.transact(
-        label,
-        Durability.SYNCED,
-        List.of(new LockRequest.WriteCollection(collection.id())),
-        transaction -> {
-          body.accept(transaction);
-          return Boolean.TRUE;
-        });
+    engine.indexIds().transact(collection, label, body);
   }
 }

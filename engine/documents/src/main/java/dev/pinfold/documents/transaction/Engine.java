@@ -82,6 +82,7 @@ public final class Engine implements AutoCloseable {
   private final Map<String, CollectionState> byName = new ConcurrentHashMap<>();
   private final Map<Integer, CollectionState> byId = new ConcurrentHashMap<>();
   private final AtomicInteger lastCollection = new AtomicInteger();
+  private final IndexIds indexIds = new IndexIds(this);
   private final AtomicLong ages = new AtomicLong();
   private final LongAdder committed = new LongAdder();
   private final LongAdder restarted = new LongAdder();
@@ -271,6 +272,10 @@ public final class Engine implements AutoCloseable {
     }
   }
 
+  IndexIds indexIds() {
+    return indexIds;
+  }
+
   void loadIndexes(CollectionState collection) {
     List<IndexDefinition> maintained = new ArrayList<>();
     List<IndexDefinition> readable = new ArrayList<>();
@@ -278,6 +283,7 @@ public final class Engine implements AutoCloseable {
       IndexDefinition index = stored.definition();
       collection.rule(index, stored.rule());
       maintained.add(index);
+      indexIds.reserve(index.id());
       if (stored.complete()) {
         readable.add(index);
       }

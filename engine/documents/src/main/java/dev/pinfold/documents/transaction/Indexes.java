@@ -103,9 +103,11 @@ public final class Indexes {
             made[0] = existing;
             return;
           }
-          int id = engine.isShard() ? wanted.id() : engine.catalog().nextIndex();
+          int id = engine.isShard() ? wanted.id() : engine.indexIds().allocate(transaction);
           IndexDefinition index = wanted.withId(id);
-          engine.catalog().putNextIndex(transaction.writes(), id + 1);
+          if (engine.isShard()) {
+            engine.catalog().putNextIndex(transaction.writes(), id + 1);
+          }
           put(transaction, collection, new Catalog.StoredIndex(false, index, rule));
           collection.rule(index, rule);
           List<IndexDefinition> maintained = new ArrayList<>(collection.maintainedIndexes());
@@ -229,15 +231,15 @@ public final class Indexes {
   }
 
   private void exclusively(CollectionState collection, String label, Consumer<Transaction> body) {
-    engine.transact(
-        label,
-        Durability.SYNCED,
-        List.of(new LockRequest.WriteCollection(collection.id())),
-        transaction -> {
-          transaction.touch(collection);
-          body.accept(transaction);
-          return Boolean.TRUE;
-        });
+    engine
+        .indexIds()
+        .transact(
+            collection,
+            label,
+            transaction -> {
+              transaction.touch(collection);
+              body.accept(transaction);
+            });
   }
 
   private static @Nullable IndexDefinition find(List<IndexDefinition> indexes, String name) {
