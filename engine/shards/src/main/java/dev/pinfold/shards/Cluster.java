@@ -53,7 +53,7 @@ public final class Cluster implements AutoCloseable {
     ShardMap map = new ShardMap();
     Connections connections = new Connections("client", tls, () -> map.header().cluster());
     try {
-      Discovery found = Discovery.of(nodes, connections);
+      Discovery found = discover(nodes, connections);
       ShardMap newest = found.newest();
       if (newest == null) {
         throw unreachable(nodes, found);
@@ -63,6 +63,21 @@ public final class Cluster implements AutoCloseable {
     } catch (RuntimeException e) {
       connections.close();
       throw e;
+    }
+  }
+
+  /// Retries while no node provides a map and requests time out. The first attempt also loads the
+  /// network and TLS classes, which can use up its timeout on a busy host.
+  private static Discovery discover(List<String> nodes, Connections connections) {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (true) {
+      long start = System.nanoTime();
+      Discovery found = Discovery.of(nodes, connections);
+      long end = System.nanoTime();
+      boolean timedOut = end - start >= Connections.TIMEOUT.toNanos();
+      if (!found.maps().isEmpty() || !timedOut || end - deadline >= 0) {
+        return found;
+      }
     }
   }
 

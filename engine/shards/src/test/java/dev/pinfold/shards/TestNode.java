@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
 /// The ports are fixed because a stored shard map contains them. Test runs on the same machine take
 /// turns: each binds the port below the node's for as long as its node runs.
 final class TestNode implements AutoCloseable {
-  private static final int PORT = 9741;
+  static final int PORT = 9741;
   private static final Node SELF =
       new Node("n0", "127.0.0.1", PORT, "", "n0", 100L << 30, 8, false, false);
 
