@@ -109,7 +109,11 @@ run_suites() {
   if $whole; then record_results; fi
   if [ -s "$REPORTS/steps.txt" ]; then status=1; fi
   echo "./dev: finished in $SECONDS s; the reports are in $REPORTS"
-  if [ -f "$REPORTS/summary.txt" ]; then cat "$REPORTS/summary.txt"; fi
+  if [ -f "$REPORTS/summary.txt" ]; then
+    # A failed step fails its suite, even if all tests have passed.
+    awk 'part == "steps" { failed[$2]; next } $1 in failed { sub(/passed/, "failed") } 1' \
+      part=steps "$REPORTS/steps.txt" part=summary "$REPORTS/summary.txt"
+  fi
   cat "$REPORTS/steps.txt"
   return $status
 }

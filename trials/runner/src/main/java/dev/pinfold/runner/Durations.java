@@ -9,8 +9,10 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Properties;
 
-/// The wall time of each class in its latest run, which determines the order of the next run.
+/// The wall and CPU time of each class in its latest run, which determine the next schedule.
 final class Durations {
+  private static final String CPU = " cpu";
+
   private final Path file;
   private final Properties seconds = new Properties();
 
@@ -32,9 +34,16 @@ final class Durations {
     return job.suite() == Suite.QUICK ? job.methods() / 2 : 30 + job.methods() * 5;
   }
 
-  /// Stores a time immediately, so that an interrupted run also improves the next order.
-  void record(Job job, Duration wall) throws IOException {
+  /// Returns the recorded CPU time, or the expected wall time if the class has not run.
+  long expectedCpuSeconds(Job job) {
+    String recorded = seconds.getProperty(job + CPU);
+    return recorded == null ? expectedSeconds(job) : Long.parseLong(recorded);
+  }
+
+  /// Stores the times immediately, so that an interrupted run also improves the next order.
+  void record(Job job, Duration wall, Duration cpu) throws IOException {
     seconds.setProperty(job.toString(), Long.toString(wall.toSeconds()));
+    seconds.setProperty(job + CPU, Long.toString(cpu.toSeconds()));
     Path next = Path.of(file + "." + ProcessHandle.current().pid());
     try (OutputStream out = Files.newOutputStream(next)) {
       seconds.store(out, null);

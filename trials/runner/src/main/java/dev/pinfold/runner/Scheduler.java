@@ -21,11 +21,13 @@ import java.util.function.Predicate;
 /// Runs jobs from one queue, the long ones first.
 ///
 /// One job per processor always runs. Another starts whenever processor time is unused, so tests
-/// that wait overlap with tests that compute, and a busy machine runs fewer at once.
+/// that wait overlap with tests that compute, and a busy machine runs fewer at once. The additional
+/// jobs are light ones, because a heavy job that waits briefly soon needs its processor again.
 final class Scheduler {
   /// For a shorter job, reusing a JVM saves more time than starting early.
   private static final int LONG_JOB_SECONDS = 30;
 
+  private static final int HEAVY_JOB_CPU_SECONDS = 60;
   private static final double BUSY_LOAD = 0.9;
   private static final int JOBS_PER_PROCESSOR_MAX = 3;
   private static final long BYTES_PER_JOB = 3L << 30;
@@ -95,14 +97,21 @@ final class Scheduler {
   }
 
   private Job next() {
-    return first(job -> durations.expectedSeconds(job) >= LONG_JOB_SECONDS)
-        .or(() -> first(job -> idleWorker(job).isPresent()))
-        .or(() -> first(job -> running.stream().noneMatch(job::sharesJvmWith)))
-        .orElseGet(pending::getFirst);
+    List<Job> light = pending.stream().filter(job -> !isHeavy(job)).toList();
+    boolean saturated = running.stream().filter(this::isHeavy).count() >= processors;
+    List<Job> jobs = saturated && !light.isEmpty() ? light : pending;
+    return first(jobs, job -> durations.expectedSeconds(job) >= LONG_JOB_SECONDS)
+        .or(() -> first(jobs, job -> idleWorker(job).isPresent()))
+        .or(() -> first(jobs, job -> running.stream().noneMatch(job::sharesJvmWith)))
+        .orElseGet(jobs::getFirst);
   }
 
-  private Optional<Job> first(Predicate<Job> condition) {
-    return pending.stream().filter(condition).findFirst();
+  private boolean isHeavy(Job job) {
+    return durations.expectedCpuSeconds(job) >= HEAVY_JOB_CPU_SECONDS;
+  }
+
+  private static Optional<Job> first(List<Job> jobs, Predicate<Job> condition) {
+    return jobs.stream().filter(condition).findFirst();
   }
 
   private Optional<Worker> idleWorker(Job job) {
@@ -128,7 +137,7 @@ final class Scheduler {
   private void finish(Finished finished) throws IOException {
     running.remove(finished.job());
     idle.add(finished.worker());
-    durations.record(finished.job(), finished.wall());
+    durations.record(finished.job(), finished.wall(), finished.result().cpu());
     report.add(finished.job(), finished.result(), finished.wall());
   }
 }

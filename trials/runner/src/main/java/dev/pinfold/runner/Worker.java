@@ -47,6 +47,8 @@ final class Worker {
   /// Starts a JVM for `job`. The `options` override all other JVM options.
   Worker(Job job, List<String> options) throws IOException {
     first = job;
+    // An interrupted run does not stop its workers. The files are deleted in reverse order.
+    List.of(directory, address, outputFile).forEach(file -> file.toFile().deleteOnExit());
     listener.bind(UnixDomainSocketAddress.of(address));
     List<String> command = new ArrayList<>();
     if (Files.isExecutable(SETSID)) {
