@@ -58,7 +58,13 @@ record NodeCommand(ServerJava java, ServerClassPath classPath) {
     if (options.optimizingCompiler()) {
       command.add("-XX:+UseG1GC");
     } else {
-      command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+      command.addAll(
+          List.of(
+              "-XX:+UnlockDiagnosticVMOptions",
+              "-XX:TieredStopAtLevel=1",
+              "-XX:+UseSerialGC",
+              "-XX:MetaspaceSize=256m",
+              "-XX:-BytecodeVerificationRemote"));
     }
     command.add("-XX:+ExitOnOutOfMemoryError");
     // No file in the system's directory of temporary ones, which a killed process leaves behind.

@@ -14,8 +14,7 @@ import org.awaitility.pollinterval.PollInterval;
 ///
 /// The first check is immediate, and every check runs on the calling thread. An exception from the
 /// condition ends the wait and is rethrown unchanged, even a checked one. Exceptions in other
-/// threads
-/// are ignored. A timeout throws an [AssertionError].
+/// threads are ignored. A timeout throws an [AssertionError].
 public final class Poll {
   private static final double GROWTH = 1.05;
 

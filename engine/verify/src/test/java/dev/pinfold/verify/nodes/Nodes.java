@@ -188,6 +188,8 @@ public final class Nodes implements AutoCloseable {
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-XX:-UsePerfData",
+            "-XX:ReservedCodeCacheSize=240m",
+            "-XX:MetaspaceSize=256m",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "-Djava.io.tmpdir=" + directory,

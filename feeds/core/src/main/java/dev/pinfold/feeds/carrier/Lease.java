@@ -37,7 +37,7 @@ public final class Lease<S> {
     byte[] update(Change change);
   }
 
-  /// Computes the new lease record from the stored one, which is null if there is none.
+  /// Computes the new lease record from the stored one, or from null if no lease is stored.
   @FunctionalInterface
   public interface Change {
     byte[] apply(byte @Nullable [] stored);

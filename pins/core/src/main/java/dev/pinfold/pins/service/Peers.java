@@ -405,8 +405,8 @@ public final class Peers {
   }
 
   /// Undoes the write of a peer's record if another server has removed the peer. That server
-  /// records
-  /// the removal before it deletes the record, so one of the two deletions follows the write.
+  /// records the removal before it deletes the record, so one of the two deletions follows the
+  /// write.
   private synchronized void rejectIfRemoved(String id, String session) {
     byte[] removed = RecordKind.REMOVED_PEERS.get(registry, id);
     if (removed != null && PeerRecord.session(removed).equals(session)) {

@@ -52,7 +52,7 @@ abstract class HealthContract extends ContractSection {
     for (int start = 0; start < count(2, 10); start++) {
       // One monitor caches all healthy pins, one none, and one outgrows its cache.
       List<HealthMonitor> monitors = List.of(monitor(1_000), monitor(0), monitor(2));
-      for (int round = 0; round < 20; round++) {
+      for (int round = 0; round < count(8, 20); round++) {
         compare(monitors);
         for (int i = 0; i < 8; i++) {
           change(CIDS.get(random.nextInt(CIDS.size())), random);

@@ -17,6 +17,7 @@ import dev.pinfold.acceptance.fixtures.Programs;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
 import dev.pinfold.systems.GrowingInput;
 import dev.pinfold.systems.GrowingInput.Response;
+import dev.pinfold.systems.Scale;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// `-Dgrowth.seed=N` selects other sizes and another order.
 @Tag("kills")
+@Tag("soak")
 class GrowthTest {
 
   /// This variable overrides the options on the command line.
@@ -158,7 +160,15 @@ class GrowthTest {
 
   /// A pin with about 60 kB of metadata, in few or in many entries.
   private String largePin(String cid) {
-    int entries = random.nextInt(8) == 0 ? 1_000 : 60;
+    return largePin(cid, random.nextInt(8) == 0 ? 1_000 : 60);
+  }
+
+  /// A pin of the same size for tests that depend only on its bytes, and not on its index entries.
+  private String bulkyPin(String cid) {
+    return largePin(cid, random.nextInt(Scale.of(200, 8)) == 0 ? 1_000 : 60);
+  }
+
+  private static String largePin(String cid, int entries) {
     return "{\"cid\":\""
         + cid
         + "\",\"meta\":{"
@@ -294,13 +304,13 @@ class GrowthTest {
         "owners",
         (server, token) -> {
           // These pins fit into one page, but their requests exceed the heap.
-          store(server.pinning(token), 4_000, i -> largePin(cid(i / 40)));
+          store(server.pinning(token), 4_000, i -> bulkyPin(cid(i / 40)));
           int admin = server.admin().base().getPort();
           Response whole = GrowingInput.send(admin, request("GET /v1/state", "", ""));
           assertTrue(whole.tail().contains("{\"end\":"), whole::toString);
 
           for (int owner = 0; owner < 60; owner++) {
-            store(server.pinning(server.newOwner("owner" + owner)), 60, _ -> largePin(cid(0)));
+            store(server.pinning(server.newOwner("owner" + owner)), 60, _ -> bulkyPin(cid(0)));
           }
           for (String target : List.of("GET /v1/pins/" + cid(0), "GET /v1/export")) {
             concurrently(target, 2, admin, _ -> request(target, "", ""));
