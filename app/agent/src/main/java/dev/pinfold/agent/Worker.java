@@ -12,9 +12,11 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
+import dev.pinfold.content.blocks.BlockChecker;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.RpcCall;
+import dev.pinfold.model.Cid;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,7 @@ final class Worker {
   private final DamageLedger damage;
   private final ReplicaRepairer repairer;
   private final Counter.Board counters;
+  private final FetchBudget budget = new FetchBudget();
   private final Seldom throttle = new Seldom();
 
   Worker(
@@ -93,6 +96,7 @@ final class Worker {
     } catch (TooLargeException e) {
       WorkItem item = run.item;
       report(run, new Acknowledgement(item.cid(), item.epoch(), State.FAILED, OVER_QUOTA, e.bytes));
+      budget.forget(item.cid());
       counters.count(Counter.FAILED);
     } catch (ProblemException e) {
       next = recover(run, e);
@@ -113,6 +117,9 @@ final class Worker {
   /// Returns the next stage, or null if the item is done.
   private @Nullable Stage step(Run run) {
     WorkItem item = run.item;
+    if (run.stage == Stage.LOCAL && item.narrow() && mayUnpin) {
+      narrow(item.cid());
+    }
     return switch (run.stage) {
       case LOCAL ->
           switch (localPins.pin(item.cid(), item.recursive())) {
@@ -154,7 +161,26 @@ final class Worker {
     };
   }
 
+  /// Converts a recursive pin into a direct one. Kubo needs two calls for that, so the block is
+  /// kept in
+  /// memory in case a garbage collection runs between them.
+  private void narrow(String cid) {
+    if (!daemon.holds(cid, true)) {
+      return;
+    }
+    Cid root = Cid.parse(cid);
+    byte[] block =
+        BlockChecker.check(daemon.blocks(), root) == null ? daemon.blocks().read(root) : null;
+    canaries.remove(cid);
+    daemon.pinRm(cid);
+    damage.forget(cid);
+    if (localPins.pin(cid, false) != LocalPins.Result.PINNED && block != null) {
+      daemon.blocks().put(root.multihash(), block);
+    }
+  }
+
   private void fetchWithinLimit(Run run) {
+    budget.begin(run.item);
     try {
       fetch(run);
     } catch (TooLargeException e) {
@@ -162,6 +188,8 @@ final class Worker {
       if (!daemon.holds(run.item.cid(), run.item.recursive())) {
         throw e;
       }
+    } finally {
+      budget.end(run.item.cid());
     }
   }
 
@@ -175,9 +203,11 @@ final class Worker {
           run::progress,
           bytes -> {
             // The limit rises if an owner with more quota requests the CID meanwhile.
-            if (bytes > item.bytesMax() && bytes > table.current(run).bytesMax()) {
+            WorkItem latest = table.current(run);
+            if (bytes > item.bytesMax() && bytes > latest.bytesMax()) {
               throw new TooLargeException(bytes);
             }
+            budget.progress(latest, bytes);
           },
           run::blocked);
     }
@@ -240,6 +270,7 @@ final class Worker {
 
   private void succeeded(Run run) {
     WorkItem item = run.item;
+    budget.forget(item.cid());
     if (item.action() == WorkItem.Action.UNPIN) {
       report(run, Acknowledgement.of(item, State.UNPINNED, null));
       counters.count(Counter.UNPINNED);

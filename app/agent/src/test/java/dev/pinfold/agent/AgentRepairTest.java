@@ -63,7 +63,8 @@ final class AgentRepairTest extends AgentFixture {
             0,
             Priority.NORMAL,
             WorkItem.UNLIMITED,
-            true));
+            true,
+            false));
     return cid;
   }
 

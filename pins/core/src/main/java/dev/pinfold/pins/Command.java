@@ -95,6 +95,7 @@ public sealed interface Command {
     public boolean hasJustPinned(Pin after) {
       Placement placement = after.placements().get(peer);
       return observation == Observation.PINNED
+          && !peer.isEmpty()
           && (size == 0 || placement == null || placement.observed().equals(after.updated()));
     }
   }

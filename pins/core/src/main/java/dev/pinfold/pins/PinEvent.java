@@ -14,6 +14,9 @@ public record PinEvent(Instant at, Kind kind, int owner, String peer, String det
   /// bulk-loaded pin, this stored string can be the only evidence of a lost replica.
   public static final String HOLDER_REMOVED = "the peer was removed with its replica";
 
+  /// The details of a `CHANGED` event for a size that was stored before any peer had the content.
+  public static final String UPLOADED = "the upload was measured";
+
   /// An event that an owner caused.
   public static PinEvent by(int owner, Kind kind, Instant at) {
     return new PinEvent(at, kind, owner, "", "");

@@ -55,20 +55,47 @@ public record Pin(
         return PinMode.RECURSIVE;
       }
     }
-    return requests.isEmpty() ? spec.mode() : PinMode.DIRECT;
+    return isReleased() ? spec.mode() : PinMode.DIRECT;
   }
 
   /// Returns whether this is the root of sharded content that no request wants stored whole. Peers
   /// store its shards, so the root has no placements.
   public boolean isSharded() {
     return spec.type() == PinType.META
-        && !requests.isEmpty()
-        && (requests.size() == 1 || mode() == PinMode.DIRECT);
+        && !isReleased()
+        && (requests.stream().filter(RequestRef::isActive).count() == 1
+            || mode() == PinMode.DIRECT);
   }
 
-  /// Whether nobody wants it any more.
+  /// Returns whether no request keeps the content. [Rejected][RequestRef#isRejected] ones may
+  /// remain.
   public boolean isReleased() {
-    return requests.isEmpty();
+    for (int i = 0; i < requests.size(); i++) {
+      if (requests.get(i).isActive()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Returns the status of one of the pin's requests.
+  public PinStatus statusOf(RequestRef request) {
+    return request.isRejected() ? PinStatus.FAILED : status;
+  }
+
+  /// Returns the status of the request with this id.
+  public PinStatus statusOf(RequestId id) {
+    return hasRejected(id) ? PinStatus.FAILED : status;
+  }
+
+  /// Returns whether the request with this id is [rejected][RequestRef#isRejected].
+  public boolean hasRejected(RequestId id) {
+    for (RequestRef request : requests) {
+      if (request.isRejected() && request.id().equals(id)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// A pin without requests and placements, to begin with.

@@ -9,13 +9,39 @@ import java.util.UUID;
 /// ```
 /// 48 bits milliseconds | 4 version | 12 tie, high | 2 variant | 32 owner | 30 tie, low
 /// ```
+///
+/// An internal request of [#RETENTION_OWNER] has no time. Its 48 bits
+/// contain what the usage counters need, which see only the ids of a pin's requests:
+///
+/// ```
+/// retention     2^46 + (31 payer | 16 bucket)
+/// block size    26 ones | 22 bytes
+/// ```
 public record RequestId(UUID uuid) implements Comparable<RequestId> {
 
   /// The reserved owner number of retentions. A retention is an internal request that keeps a
   /// replaced root pinned until its replacement is pinned.
   public static final int RETENTION_OWNER = Integer.MAX_VALUE;
 
+  /// The largest size in a [block size][#ofBlockSize] id. Daemons exchange blocks of up to 2 MiB.
+  public static final long BLOCK_BYTES_MAX = (1 << 22) - 1;
+
   private static final long MILLIS_MAX = 1L << 48;
+  private static final long RETENTIONS = 1L << 46;
+  private static final long BLOCK_SIZES = MILLIS_MAX - 1 - BLOCK_BYTES_MAX;
+  private static final int BUCKET_BITS = 16;
+
+  /// Returns the id of a retention that counts for an owner.
+  ///
+  /// @param bucket its low 16 bits order the retentions of one owner
+  public static RequestId ofRetention(int payer, int bucket, long tie) {
+    return of(RETENTIONS + ((long) payer << BUCKET_BITS) + (bucket & 0xFFFF), RETENTION_OWNER, tie);
+  }
+
+  /// Returns the id of the internal request that records the size of a pin's root block.
+  public static RequestId ofBlockSize(long bytes, long tie) {
+    return of(BLOCK_SIZES + bytes, RETENTION_OWNER, tie);
+  }
 
   /// An id of its parts.
   ///
@@ -64,9 +90,27 @@ public record RequestId(UUID uuid) implements Comparable<RequestId> {
     return (int) (uuid.getLeastSignificantBits() >>> 30);
   }
 
-  /// Returns whether this is the id of a [retention][#RETENTION_OWNER].
+  /// Returns whether the request is internal: a [retention][#RETENTION_OWNER] or a block size.
   public boolean isRetention() {
     return owner() == RETENTION_OWNER;
+  }
+
+  /// Returns whether [#ofBlockSize] created this id.
+  public boolean isBlockSize() {
+    return isRetention() && millis() >= BLOCK_SIZES;
+  }
+
+  /// Returns the size in a [block size][#isBlockSize] id; 0 if it is not measured yet.
+  public long blockBytes() {
+    return millis() - BLOCK_SIZES;
+  }
+
+  /// Returns the owner for whose quota and bill the request counts. It is [#RETENTION_OWNER] for a
+  /// block size, and for a retention that an earlier release stored.
+  public int payer() {
+    return isRetention() && millis() >= RETENTIONS && !isBlockSize()
+        ? (int) ((millis() - RETENTIONS) >>> BUCKET_BITS)
+        : owner();
   }
 
   /// By time, then by owner and tie.

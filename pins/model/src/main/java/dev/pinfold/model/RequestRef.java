@@ -17,6 +17,22 @@ public record RequestRef(
     return id.owner();
   }
 
+  /// Returns the summary of this request after it has failed on its owner's byte quota. It asks for
+  /// at most zero replicas, and so affects neither the mode nor the replication of its pin.
+  public RequestRef rejected() {
+    return new RequestRef(id, keyed, PinMode.DIRECT, 1, 0);
+  }
+
+  /// Returns whether the request has [failed][#rejected] whatever the status of its pin.
+  public boolean isRejected() {
+    return replicationMax == 0 && replicationMin == 1 && mode == PinMode.DIRECT;
+  }
+
+  /// Returns whether peers keep content for this request.
+  public boolean isActive() {
+    return !isRejected() && !id.isBlockSize();
+  }
+
   /// Returns the leading request, whose options the cluster API shows: the oldest keyed request,
   /// or else the oldest request. A retention leads only if no owner has a request. Returns null for
   /// an empty list.
@@ -33,7 +49,8 @@ public record RequestRef(
         return ref.id();
       }
     }
-    return refs.isEmpty() ? null : refs.getFirst().id();
+    // A block size sorts last.
+    return refs.isEmpty() || refs.getFirst().id().isBlockSize() ? null : refs.getFirst().id();
   }
 
   /// The most peers that any of the requests wants, -1 for all.

@@ -4,7 +4,12 @@ package dev.pinfold.agent.protocol;
 ///
 /// @param held true if the daemon has a pin whose placement is missing or failed; false if the
 ///     daemon lacks a pin whose placement is pinned
-public record Drift(String cid, boolean held) {
+/// @param rootBytes the size of the root block, after a requested check; otherwise 0
+public record Drift(String cid, boolean held, long rootBytes) {
+
+  public Drift(String cid, boolean held) {
+    this(cid, held, 0);
+  }
 
   /// The action that the server took.
   public enum Action {

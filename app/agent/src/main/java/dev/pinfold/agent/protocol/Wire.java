@@ -120,7 +120,8 @@ final class Wire {
         node.path("owner").asInt(),
         Priority.of(node.path("priority").asText()).orElse(Priority.NORMAL),
         node.path("bytes_max").asLong(WorkItem.UNLIMITED),
-        node.path("check").asBoolean());
+        node.path("check").asBoolean(),
+        node.path("narrow").asBoolean());
   }
 
   static ObjectNode encode(Acknowledgement acknowledgement) {
@@ -174,7 +175,8 @@ final class Wire {
   }
 
   static ObjectNode encode(Drift drift) {
-    return JsonLines.newObject().put("cid", drift.cid()).put("held", drift.held());
+    ObjectNode node = JsonLines.newObject().put("cid", drift.cid()).put("held", drift.held());
+    return drift.rootBytes() > 0 ? node.put("root_bytes", drift.rootBytes()) : node;
   }
 
   static Drift.Answer driftAnswer(JsonNode node) throws JsonLines.BadAnswerException {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param owner identifies the owner, for fair scheduling
 /// @param bytesMax the size above which the fetch must stop, or [#UNLIMITED]
 /// @param check whether to hash all blocks before the pin is acknowledged
+/// @param narrow whether to convert a recursive pin of the CID into a direct one
 public record WorkItem(
     String cid,
     Action action,
@@ -26,7 +27,8 @@ public record WorkItem(
     int owner,
     Priority priority,
     long bytesMax,
-    boolean check) {
+    boolean check,
+    boolean narrow) {
 
   public static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -52,6 +54,7 @@ public record WorkItem(
         owner,
         priority,
         UNLIMITED,
+        false,
         false);
   }
 

@@ -157,12 +157,13 @@ public final class Verifier {
     if (pinned && !hasRoot) {
       onLoss.run();
     }
+    long rootBytes = hasRoot && recursive ? daemon.pinSize(cid, false) : 0;
     // Reading all blocks can take long enough for the pin to be removed.
     boolean intact =
         hasRoot && (!recursive || scrubber.inspect(cid, true)) && daemon.provides(cid, recursive);
     checks.finished(cid);
     if (!intact || !busy.test(cid)) {
-      coordinator.drift(options.peer(), List.of(new Drift(cid, intact)));
+      coordinator.drift(options.peer(), List.of(new Drift(cid, intact, intact ? rootBytes : 0)));
     }
   }
 

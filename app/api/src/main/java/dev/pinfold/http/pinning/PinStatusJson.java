@@ -12,6 +12,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.QuotaFailures;
@@ -92,7 +93,9 @@ final class PinStatusJson {
     Outages outages = peers.outages();
     PinStatus status = request.status();
     String error = status == PinStatus.PINNED ? "" : details(pin, status);
-    if (status == PinStatus.PINNED && pin != null && outages.isUnavailable(pin)) {
+    if (pin != null && pin.hasRejected(request.id())) {
+      error = OverQuota.REJECTED;
+    } else if (status == PinStatus.PINNED && pin != null && outages.isUnavailable(pin)) {
       status = outages.status(pin);
       error = outages.reasons(pin).limit(ERRORS_MAX).collect(Collectors.joining("; "));
     }

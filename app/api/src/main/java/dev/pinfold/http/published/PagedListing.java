@@ -110,7 +110,7 @@ final class PagedListing implements AutoCloseable {
   private static List<PinSpec> published(Pin pin, Publication publication, PinStore store) {
     List<PinSpec> specs = new ArrayList<>();
     for (RequestRef ref : pin.requests()) {
-      if (!ref.id().isRetention() && publication.includesOwner(ref.owner())) {
+      if (!ref.id().isRetention() && ref.isActive() && publication.includesOwner(ref.owner())) {
         PinSpec spec = ref.id().equals(pin.lead()) ? pin.spec() : spec(store.request(ref.id()));
         // A meta-pin stands for shards, which are listed themselves.
         if (spec != null && spec.type() != PinType.META && publication.includesTags(spec.tags())) {

@@ -159,7 +159,7 @@ public final class PinSource implements Source {
               pin.created(),
               pin.status(),
               pin.version()));
-    } else if (!pin.isReleased()) {
+    } else if (!pin.requests().isEmpty()) {
       requests.addAll(
           RowRequests.read(store(), pin.requests().stream().map(RequestRef::id).toList()));
     }

@@ -118,7 +118,8 @@ final class AvailabilityCollector {
         cids,
         pin -> {
           for (RequestRef request : pin.requests()) {
-            if (subscribers(request.owner()).findAny().isPresent()
+            if (request.isActive()
+                && subscribers(request.owner()).findAny().isPresent()
                 && !announced.contains(request.owner(), pin.cid())) {
               byOwner
                   .computeIfAbsent(request.owner(), _ -> new TreeSet<>())
@@ -216,7 +217,9 @@ final class AvailabilityCollector {
   }
 
   private static Stream<RequestId> requests(Pin pin, Loss loss) {
-    return pin.requests().stream().filter(ref -> ref.owner() == loss.owner()).map(RequestRef::id);
+    return pin.requests().stream()
+        .filter(ref -> ref.isActive() && ref.owner() == loss.owner())
+        .map(RequestRef::id);
   }
 
   private Stream<Webhook> subscribers(int owner) {

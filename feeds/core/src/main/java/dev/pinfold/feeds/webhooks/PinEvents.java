@@ -2,6 +2,7 @@ package dev.pinfold.feeds.webhooks;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
@@ -9,6 +10,7 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinEvent.Kind;
+import dev.pinfold.pins.rules.OverQuota;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,7 +57,10 @@ final class PinEvents {
                 ""));
       }
     }
-    Placement deciding = pin == null ? null : decidingPlacement(pin);
+    if (pin != null) {
+      events.addAll(quotaFailures(pin, history, from));
+    }
+    Placement deciding = pin == null || OverQuota.hasFailed(pin) ? null : decidingPlacement(pin);
     if (pin == null || deciding == null) {
       return events;
     }
@@ -64,7 +69,7 @@ final class PinEvents {
     for (RequestRef ref : pin.requests()) {
       Instant since = later(deciding.observed(), Instant.ofEpochMilli(ref.id().millis()));
       Instant at = since.isBefore(from) ? edited : since;
-      if (at != null) {
+      if (at != null && ref.isActive()) {
         events.add(
             new Event(
                 pinned ? EventType.PINNED : EventType.FAILED,
@@ -78,11 +83,61 @@ final class PinEvents {
     return events;
   }
 
-  /// Returns the replica that completed the minimum of a pinned pin, or the last placement that
-  /// used up its attempts on a failed pin. Returns null for other statuses.
+  /// Returns the failures on a byte quota. Their key names the attempt, so it stays the same when
+  /// further
+  /// peers report the excess, and when the failure moves from the pin to the request.
+  private static List<Event> quotaFailures(Pin pin, List<PinEvent> history, Instant from) {
+    boolean whole = OverQuota.hasFailed(pin);
+    List<Event> events = new ArrayList<>();
+    for (RequestRef ref : pin.requests()) {
+      PinEvent failure = null;
+      if (ref.isRejected()) {
+        failure =
+            history.stream()
+                .filter(entry -> entry.kind() == Kind.FAILED && entry.owner() == ref.owner())
+                .findFirst()
+                .orElse(null);
+      } else if (whole) {
+        String error =
+            pin.placements().values().stream()
+                .filter(OverQuota::hasFailed)
+                .findFirst()
+                .orElseThrow()
+                .error();
+        failure = new PinEvent(pin.updated(), Kind.FAILED, ref.owner(), "", error);
+      }
+      if (failure != null && !failure.at().isBefore(from)) {
+        String key = ref.id() + " " + lastRetry(history, failure).toEpochMilli();
+        events.add(
+            new Event(
+                EventType.FAILED, ref.owner(), ref.id(), key, failure.at(), failure.details()));
+      }
+    }
+    return events;
+  }
+
+  private static Instant lastRetry(List<PinEvent> history, PinEvent failure) {
+    return history.stream()
+        .skip(history.indexOf(failure) + 1L)
+        .filter(
+            entry ->
+                entry.kind() == Kind.RECOVERED
+                    || (entry.kind() == Kind.CHANGED && entry.owner() == failure.owner()))
+        .map(PinEvent::at)
+        .filter(at -> !at.isAfter(failure.at()))
+        .findFirst()
+        .orElse(Instant.EPOCH);
+  }
+
+  /// Returns the replica that completed the minimum of a pinned pin, or the placement whose
+  /// failure left too few for it. Returns null for other statuses.
   private static @Nullable Placement decidingPlacement(Pin pin) {
     Stream<Placement> oldestFirst =
         pin.placements().values().stream().sorted(Comparator.comparing(Placement::observed));
+    long assigned =
+        pin.placements().values().stream()
+            .filter(each -> each.status().intent() == PinIntent.HELD)
+            .count();
     Stream<Placement> candidates =
         switch (pin.status()) {
           case PINNED ->
@@ -90,8 +145,9 @@ final class PinEvents {
                   .filter(each -> each.status() == PlacementStatus.PINNED)
                   .limit(Math.max(1, pin.replicationMin()));
           case FAILED ->
-              oldestFirst.filter(
-                  each -> each.status() == PlacementStatus.FAILED && each.due() == null);
+              oldestFirst
+                  .filter(each -> each.status() == PlacementStatus.FAILED && each.due() == null)
+                  .limit(Math.max(1, assigned - Math.max(1, pin.replicationMin()) + 1));
           case QUEUED, PINNING -> Stream.empty();
         };
     return candidates.reduce((_, next) -> next).orElse(null);

@@ -151,6 +151,7 @@ record Replicas(Stage stage, int min, int max, List<String> holders, List<String
           holders.add(event.peer());
           stored = applies;
         }
+        case CHANGED -> stored &= !event.details().equals(PinEvent.UPLOADED);
         case DRIFTED -> {
           holders.remove(event.peer());
           stored = applies;

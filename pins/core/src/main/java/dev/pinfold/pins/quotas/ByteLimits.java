@@ -3,6 +3,7 @@ package dev.pinfold.pins.quotas;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.benmanes.caffeine.cache.Cache;
+import dev.pinfold.model.Cid;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordCache;
@@ -11,9 +12,13 @@ import dev.pinfold.pins.records.RecordKind;
 import java.time.Clock;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +33,13 @@ public final class ByteLimits {
   public static final long UNLIMITED = Long.MAX_VALUE;
 
   private static final int LOCKS = 256;
+  private static final int READS_MAX = 5;
 
   /// An owner's byte quota.
   ///
   /// @param bytes 0 for no limit
-  /// @param sinceMillis when the limit was introduced or last lowered. Earlier requests never fail
-  ///     because of it, so that a size that is measured late cannot remove accepted content
+  /// @param sinceMillis when the limit was introduced or last lowered. Content that a peer
+  ///     had pinned by then is exempt, even if it is measured later
   public record Limit(long bytes, long sinceMillis) {
     static final Limit NONE = new Limit(0, 0);
   }
@@ -44,6 +50,9 @@ public final class ByteLimits {
   private final Cache<Integer, Limit> limits = RecordCache.create();
   private final Cache<String, Boolean> inUse = RecordCache.create();
   private final Lock[] locks = new Lock[LOCKS];
+
+  /// The CIDs whose requests or size are being checked. Synchronize on the set.
+  private final Set<Cid> deciding = new HashSet<>();
 
   public ByteLimits(Registry registry, PinStore store, Clock clock) {
     this.registry = registry;
@@ -78,7 +87,7 @@ public final class ByteLimits {
   }
 
   /// Returns whether any owner has a limit.
-  boolean areInUse() {
+  public boolean areInUse() {
     return inUse.get("", _ -> !RecordKind.BYTE_QUOTAS.list(registry, "", 1).isEmpty());
   }
 
@@ -92,6 +101,58 @@ public final class ByteLimits {
   public long remaining(int owner) {
     long max = limit(owner).bytes();
     return max == 0 ? UNLIMITED : Math.max(0, max - store.usage().of(owner).bytes());
+  }
+
+  /// Returns the bytes that a replacement may add, or [#UNLIMITED]. Both versions together can
+  /// exceed
+  /// the quota, but by no more than the quota itself.
+  ///
+  /// @param credit reads the bytes that the owner frees afterwards
+  public long remaining(int owner, LongSupplier credit) {
+    long max = limit(owner).bytes();
+    if (max == 0) {
+      return UNLIMITED;
+    }
+    long used = store.usage().of(owner).bytes();
+    for (int reads = 1; ; reads++) {
+      long freed = Math.min(credit.getAsLong(), Math.min(max, UNLIMITED - max));
+      // A root that is released in between would be in only one of the two values.
+      long again = store.usage().of(owner).bytes();
+      if (again == used || reads == READS_MAX) {
+        return Math.max(0, max - Math.max(used, again) + freed);
+      }
+      used = again;
+    }
+  }
+
+  /// Runs an action while no other action on this server checks these CIDs, so that no request
+  /// joins
+  /// a pin between the check of its size and the write. Call it before [#exclusively]; it is not
+  /// reentrant.
+  public <T> T deciding(Collection<Cid> cids, Supplier<T> action) {
+    boolean interrupted = false;
+    synchronized (deciding) {
+      while (!Collections.disjoint(deciding, cids)) {
+        try {
+          deciding.wait();
+        } catch (InterruptedException _) {
+          // The other action ends as soon as its writes do.
+          interrupted = true;
+        }
+      }
+      deciding.addAll(cids);
+    }
+    try {
+      return action.get();
+    } finally {
+      synchronized (deciding) {
+        cids.forEach(deciding::remove);
+        deciding.notifyAll();
+      }
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   /// Runs an action while no other action on this server adds bytes to these owners.

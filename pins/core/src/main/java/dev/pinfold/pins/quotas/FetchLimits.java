@@ -1,14 +1,11 @@
 package dev.pinfold.pins.quotas;
 
-import dev.pinfold.base.Problem;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
-import dev.pinfold.model.PinMode;
-import dev.pinfold.model.PinRequest;
-import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
-import dev.pinfold.model.RequestId;
+import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Acknowledge;
@@ -17,10 +14,13 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.work.AcknowledgementBatcher;
 import dev.pinfold.pins.work.PinWriter;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 
 /// Enforces byte quotas on content whose size is learned while or after a peer fetches it.
 ///
@@ -37,76 +37,111 @@ import java.util.function.IntConsumer;
 /// reports a size, or stops at that limit, each owner's quota is checked:
 ///
 /// - If the content fits no request, that peer's placement fails ([OverQuota]).
-/// - If it fits only some, and a second peer confirms that, the others are removed and recorded in
-///   `QuotaFailures`, because all requests of a pin have the same status.
+/// - If it fits only some, and a second peer confirms that, the others are
+///   [rejected][RequestRef#rejected].
+///
+/// Until then no placement becomes pinned, so no request fails after it was pinned.
 ///
 /// A pin with a size is admitted and is not checked again. [SizeDisputes] handles later reports.
 ///
 /// Thread-safe.
 public final class FetchLimits {
 
+  /// An agent that repeats a report without a size after this time cannot measure the content.
+  private static final Duration MEASURE_TIMEOUT = Duration.ofMinutes(1);
+
+  /// An agent that was told to unpin an excess has done so after this time.
+  private static final Duration UNPIN_TIMEOUT = Duration.ofMinutes(1);
+
+  private static final Multihash EMPTY_BLOCK =
+      Cid.parse("bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku").multihash();
+
   private final PinWriter writer;
   private final PinStore store;
   private final ByteLimits quotas;
   private final SizeDisputes disputes;
   private final IntConsumer onExceeded;
-  private final BiConsumer<PinRequest, String> onRemoval;
+  private final Retentions retentions;
+  private final Predicate<String> measures;
+  private final Clock clock;
   private final AcknowledgementBatcher batcher;
 
   /// @param onExceeded receives the number of each owner that has reached its limit
-  /// @param onRemoval receives a request and the reason before the request is removed
+  /// @param measures selects the peers whose agents report the size of every pin
   public FetchLimits(
       PinWriter writer,
       PinStore store,
       ByteLimits quotas,
       SizeDisputes disputes,
       IntConsumer onExceeded,
-      BiConsumer<PinRequest, String> onRemoval) {
+      Retentions retentions,
+      Predicate<String> measures,
+      Clock clock) {
     this.writer = writer;
     this.store = store;
     this.quotas = quotas;
     this.disputes = disputes;
     this.onExceeded = onExceeded;
-    this.onRemoval = onRemoval;
+    this.retentions = retentions;
+    this.measures = measures;
+    this.clock = clock;
 
     this.batcher = new AcknowledgementBatcher(writer::apply, AcknowledgementBatcher.WINDOW);
   }
 
   /// Returns the most bytes that a peer may fetch for a pin, or [ByteLimits#UNLIMITED].
   public long of(Pin pin) {
-    if (!quotas.areInUse() || (pin.size() > 0 && pin.status() == PinStatus.PINNED)) {
+    if (pin.size() > 0 || !quotas.areInUse()) {
       return ByteLimits.UNLIMITED;
     }
-    Set<Integer> limited = limitedOwners(pin);
-    if (limited.isEmpty()
-        || pin.requests().stream()
-            .anyMatch(
-                request -> needsAll(request, pin.mode()) && !limited.contains(request.owner()))) {
-      return ByteLimits.UNLIMITED;
+    SizeCheck check = new SizeCheck(quotas, retentions);
+    int undecided = check.undecided(pin).size();
+    if (undecided > 0 && undecided == SizeCheck.fetching(pin).size()) {
+      return Math.min(SizeRules.BYTES_MAX, check.upperBound(pin));
     }
-    long remaining = limited.stream().mapToLong(quotas::remaining).max().orElseThrow();
-    return remaining == ByteLimits.UNLIMITED ? remaining : pin.size() + remaining;
+    // Any limit makes the agent measure before it reports, so that an owner with a quota cannot
+    // join a
+    // pin that is pinned without a size. It also rules out `pin update`.
+    return undecided == 0 && pin.spec().pinUpdate() != null
+        ? ByteLimits.UNLIMITED
+        : SizeRules.BYTES_MAX;
   }
 
-  /// A direct request on a recursive pin, or a retention, is not the reason for the fetch.
-  private static boolean needsAll(RequestRef request, PinMode mode) {
-    return request.mode() == mode && !request.id().isRetention();
-  }
-
-  /// Returns the owners whose requests on a pin can fail because of their quota.
-  private Set<Integer> limitedOwners(Pin pin) {
-    Set<Integer> limited = new HashSet<>();
-    Set<Integer> exempt = new HashSet<>();
-    PinMode mode = pin.mode();
-    for (RequestRef request : pin.requests()) {
-      if (needsAll(request, mode)) {
-        ByteLimits.Limit limit = quotas.limit(request.owner());
-        boolean applies = limit.bytes() > 0 && request.id().millis() >= limit.sinceMillis();
-        (applies ? limited : exempt).add(request.owner());
+  /// Returns the pins found at a daemon that must go through its work queue, where quotas apply. It
+  /// queues an excess again if the daemon has missed the order to unpin it.
+  public Set<Command.Verify> holdBack(List<Command.Verify> found) {
+    if (!quotas.areInUse()) {
+      return Set.of();
+    }
+    List<Command.Verify> held = found.stream().filter(Command.Verify::held).toList();
+    Map<Cid, Pin> pins = pins(held.stream().map(Command::cid).toList());
+    SizeCheck check = new SizeCheck(quotas, retentions);
+    Set<Command.Verify> undecided = new HashSet<>();
+    List<Command> retries = new ArrayList<>();
+    for (Command.Verify report : held) {
+      Pin pin = pins.get(report.cid());
+      Placement placement = pin == null ? null : pin.placements().get(report.peer());
+      if (pin == null
+          || check.undecided(pin).isEmpty()
+          || (placement != null
+              && (placement.status().isSettled() || !SizeDispute.isAssigned(placement)))) {
+        continue;
+      }
+      undecided.add(report);
+      if (placement != null
+          && placement.status() == PlacementStatus.FAILED
+          && (!OverQuota.hasFailed(placement) || isOlder(placement, UNPIN_TIMEOUT))) {
+        retries.add(new Command.Recover(report.cid(), report.peer()));
       }
     }
-    limited.removeAll(exempt);
-    return limited;
+    if (!retries.isEmpty()) {
+      apply(retries);
+    }
+    return undecided;
+  }
+
+  private boolean isOlder(Placement placement, Duration age) {
+    return !placement.observed().plus(age).isAfter(clock.instant());
   }
 
   /// Applies acknowledgements, after checking the sizes in them against the quotas.
@@ -114,25 +149,32 @@ public final class FetchLimits {
   /// @return one outcome per acknowledgement, in order
   public List<Outcome> acknowledge(List<Acknowledge> reports) {
     boolean stopped = reports.stream().anyMatch(OverQuota::isReported);
-    List<Cid> sized = reports.stream().filter(FetchLimits::hasSize).map(Acknowledge::cid).toList();
-    if (!stopped && (sized.isEmpty() || !quotas.areInUse())) {
+    if (!stopped && !quotas.areInUse()) {
       return applyUnlimited(reports);
     }
-    Set<Integer> owners = new HashSet<>();
-    pins(sized).values().forEach(pin -> owners.addAll(limitedOwners(pin)));
-    if (!stopped && owners.isEmpty()) {
-      return applyUnlimited(reports);
-    }
+    List<Cid> cids = reports.stream().filter(FetchLimits::endsFetch).map(Acknowledge::cid).toList();
     Batch batch = new Batch();
-    List<Outcome> outcomes = quotas.exclusively(owners, () -> batch.run(reports, pins(sized)));
+    List<Outcome> outcomes =
+        quotas.deciding(
+            cids,
+            () -> {
+              Set<Integer> owners = new HashSet<>();
+              pins(cids).values().forEach(pin -> owners.addAll(batch.check.owners(pin)));
+              return !stopped && owners.isEmpty()
+                  ? applyUnlimited(reports)
+                  : quotas.exclusively(owners, () -> batch.run(reports, pins(cids)));
+            });
     batch.exceeded.forEach(onExceeded::accept);
     return outcomes;
   }
 
+  private static boolean endsFetch(Acknowledge report) {
+    return report.observation() == Observation.PINNED || OverQuota.isReported(report);
+  }
+
   /// The size in any other report is ignored.
   private static boolean hasSize(Acknowledge report) {
-    return report.size() > 0
-        && (report.observation() == Observation.PINNED || OverQuota.isReported(report));
+    return report.size() > 0 && endsFetch(report);
   }
 
   private void compare(Acknowledge report, Outcome outcome) {
@@ -169,21 +211,16 @@ public final class FetchLimits {
 
   /// The decisions on one list of acknowledgements.
   private final class Batch {
-    private final Map<Integer, Long> remaining = new HashMap<>();
+    private final SizeCheck check = new SizeCheck(quotas, retentions);
     private final Set<Integer> exceeded = new HashSet<>();
     private final List<Command> retries = new ArrayList<>();
-
-    /// Pins that have lost their last recursive request, so the reported size no longer applies.
-    private final Set<Cid> narrowed = new HashSet<>();
 
     List<Outcome> run(List<Acknowledge> reports, Map<Cid, Pin> pins) {
       List<Acknowledge> decided = reports.stream().map(report -> decide(report, pins)).toList();
       List<Outcome> outcomes = new ArrayList<>(apply(decided));
       for (int i = 0; i < outcomes.size(); i++) {
         Acknowledge report = reports.get(i);
-        if (!narrowed.contains(report.cid())) {
-          compare(report, outcomes.get(i));
-        }
+        compare(report, outcomes.get(i));
         if (OverQuota.isReported(decided.get(i))
             && outcomes.get(i) instanceof Outcome.Done(Pin after, _, _)
             && after != null) {
@@ -206,29 +243,35 @@ public final class FetchLimits {
     private Acknowledge decide(Acknowledge report, Map<Cid, Pin> pins) {
       Pin pin = pins.get(report.cid());
       boolean stopped = OverQuota.isReported(report);
-      if (pin == null || pin.size() > 0 || !hasSize(report) || !isCurrent(report, pin)) {
+      if (pin == null || pin.size() > 0 || !endsFetch(report) || !isCurrent(report, pin)) {
         return stopped ? failed(report, OverQuota.OUTDATED) : report;
       }
-      List<RequestRef> failing = exceeding(pin, report.size());
+      if (report.size() == 0) {
+        return stopped
+            ? failed(report, OverQuota.OUTDATED)
+            : expectsSize(pin, report.peer()) ? heldBack(report) : report;
+      }
+      List<RequestRef> failing = check.exceeding(pin, report.size());
       if (!failing.isEmpty()) {
-        List<RequestRef> confirmed = exceeding(pin, disputes.corroborate(pin, report));
-        boolean isConfirmed = confirmed.size() == failing.size();
-        PinMode mode = pin.mode();
-        boolean fitsNone =
-            failing.size()
-                == pin.requests().stream().filter(request -> needsAll(request, mode)).count();
-        confirmed.forEach(request -> exceeded.add(request.owner()));
-        if (failing.size() == pin.requests().size() || (stopped && fitsNone && !isConfirmed)) {
+        boolean isShared =
+            failing.size() < pin.requests().stream().filter(RequestRef::isActive).count();
+        long bytes = disputes.corroborate(pin, report, isShared);
+        List<RequestRef> confirmed =
+            bytes == report.size() ? failing : bytes == 0 ? List.of() : check.exceeding(pin, bytes);
+        confirmed.forEach(request -> exceeded.add(request.id().payer()));
+        if (!isShared) {
           return failed(report, OverQuota.error(report.size()));
         }
-        if (isConfirmed) {
-          failing.forEach(request -> remove(request.id(), report.size()));
-          if (pin.requests().stream().filter(request -> request.mode() == mode).count()
-              == failing.size()) {
-            narrowed.add(pin.cid());
-          }
-        } else if (!stopped) {
-          return withoutSize(report);
+        if (confirmed.size() == failing.size()) {
+          // If the write fails, the agent repeats its report.
+          pin =
+              Objects.requireNonNullElse(
+                  writer.applyVerdict(
+                      SizeRules.reject(pin.cid(), failing, bytes, writer.allocator())),
+                  pin);
+          pins.put(pin.cid(), pin);
+        } else if (!stopped || failing.size() == SizeCheck.fetching(pin).size()) {
+          return heldBack(report);
         }
       }
       if (stopped) {
@@ -236,43 +279,22 @@ public final class FetchLimits {
             new Command.Recover(pin.cid(), OverQuota.hasStopped(pin) ? null : report.peer()));
         return failed(report, OverQuota.OUTDATED);
       }
-      if (SizeRules.isMeasurement(report)) {
-        Set<Integer> charged = limitedOwners(pin);
-        failing.forEach(request -> charged.remove(request.owner()));
-        charged.forEach(owner -> remaining.put(owner, room(owner) - report.size()));
+      if (SizeRules.isMeasurement(report) && isCurrent(report, pin)) {
+        check.accept(pin, report.size());
         pins.put(pin.cid(), pin.withSize(report.size()));
       }
       return report;
     }
 
-    /// Returns the requests whose owners cannot add this many bytes.
-    private List<RequestRef> exceeding(Pin pin, long bytes) {
-      Set<Integer> limited = limitedOwners(pin);
-      PinMode mode = pin.mode();
-      return pin.requests().stream()
-          .filter(request -> needsAll(request, mode) && limited.contains(request.owner()))
-          .filter(request -> room(request.owner()) < bytes)
-          .toList();
-    }
-
-    private long room(int owner) {
-      return remaining.computeIfAbsent(owner, quotas::remaining);
-    }
-
-    private void remove(RequestId id, long bytes) {
-      PinRequest request = store.request(id);
-      if (request == null) {
-        return;
-      }
-      onRemoval.accept(request, OverQuota.error(bytes));
-      Command release =
-          new Command.Release(request.cid(), id.owner(), id, writer.allocator(), null, null);
-      Outcome outcome = apply(List.of(release)).getFirst();
-      if (!(outcome instanceof Outcome.Refused(Problem problem)
-          && problem.kind() == Problem.Kind.NOT_FOUND)) {
-        // The agent repeats its report after a failure.
-        outcome.orThrow();
-      }
+    /// Returns whether a quota depends on a size that the peer is going to report.
+    private boolean expectsSize(Pin pin, String peer) {
+      Placement placement = Objects.requireNonNull(pin.placements().get(peer));
+      Multihash hash = pin.cid().multihash();
+      return measures.test(peer)
+          && !check.undecided(pin).isEmpty()
+          && !hash.equals(EMPTY_BLOCK)
+          && hash.digestLength() > 0
+          && !(SizeRules.awaitsSize(placement) && isOlder(placement, MEASURE_TIMEOUT));
     }
   }
 
@@ -295,13 +317,13 @@ public final class FetchLimits {
         report.allocator());
   }
 
-  private static Acknowledge withoutSize(Acknowledge report) {
+  private static Acknowledge heldBack(Acknowledge report) {
     return new Acknowledge(
         report.cid(),
         report.peer(),
         report.epoch(),
-        report.observation(),
-        "",
+        Observation.PINNING,
+        SizeRules.AWAITING_SIZE,
         0,
         report.allocator());
   }

@@ -6,10 +6,8 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command.Acknowledge;
-import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SizeRules;
@@ -55,6 +53,11 @@ public final class SizeDisputes {
 
   /// How long a size stays unbilled while it awaits a second report.
   private static final Duration SECOND_REPORT_TIMEOUT = Duration.ofHours(1);
+
+  /// How long an unconfirmed excess can delay the other owners of a pin. It is shorter than a
+  /// lease,
+  /// after which the peer repeats its report.
+  private static final Duration SHARED_DELAY_MAX = Duration.ofMinutes(4);
 
   private record Summary(Set<String> suspects, Set<String> toMeasure) {}
 
@@ -122,10 +125,19 @@ public final class SizeDisputes {
 
   /// Records a report that exceeds a quota, and returns the bytes that a second peer confirms. The
   /// only peer of a pin needs no confirmation.
-  long corroborate(Pin pin, Acknowledge report) {
-    return pin.placements().size() == 1
+  ///
+  /// @param isShared whether other requests wait for the decision. One report then suffices if no
+  ///     second one arrives in time
+  long corroborate(Pin pin, Acknowledge report, boolean isShared) {
+    if (pin.placements().size() == 1) {
+      return report.size();
+    }
+    SizeDispute dispute = record(pin, report);
+    return isShared
+            && (dispute.isOlderThan(SHARED_DELAY_MAX)
+                || !expectsReport(pin, dispute, report.peer()))
         ? report.size()
-        : Math.min(report.size(), record(pin, report).largestExcept(report.peer()));
+        : Math.min(report.size(), dispute.largestExcept(report.peer()));
   }
 
   /// Compares an applied report with the pin that resulted from it.
@@ -167,11 +179,10 @@ public final class SizeDisputes {
   private void enforce(Pin pin, SizeDispute dispute) {
     Acknowledge verdict = verdict(pin, dispute);
     if (verdict != null) {
-      Outcome outcome = writer.apply(List.of(Submission.of(verdict))).getFirst();
-      Pin after = outcome instanceof Outcome.Stale ? null : outcome.orThrow().pin();
+      Pin after = writer.applyVerdict(verdict);
       if (after != null && OverQuota.hasFailed(after)) {
         after.requests().stream()
-            .filter(request -> request.mode() == pin.mode())
+            .filter(request -> request.isActive() && request.mode() == pin.mode())
             .map(RequestRef::owner)
             .distinct()
             .forEach(onExceeded::accept);
@@ -184,7 +195,7 @@ public final class SizeDisputes {
     if (pin.size() > 0) {
       return size == pin.size() ? null : SizeRules.resize(pin, size);
     }
-    boolean waiting = expectsReport(pin, dispute);
+    boolean waiting = expectsReport(pin, dispute, null);
     if (dispute.holders().anyMatch(dispute::hasMeasured)) {
       // The content stays for another owner. Without a second report, all requests stay too.
       return waiting && !dispute.isOlderThan(SECOND_REPORT_TIMEOUT)
@@ -196,9 +207,9 @@ public final class SizeDisputes {
   }
 
   /// Returns whether an available peer is still fetching or measuring the content.
-  private boolean expectsReport(Pin pin, SizeDispute dispute) {
+  private boolean expectsReport(Pin pin, SizeDispute dispute, @Nullable String except) {
     return pin.placements().entrySet().stream()
-        .filter(entry -> isAvailable.test(entry.getKey()))
+        .filter(entry -> !entry.getKey().equals(except) && isAvailable.test(entry.getKey()))
         .anyMatch(
             entry ->
                 entry.getValue().status() == PlacementStatus.PINNED

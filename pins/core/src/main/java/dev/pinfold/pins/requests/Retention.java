@@ -12,9 +12,9 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Confirmations;
+import dev.pinfold.pins.rules.DirectRules;
 import dev.pinfold.pins.rules.SurplusRule;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -23,19 +23,19 @@ import org.jspecify.annotations.Nullable;
 /// Links a replaced root to its successor, the request that replaced it.
 ///
 /// A retention is stored as a request of [RequestId#RETENTION_OWNER] on the replaced root, with the
-/// link in its metadata. Its id has the successor's timestamp, so a time range finds all retentions
-/// of one successor.
+/// link in its metadata. Its [id][RequestId#ofRetention] starts with the owner and a hash of the
+/// successor, so a range of ids finds the retentions of either.
 ///
 /// @param successorCid the CID that the successor pins
 /// @param successor the successor's id with the owner masked, so that it survives a hand-over
 record Retention(Cid successorCid, RequestId successor) {
 
-  private static final String CID_KEY = "pinfold.replaced-by";
-  private static final String REQUEST_KEY = "pinfold.replaced-by-request";
+  private static final String CID_KEY = DirectRules.SUCCESSOR_CID;
+  private static final String REQUEST_KEY = DirectRules.SUCCESSOR_REQUEST;
 
   /// Returns the link to a successor.
-  static Retention until(PinRequest successor) {
-    return new Retention(successor.cid(), masked(successor.id()));
+  static Retention until(Cid cid, RequestId successor) {
+    return new Retention(cid, masked(successor));
   }
 
   /// Reads the link from a stored retention.
@@ -51,10 +51,12 @@ record Retention(Cid successorCid, RequestId successor) {
   }
 
   /// Returns the id of the retention on a root. It is deterministic, so a retry adds no duplicate.
-  RequestId id(Cid root) {
+  RequestId id(Cid root, int payer) {
     UUID hash = UUID.nameUUIDFromBytes((successor + " " + root).getBytes(UTF_8));
-    return RequestId.of(
-        successor.millis(), RequestId.RETENTION_OWNER, hash.getLeastSignificantBits());
+    return RequestId.ofRetention(
+        payer,
+        (int) (successor.millis() ^ successor.uuid().getLeastSignificantBits()),
+        hash.getLeastSignificantBits());
   }
 
   /// Returns the spec of a retention that keeps the mode and replication of a replaced request. It
@@ -62,7 +64,6 @@ record Retention(Cid successorCid, RequestId successor) {
   PinSpec spec(PinSpec replaced) {
     return replaced.toBuilder()
         .metadata(Map.of(CID_KEY, successorCid.toString(), REQUEST_KEY, successor.toString()))
-        .tags(List.of())
         .expireAt(null)
         .pinUpdate(null)
         .build();
@@ -73,20 +74,23 @@ record Retention(Cid successorCid, RequestId successor) {
   ///
   /// @param next the pin of [#successorCid], or null if it does not exist
   boolean isNeeded(Pin root, @Nullable Pin next, Confirmations confirmations, Instant now) {
-    RequestRef request = next == null ? null : find(next);
+    RequestRef request = find(next);
     if (next == null || request == null) {
       return false;
     }
-    return next.status() != PinStatus.PINNED
+    return next.statusOf(request) != PinStatus.PINNED
         || SurplusRule.safeCopies(next, confirmations, now) < Math.max(1, request.replicationMin())
         || (request.replicationMin() < 0 && isAnyHolderFetching(root, next, confirmations, now));
   }
 
-  private @Nullable RequestRef find(Pin next) {
-    return next.requests().stream()
-        .filter(ref -> masked(ref.id()).equals(successor))
-        .findAny()
-        .orElse(null);
+  /// Returns the successor, or null if it was removed.
+  @Nullable RequestRef find(@Nullable Pin next) {
+    return next == null
+        ? null
+        : next.requests().stream()
+            .filter(ref -> masked(ref.id()).equals(successor))
+            .findAny()
+            .orElse(null);
   }
 
   /// A pin on all peers is `pinned` with one copy. Waiting for every live holder of the root keeps

@@ -9,6 +9,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Outcome;
@@ -17,23 +18,30 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.SurplusRule;
+import dev.pinfold.pins.usage.Charges;
 import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a replaced root pinned until its successor is pinned or removed, and then releases it.
+///
+/// A retained root counts for the owner of its successor.
 ///
 /// The stored [Retention]s are the only durable state. A change to a successor's pin on this server
 /// triggers a check in the next housekeeping round. A slow scan of all retentions covers
@@ -42,11 +50,14 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class Retentions {
 
-  /// The maximum number of roots retained for one successor. Retentions count against no quota.
+  /// The maximum number of roots retained for one successor.
   static final int ROOTS_MAX = 16;
 
   /// The minimum time between two passes.
   static final Duration PASS_INTERVAL = Duration.ofSeconds(5);
+
+  /// The maximum number of other retentions that one [#credit] includes.
+  private static final int CREDITED_MAX = 1_000;
 
   private static final int PAGE = 200;
   private static final int WATCHED_MAX = 20_000;
@@ -56,6 +67,7 @@ public final class Retentions {
   private final PinStore store;
   private final Arrivals arrivals;
   private final Supplier<Confirmations> confirmed;
+  private final Consumer<Cid> measureRoot;
   private final Clock clock;
 
   /// Retention ids by their successor's CID. An evicted entry only delays a release until the pass.
@@ -70,12 +82,15 @@ public final class Retentions {
   /// The token of the next page of the current pass, or null between passes.
   private @Nullable String cursor;
 
+  /// @param measureRoot receives the pins whose block size, which the pass also lists, is unknown
   public Retentions(
       PinWriter writer,
       PinStore store,
       Arrivals arrivals,
       Supplier<Confirmations> confirmed,
+      Consumer<Cid> measureRoot,
       Clock clock) {
+    this.measureRoot = measureRoot;
     this.writer = writer;
     this.arrivals = arrivals;
     this.confirmed = confirmed;
@@ -88,9 +103,10 @@ public final class Retentions {
   ///
   /// @return the outcome of a write that failed, or null on success
   public @Nullable Outcome retain(PinRequest replaced, PinRequest successor) {
-    Retention link = Retention.until(successor);
+    Retention link = Retention.until(successor.cid(), successor.id());
     // Only a keyed request can be the target of several updates.
-    int free = ROOTS_MAX - (successor.keyed() ? retentionsFor(successor).size() : 0);
+    int free =
+        ROOTS_MAX - (successor.keyed() ? retentionsFor(successor.cid(), successor.id()).size() : 0);
     Pin next = store.pin(successor.cid());
     Confirmations confirmations = confirmed.get();
     Instant now = clock.instant();
@@ -99,8 +115,79 @@ public final class Retentions {
             .filter(root -> !root.pin().cid().equals(successor.cid()))
             .filter(root -> link.isNeeded(root.pin(), next, confirmations, now))
             .limit(Math.max(0, free))
-            .map(root -> want(root.request(), link))
+            .map(root -> want(root.request(), link, successor.owner()))
             .toList();
+    return write(wants);
+  }
+
+  /// Copies the retentions of requests to the owner who is about to receive them, so that this
+  /// owner's
+  /// replacements find them at once. The originals are released after the hand-over.
+  ///
+  /// @return the outcome of a write that failed, or null on success
+  public @Nullable Outcome handOver(List<PinRequest> successors, int heir) {
+    if (successors.isEmpty() || retentionsOf(successors.getFirst().owner(), 1).isEmpty()) {
+      return null;
+    }
+    return write(
+        successors.stream()
+            .flatMap(successor -> retentionsFor(successor.cid(), successor.id()).stream())
+            .filter(retention -> !isRejected(retention))
+            .map(retention -> want(retention, Retention.of(retention), heir))
+            .toList());
+  }
+
+  private boolean isRejected(PinRequest retention) {
+    Root root = root(retention);
+    return root == null || root.isRejected();
+  }
+
+  /// Returns whether any root is retained for a request.
+  public boolean isSuccessor(Cid cid, RequestId id) {
+    return !id.isRetention() && !retentionsFor(cid, id).isEmpty();
+  }
+
+  /// Returns the bytes that an owner frees when a replacement completes, or 0 if it replaces
+  /// nothing.
+  ///
+  /// @param successor the request for which roots are retained
+  /// @param isReplaced whether that request is about to be replaced itself, which also frees its
+  /// root
+  /// @param isCounted selects the pins of the owner's other successors whose roots to include; null
+  /// for none
+  public long credit(
+      Cid cid, RequestId successor, boolean isReplaced, @Nullable Predicate<Pin> isCounted) {
+    int owner = successor.payer();
+    Map<RequestId, Cid> leaving = new HashMap<>(isReplaced ? Map.of(successor, cid) : Map.of());
+    if (!successor.isRetention()) {
+      retentionsFor(cid, successor).forEach(each -> leaving.put(each.id(), each.cid()));
+    }
+    if (isCounted != null && !leaving.isEmpty()) {
+      List<PinRequest> others = retentionsOf(owner, CREDITED_MAX);
+      List<Retention> links = others.stream().map(Retention::of).toList();
+      List<@Nullable Pin> next =
+          PinBatches.abridged(store, links.stream().map(Retention::successorCid).toList());
+      for (int i = 0; i < links.size(); i++) {
+        Pin pin = next.get(i);
+        RequestRef request = links.get(i).find(pin);
+        if (pin == null || request == null || (request.isActive() && isCounted.test(pin))) {
+          leaving.put(others.get(i).id(), others.get(i).cid());
+        }
+      }
+    }
+    long credit = 0;
+    for (Pin root : PinBatches.abridged(store, leaving.values().stream().distinct().toList())) {
+      if (root != null
+          && root.requests().stream()
+              .filter(ref -> ref.isActive() && ref.id().payer() == owner)
+              .allMatch(ref -> leaving.containsKey(ref.id()))) {
+        credit += Charges.of(root, owner);
+      }
+    }
+    return credit;
+  }
+
+  private @Nullable Outcome write(List<Command.Want> wants) {
     if (wants.isEmpty()) {
       return null;
     }
@@ -112,10 +199,16 @@ public final class Retentions {
   /// A root to retain, and the request that holds it now.
   private record Root(PinRequest request, Pin pin) {
 
+    boolean isRejected() {
+      return pin.hasRejected(request.id());
+    }
+
     long copies() {
-      return pin.placements().values().stream()
-          .filter(placement -> placement.status() == PlacementStatus.PINNED)
-          .count();
+      return isRejected()
+          ? 0
+          : pin.placements().values().stream()
+              .filter(placement -> placement.status() == PlacementStatus.PINNED)
+              .count();
     }
   }
 
@@ -123,21 +216,23 @@ public final class Retentions {
   /// once it has as many copies, which keeps chains short.
   private List<Root> roots(PinRequest replaced, Confirmations confirmations, Instant now) {
     // Read before the pins, so that a root released in between is not pinned again.
-    List<PinRequest> older = retentionsFor(replaced);
+    List<PinRequest> older = retentionsFor(replaced.cid(), replaced.id());
     Root newest = root(replaced);
     if (newest == null) {
       return List.of();
     }
-    long safeCopies = SurplusRule.safeCopies(newest.pin(), confirmations, now);
+    long safeCopies =
+        newest.isRejected() ? 0 : SurplusRule.safeCopies(newest.pin(), confirmations, now);
     List<Root> roots = new ArrayList<>();
     for (PinRequest retention : older) {
       Root root = root(retention);
-      if (root != null && safeCopies < Math.max(1, root.copies())) {
+      if (root != null && !root.isRejected() && safeCopies < Math.max(1, root.copies())) {
         roots.add(root);
       }
     }
     // Daemons can hold content that they have not reported yet, as they do after an import.
-    if (newest.copies() > 0 || (roots.isEmpty() && newest.pin().status() != PinStatus.FAILED)) {
+    if (newest.copies() > 0
+        || (roots.isEmpty() && newest.pin().statusOf(replaced.id()) != PinStatus.FAILED)) {
       roots.add(newest);
     }
     return roots;
@@ -150,24 +245,40 @@ public final class Retentions {
         : new Root(request, pin);
   }
 
-  private List<PinRequest> retentionsFor(PinRequest successor) {
-    Instant time = Instant.ofEpochMilli(successor.id().millis());
-    RequestQuery query = ALL.withTimes(time.minusMillis(1), time.plusMillis(1));
-    Retention link = Retention.until(successor);
+  private List<PinRequest> retentionsFor(Cid cid, RequestId successor) {
+    Retention link = Retention.until(cid, successor);
+    // Earlier releases gave a retention the time of its successor. Those are read first, because
+    // the
+    // pass replaces them.
+    return Stream.of(successor, link.id(cid, successor.owner()))
+        .flatMap(id -> list(id, id, Integer.MAX_VALUE).stream())
+        .filter(each -> Retention.of(each).equals(link))
+        .toList();
+  }
+
+  private List<PinRequest> retentionsOf(int payer, int max) {
+    return list(RequestId.ofRetention(payer, 0, 0), RequestId.ofRetention(payer, -1, 0), max);
+  }
+
+  /// Lists the retentions between the times of two ids, inclusive.
+  private List<PinRequest> list(RequestId first, RequestId last, int max) {
+    RequestQuery query =
+        ALL.withTimes(
+            Instant.ofEpochMilli(first.millis() - 1), Instant.ofEpochMilli(last.millis() + 1));
     List<PinRequest> found = new ArrayList<>();
     String token = null;
     do {
-      PinStore.RequestPage page = store.requests(query, PAGE, token);
-      page.requests().stream().filter(each -> Retention.of(each).equals(link)).forEach(found::add);
+      PinStore.RequestPage page = store.requests(query, Math.min(PAGE, max), token);
+      found.addAll(page.requests());
       token = page.next();
-    } while (token != null);
+    } while (token != null && found.size() < max);
     return found;
   }
 
-  private Command.Want want(PinRequest holder, Retention link) {
+  private Command.Want want(PinRequest holder, Retention link, int payer) {
     return new Command.Want(
         holder.cid(),
-        link.id(holder.cid()),
+        link.id(holder.cid(), payer),
         false,
         link.spec(holder.spec()),
         holder.created(),
@@ -199,7 +310,12 @@ public final class Retentions {
     List<RequestId> ids = due.stream().limit(PAGE).toList();
     ids.forEach(due::remove);
     release(ids.stream().map(store::request).filter(Objects::nonNull).toList());
-    release(nextPage());
+    List<PinRequest> page = nextPage();
+    release(page.stream().filter(each -> !each.id().isBlockSize()).toList());
+    page.stream()
+        .filter(each -> each.id().isBlockSize() && each.id().blockBytes() == 0)
+        .map(PinRequest::cid)
+        .forEach(measureRoot);
     return ids.size() == PAGE;
   }
 
@@ -243,7 +359,10 @@ public final class Retentions {
       Pin root = roots.get(i);
       Pin successor = next.get(i);
       RequestId id = retentions.get(i).id();
-      if (root != null && !links.get(i).isNeeded(root, successor, confirmations, now)) {
+      if (root != null
+          && (root.hasRejected(id)
+              || !links.get(i).isNeeded(root, successor, confirmations, now)
+              || transfer(retentions.get(i), root, successor))) {
         watched.computeIfPresent(links.get(i).successorCid(), (_, ids) -> without(ids, id));
         releases.add(
             Submission.of(
@@ -255,6 +374,21 @@ public final class Retentions {
     if (!releases.isEmpty()) {
       writer.apply(releases);
     }
+  }
+
+  /// Copies a retention to the owner of its successor if it counts for another owner or for none.
+  ///
+  /// @return whether the copy now holds the root
+  private boolean transfer(PinRequest retention, Pin root, @Nullable Pin next) {
+    Retention link = Retention.of(retention);
+    RequestRef successor = link.find(next);
+    if (successor == null
+        || successor.owner() == retention.id().payer()
+        || root.requests().stream().noneMatch(ref -> ref.id().equals(retention.id()))) {
+      return false;
+    }
+    Command.Want copy = want(retention, link, successor.owner());
+    return write(List.of(copy)) == null && store.request(copy.id()) != null;
   }
 
   private static Set<RequestId> union(Set<RequestId> some, Set<RequestId> others) {

@@ -5,6 +5,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinEvent;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The effect of a command on a pin. A store writes it atomically.
@@ -24,6 +25,25 @@ public record Change(
 
   static Change nothing(@Nullable Pin pin, Outcome outcome) {
     return new Change(pin, pin, List.of(), List.of(), List.of(), outcome);
+  }
+
+  /// Returns this change with another result. The outcome of a release keeps the previous pin.
+  Change with(
+      Pin next, List<PinRequest> nextPut, List<PinRequest> nextRemoved, List<PinEvent> nextEvents) {
+    Outcome nextOutcome = outcome;
+    if (outcome instanceof Outcome.Done(Pin pin, PinRequest request, _)
+        && Objects.equals(pin, after)) {
+      nextOutcome =
+          new Outcome.Done(
+              next, request == null ? null : request.with(next.statusOf(request.id())), false);
+    }
+    return new Change(
+        before,
+        PinRules.unlessGone(next),
+        nextPut.stream().map(request -> request.with(next.statusOf(request.id()))).toList(),
+        nextRemoved,
+        nextEvents,
+        nextOutcome);
   }
 
   /// True if the pin changes.

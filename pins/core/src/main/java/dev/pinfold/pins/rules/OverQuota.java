@@ -2,11 +2,17 @@ package dev.pinfold.pins.rules;
 
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
+import dev.pinfold.pins.PinEvent;
+import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
+import java.util.function.Predicate;
 
 /// The failure of a pin whose content exceeds the byte quota of all its owners. It is recognized by
 /// the start of its error, so stores, exports and older versions treat it as any other failure.
@@ -17,6 +23,12 @@ public final class OverQuota {
 
   /// The error of a stopped fetch that the server does not accept as an exceeded quota.
   public static final String OUTDATED = "the fetch stopped at a byte limit that no longer applies";
+
+  /// The error of a [rejected][RequestRef#isRejected] request.
+  public static final String REJECTED =
+      PREFIX
+          + ": the content is larger than the remaining quota; remove pins or raise the quota, then"
+          + " pin it again";
 
   private OverQuota() {}
 
@@ -74,6 +86,29 @@ public final class OverQuota {
       return PinStatus.FAILED;
     }
     return status == PinStatus.FAILED ? PinStatus.PINNING : status;
+  }
+
+  /// Rejects the requests of a pin that has [failed][#hasFailed(Pin)], so that they stay failed
+  /// when
+  /// its placements are replaced.
+  static Pin rejectFailed(Pin pin, Instant now, List<PinEvent> events) {
+    PinMode mode = pin.mode();
+    return reject(pin, ref -> ref.mode() == mode, REJECTED, now, events);
+  }
+
+  /// Rejects requests, and adds one event for each of their owners.
+  static Pin reject(
+      Pin pin, Predicate<RequestRef> selected, String error, Instant now, List<PinEvent> events) {
+    Predicate<RequestRef> failing = selected.and(RequestRef::isActive);
+    pin.requests().stream()
+        .filter(failing)
+        .map(RequestRef::owner)
+        .distinct()
+        .forEach(owner -> events.add(new PinEvent(now, PinEvent.Kind.FAILED, owner, "", error)));
+    return pin.withRequests(
+        pin.requests().stream().map(ref -> failing.test(ref) ? ref.rejected() : ref).toList(),
+        pin.spec(),
+        pin.created());
   }
 
   private static int stopped(Collection<Placement> placements) {

@@ -66,15 +66,18 @@ public final class PinRules {
       Instant now,
       long version) {
     try {
-      return switch (command) {
-        case Command.Want want -> RequestRules.want(pin, want, requests, now, version);
-        case Command.Release release -> RequestRules.release(pin, release, requests, now, version);
-        case Command.HandOver over -> RequestRules.handOver(pin, over, requests, now, version);
-        case Command.Assign assign -> assign(require(pin), assign, now, version);
-        case Command.Acknowledge acknowledge -> acknowledge(pin, acknowledge, now, version);
-        case Command.Recover recover -> recover(require(pin), recover, now, version);
-        case Command.Verify verify -> verify(pin, verify, now, version);
-      };
+      Change change =
+          switch (command) {
+            case Command.Want want -> RequestRules.want(pin, want, requests, now, version);
+            case Command.Release release ->
+                RequestRules.release(pin, release, requests, now, version);
+            case Command.HandOver over -> RequestRules.handOver(pin, over, requests, now, version);
+            case Command.Assign assign -> assign(require(pin), assign, now, version);
+            case Command.Acknowledge acknowledge -> acknowledge(pin, acknowledge, now, version);
+            case Command.Recover recover -> recover(require(pin), recover, now, version);
+            case Command.Verify verify -> verify(pin, verify, now, version);
+          };
+      return DirectRules.complete(change, now, version);
     } catch (ProblemException e) {
       return Change.nothing(pin, new Outcome.Refused(e.problem()));
     }
@@ -86,6 +89,14 @@ public final class PinRules {
     SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
     List<String> allocations = new ArrayList<>(pin.allocations());
     String removed = assign.without();
+    Pin wanted = pin;
+    if (OverQuota.hasFailed(pin)) {
+      // Another peer would only fetch the same excess.
+      if (removed == null || !placements.containsKey(removed)) {
+        return unchanged(pin);
+      }
+      wanted = OverQuota.rejectFailed(pin, now, events);
+    }
     if (removed != null) {
       allocations.remove(removed);
       Placement dropped = placements.remove(removed);
@@ -99,7 +110,7 @@ public final class PinRules {
     }
     Pin after =
         PlacementRules.place(
-            pin.withAllocations(allocations).with(placements, pin.status(), now, version),
+            wanted.withAllocations(allocations).with(placements, pin.status(), now, version),
             assign.allocator(),
             pin.spec().userAllocations(),
             false,
@@ -117,7 +128,7 @@ public final class PinRules {
   private Change acknowledge(
       @Nullable Pin pin, Command.Acknowledge told, Instant now, long version) {
     if (pin != null && SizeRules.isVerdict(told)) {
-      return changedIfDifferent(pin, SizeRules.judged(pin, told, now, version));
+      return SizeRules.judged(pin, told, now, version);
     }
     String peer = told.peer();
     Placement placement = pin == null ? null : pin.placements().get(peer);
@@ -253,7 +264,8 @@ public final class PinRules {
       events.add(PinEvent.on(peer, PinEvent.Kind.DRIFTED, "", now));
     } else if (found.held()
         && status.intent() == PinIntent.HELD
-        && status != PlacementStatus.PINNED) {
+        && status != PlacementStatus.PINNED
+        && !DirectRules.isNarrowing(pin)) {
       placements.put(peer, placement.observed(PlacementStatus.PINNED, now, null));
       events.add(PinEvent.on(peer, PinEvent.Kind.PINNED, "", now));
     } else if (found.held() && status == PlacementStatus.PINNED && SurplusRule.hasLeaving(pin)) {
@@ -273,7 +285,7 @@ public final class PinRules {
 
   // ---- changes and refusals
 
-  private static Change unchanged(Pin pin) {
+  static Change unchanged(Pin pin) {
     return Change.nothing(pin, new Outcome.Done(pin, null, false));
   }
 
@@ -281,7 +293,7 @@ public final class PinRules {
     return after.equals(before) ? unchanged(before) : changed(before, after, List.of());
   }
 
-  private static Change changed(Pin before, Pin after, List<PinEvent> events) {
+  static Change changed(Pin before, Pin after, List<PinEvent> events) {
     return new Change(
         before,
         unlessGone(after),
@@ -293,7 +305,7 @@ public final class PinRules {
 
   /// The pin, or null if it has neither requests nor placements left.
   static @Nullable Pin unlessGone(Pin pin) {
-    return pin.isReleased() && pin.placements().isEmpty() ? null : pin;
+    return pin.requests().isEmpty() && pin.placements().isEmpty() ? null : pin;
   }
 
   private static Pin require(@Nullable Pin pin) {

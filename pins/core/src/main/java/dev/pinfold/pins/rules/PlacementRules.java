@@ -236,6 +236,9 @@ final class PlacementRules {
     if (pin.isSharded()) {
       return PinStatus.PINNED;
     }
+    if (pin.lead() != null && pin.isReleased()) {
+      return PinStatus.FAILED;
+    }
     return OverQuota.status(placements.values(), Math.max(1, pin.replicationMin()), pin.status());
   }
 }

@@ -14,6 +14,7 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.rules.PlacementRules.Retry;
+import dev.pinfold.pins.usage.Charges;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -62,6 +63,10 @@ final class RequestRules {
     }
     Pin found = pin == null ? Pin.bare(want.cid(), spec, want.created()) : pin;
     RequestId id = before == null ? want.id() : before.id();
+    List<PinEvent> events = new ArrayList<>();
+    if (before == null && !id.isRetention() && OverQuota.hasFailed(found)) {
+      found = OverQuota.rejectFailed(found, now, events);
+    }
     List<RequestRef> refs = with(found.requests(), id, want);
     if (refs.size() > LARGE_REQUESTS_MAX
         && isLarge(spec)
@@ -78,17 +83,16 @@ final class RequestRules {
         id.equals(RequestRef.leading(refs))
             ? found.withRequests(refs, spec, want.created())
             : found.withRequests(refs, found.spec(), found.created());
-    List<PinEvent> events = new ArrayList<>();
     PinEvent.Kind kind = before == null ? PinEvent.Kind.REQUESTED : PinEvent.Kind.CHANGED;
     events.add(PinEvent.by(id.owner(), kind, now));
     // A new request is a reason to retry only if it names a source that was not tried yet, or if
     // the pin failed for lack of quota.
     boolean newOrigins = !found.spec().origins().containsAll(spec.origins());
-    Retry retry =
-        before == null && !newOrigins && !OverQuota.hasStopped(found) ? Retry.NONE : Retry.FAILED;
+    boolean newQuota = !id.isRetention() && OverQuota.hasStopped(found);
+    Retry retry = before == null && !newOrigins && !newQuota ? Retry.NONE : Retry.FAILED;
     if (pin != null && pin.mode() == PinMode.DIRECT && wanted.mode() == PinMode.RECURSIVE) {
       // Peers have only the first block, and have measured only that.
-      wanted = wanted.withSize(0);
+      wanted = Charges.isSingleBlock(pin) ? wanted : wanted.withSize(0);
       retry = Retry.ALL;
     }
     Pin after =
@@ -178,7 +182,11 @@ final class RequestRules {
       long version) {
     RequestRef mine = pin == null ? null : find(pin, release);
     PinRequest request = mine == null ? null : requests.apply(mine.id());
-    if (pin == null || mine == null || request == null || mine.owner() != release.owner()) {
+    if (pin == null
+        || mine == null
+        || request == null
+        || mine.owner() != release.owner()
+        || mine.id().isBlockSize()) {
       throw PinRules.notPinned();
     }
     PinRules.checkVersion(release.expectedVersion(), request.version());
@@ -195,6 +203,10 @@ final class RequestRules {
     if (lead != null && !lead.equals(pin.lead())) {
       PinRequest next = Objects.requireNonNull(requests.apply(lead));
       left = pin.withRequests(refs, next.spec(), next.created());
+    }
+    if (left.isReleased() && left.mode() != pin.mode()) {
+      // The mode now comes from a rejected request, and no longer says what was measured.
+      left = left.withSize(0);
     }
     List<PinEvent> events = new ArrayList<>();
     PinEvent.Kind kind = expiredBy == null ? PinEvent.Kind.RELEASED : PinEvent.Kind.EXPIRED;
@@ -248,7 +260,7 @@ final class RequestRules {
             .with(pin.placements(), pin.status(), now, version);
     PinRequest made =
         new PinRequest(
-            id, pin.cid(), isKeyed, request.spec(), request.created(), pin.status(), version);
+            id, pin.cid(), isKeyed, request.spec(), request.created(), pin.statusOf(old), version);
     return new Change(
         pin,
         after,

@@ -1,26 +1,41 @@
 package dev.pinfold.pins.rules;
 
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command.Acknowledge;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.usage.Charges;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// The rules for the size of a pin. A peer's report can set an unknown size. Only a *verdict*,
 /// which the server derives from the reports of all peers, can change a known size.
 ///
 /// The set of commands is closed, so a verdict is an acknowledgement with an empty peer ID, which
-/// no agent can have. Its epoch is the version of the pin that it applies to.
+/// no agent can have. Its observation selects the kind of verdict, and its epoch is the version of
+/// the pin that it applies to, or 0 for any.
 public final class SizeRules {
 
   /// The largest size that is stored, 1 PiB. One report therefore cannot overflow a usage counter.
   public static final long BYTES_MAX = 1L << 50;
 
   private static final String SERVER = "";
+
+  /// The progress of a placement whose peer has the content, while a quota is undecided.
+  public static final String AWAITING_SIZE = "waiting for the size of the content to be confirmed";
 
   private SizeRules() {}
 
@@ -29,6 +44,11 @@ public final class SizeRules {
     return report.observation() == Observation.PINNED
         && report.size() > 0
         && report.size() <= BYTES_MAX;
+  }
+
+  /// Returns whether a peer's report of a complete pin was held back.
+  public static boolean awaitsSize(Placement placement) {
+    return placement.status() == PlacementStatus.PINNING && placement.error().equals(AWAITING_SIZE);
   }
 
   /// Returns the verdict that sets the size of a pin.
@@ -42,18 +62,91 @@ public final class SizeRules {
     return resize(pin, 0);
   }
 
+  /// Returns the verdict that stores the size of the DAG or of its root block, if that is unknown.
+  public static Acknowledge measure(Cid cid, PinMode mode, long bytes) {
+    return new Acknowledge(cid, SERVER, 0, Observation.PINNED, mode.name(), bytes);
+  }
+
+  /// Returns the verdict that [rejects][RequestRef#rejected] requests whose owners cannot add this
+  /// many bytes. It has no effect once the pin has a size or is pinned.
+  public static Acknowledge reject(
+      Cid cid, List<RequestRef> requests, long bytes, Allocator allocator) {
+    String ids = requests.stream().map(ref -> ref.id().toString()).collect(Collectors.joining(" "));
+    return new Acknowledge(cid, SERVER, 0, Observation.FAILED, ids, bytes, allocator);
+  }
+
+  /// Returns the verdict that [narrows][DirectRules] a direct pin.
+  public static Acknowledge narrow(Cid cid) {
+    return new Acknowledge(cid, SERVER, 0, Observation.UNPINNING, "", 0);
+  }
+
   static boolean isVerdict(Acknowledge command) {
     return command.peer().equals(SERVER);
   }
 
   /// Applies a verdict, unless the pin has changed since the server read it.
-  static Pin judged(Pin pin, Acknowledge verdict, Instant now, long version) {
-    if (verdict.epoch() != pin.version()) {
-      return pin;
+  static Change judged(Pin pin, Acknowledge verdict, Instant now, long version) {
+    Change none = PinRules.unchanged(pin);
+    if (pin.isReleased() || (verdict.epoch() != 0 && verdict.epoch() != pin.version())) {
+      return none;
     }
-    return verdict.size() > 0
-        ? sized(pin, verdict.size(), now, version)
-        : pin.with(pin.placements(), PinStatus.FAILED, now, version);
+    return switch (verdict.observation()) {
+      case PINNING ->
+          PinRules.changed(
+              pin,
+              verdict.size() > 0
+                  ? sized(pin, verdict.size(), now, version)
+                  : pin.with(pin.placements(), PinStatus.FAILED, now, version),
+              List.of());
+      case PINNED ->
+          storeUnknown(pin, PinMode.valueOf(verdict.error()), verdict.size(), now, version);
+      case FAILED ->
+          pin.size() > 0 || pin.status() == PinStatus.PINNED
+              ? none
+              : rejectListed(pin, verdict, now, version);
+      case UNPINNING ->
+          pin.mode() == PinMode.DIRECT ? DirectRules.narrow(none, pin, now, version) : none;
+      case UNPINNED -> none;
+    };
+  }
+
+  private static Change storeUnknown(Pin pin, PinMode mode, long bytes, Instant now, long version) {
+    if (mode == PinMode.DIRECT && DirectRules.lacksBlockSize(pin)) {
+      return DirectRules.measured(pin, bytes, now, version);
+    }
+    if (bytes == 0 || pin.size() > 0 || (mode != pin.mode() && !Charges.isSingleBlock(pin))) {
+      return PinRules.unchanged(pin);
+    }
+    boolean held = pin.placements().values().stream().anyMatch(each -> each.status().isSettled());
+    return PinRules.changed(
+        pin,
+        sized(pin, bytes, now, version),
+        held
+            ? List.of()
+            : List.of(PinEvent.on(SERVER, PinEvent.Kind.CHANGED, PinEvent.UPLOADED, now)));
+  }
+
+  private static Change rejectListed(Pin pin, Acknowledge verdict, Instant now, long version) {
+    Set<String> ids = Set.of(verdict.error().split(" ", -1));
+    List<PinEvent> events = new ArrayList<>();
+    Pin left =
+        OverQuota.reject(
+            pin,
+            ref -> ids.contains(ref.id().toString()),
+            OverQuota.error(verdict.size()),
+            now,
+            events);
+    Pin after =
+        PlacementRules.place(
+            left,
+            Objects.requireNonNull(verdict.allocator()),
+            left.spec().userAllocations(),
+            false,
+            PlacementRules.Retry.NONE,
+            now,
+            version,
+            events);
+    return PinRules.changed(pin, after, events);
   }
 
   /// Stores the size of a report if the pin has none.
@@ -61,12 +154,12 @@ public final class SizeRules {
     return pin.size() == 0 && isMeasurement(report) ? sized(pin, report.size(), now, version) : pin;
   }
 
-  /// Content with a size is admitted, so the peers that stopped at a quota fetch it again.
+  /// Content with a size is admitted, so the peers that a quota has held back pin it again.
   private static Pin sized(Pin pin, long bytes, Instant now, long version) {
     SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
     placements.replaceAll(
         (_, placement) ->
-            OverQuota.hasFailed(placement)
+            OverQuota.hasFailed(placement) || awaitsSize(placement)
                 ? Placement.assigned(PlacementStatus.QUEUED, version, now)
                 : placement);
     return pin.withSize(bytes)

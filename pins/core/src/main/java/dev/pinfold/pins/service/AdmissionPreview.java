@@ -5,6 +5,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.quotas.Quotas;
+import dev.pinfold.pins.usage.Charges;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -78,10 +79,10 @@ public final class AdmissionPreview {
       return null;
     }
     Pin pin = store.pin(cid);
-    if (pin != null && ByteQuotas.requestsOf(owner.number(), pin) > 0) {
+    if (pin != null && Charges.covers(pin, owner.number(), pin.mode())) {
       return null;
     }
-    long size = pin == null ? 0 : pin.size();
+    long size = pin == null ? 0 : pin.size() - Charges.of(pin, owner.number());
     long used = store.usage().of(owner.number()).bytes() + bytes;
     if (used >= max || size > max - used) {
       return byteQuotas.exceeded(owner, used, size);

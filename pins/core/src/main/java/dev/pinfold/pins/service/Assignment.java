@@ -38,7 +38,8 @@ public record Assignment(
     // Newest first, because origins go out of date and the list may be truncated.
     List<RequestRef> newest = pin.requests().reversed();
     for (RequestRef ref : newest.subList(0, Math.min(newest.size(), REQUESTS_MAX))) {
-      PinRequest request = ref.id().equals(pin.lead()) ? null : store.request(ref.id());
+      PinRequest request =
+          ref.id().equals(pin.lead()) || !ref.isActive() ? null : store.request(ref.id());
       if (request != null) {
         origins.addAll(request.spec().origins());
         if (request.spec().priority().compareTo(group.priority()) < 0) {

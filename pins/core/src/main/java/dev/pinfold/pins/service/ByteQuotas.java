@@ -2,8 +2,14 @@ package dev.pinfold.pins.service;
 
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
@@ -11,15 +17,23 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.quotas.ByteLimits;
+import dev.pinfold.pins.quotas.SizeCheck;
+import dev.pinfold.pins.requests.Retentions;
+import dev.pinfold.pins.rules.SizeRules;
+import dev.pinfold.pins.usage.Charges;
+import dev.pinfold.pins.work.PinWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Stores the owners' limits on stored bytes, and rejects new requests that are known to exceed
@@ -37,10 +51,20 @@ public final class ByteQuotas {
   private final PinStore store;
   private final ByteLimits limits;
   private final QuotaEvents events;
+  private final PinWriter writer;
+  private final Retentions retentions;
 
   private final LongAdder rejections = new LongAdder();
 
-  ByteQuotas(ByteLimits limits, Registry registry, PinStore store, QuotaEvents events) {
+  ByteQuotas(
+      ByteLimits limits,
+      Registry registry,
+      PinStore store,
+      QuotaEvents events,
+      PinWriter writer,
+      Retentions retentions) {
+    this.writer = writer;
+    this.retentions = retentions;
     this.events = events;
     this.registry = registry;
     this.store = store;
@@ -52,7 +76,7 @@ public final class ByteQuotas {
     return limits.limit(owner.number()).bytes();
   }
 
-  /// Sets an owner's limit in bytes; 0 removes it. Content that is already requested stays.
+  /// Sets an owner's limit in bytes; 0 removes it. Content that is already stored stays.
   public void set(Owner owner, long bytes) {
     if (bytes < 0) {
       throw new IllegalArgumentException("a quota must not be negative");
@@ -107,33 +131,40 @@ public final class ByteQuotas {
   /// Applies the submissions that fit into the owner's limit, and rejects the others. Requests for
   /// CIDs that the owner already has, and repeated operations, always fit.
   ///
-  /// @param credit bytes that the owner is about to release
+  /// @param submissions of [Command.Want]
+  /// @param replaced the request that the only submission replaces, or null
   /// @return one outcome per submission, in order
   List<Outcome> admit(
       Owner owner,
       List<Submission> submissions,
-      long credit,
+      @Nullable PinRequest replaced,
       Function<List<Submission>, List<Outcome>> apply) {
     if (max(owner) == 0 || submissions.isEmpty()) {
       return apply.apply(submissions);
     }
     List<Cid> cids = submissions.stream().map(submission -> submission.command().cid()).toList();
-    List<@Nullable Pin> pins = PinBatches.abridged(store, cids);
     Map<Integer, Long> excess = new HashMap<>();
-    // Content of unknown size adds no bytes yet, so such requests need not wait for each other.
     Iterator<Outcome> applied =
-        (pins.stream().allMatch(pin -> pin == null || pin.size() == 0)
-                ? apply.apply(fitting(owner, submissions, pins, credit, excess))
-                : limits.exclusively(
-                    List.of(owner.number()),
-                    () ->
-                        apply.apply(
-                            fitting(
-                                owner,
-                                submissions,
-                                PinBatches.abridged(store, cids),
-                                credit,
-                                excess))))
+        limits
+            .deciding(
+                cids,
+                () -> {
+                  List<@Nullable Pin> pins = PinBatches.abridged(store, cids);
+                  // Content of unknown size adds no bytes yet, so such requests need not wait for
+                  // each other.
+                  return pins.stream().allMatch(pin -> pin == null || pin.size() == 0)
+                      ? apply.apply(fitting(owner, submissions, pins, replaced, excess))
+                      : limits.exclusively(
+                          List.of(owner.number()),
+                          () ->
+                              apply.apply(
+                                  fitting(
+                                      owner,
+                                      submissions,
+                                      PinBatches.abridged(store, cids),
+                                      replaced,
+                                      excess)));
+                })
             .iterator();
     List<Outcome> outcomes = new ArrayList<>(submissions.size());
     Map<Long, Outcome> refusals = new HashMap<>();
@@ -158,30 +189,122 @@ public final class ByteQuotas {
       Owner owner,
       List<Submission> submissions,
       List<@Nullable Pin> pins,
-      long credit,
+      @Nullable PinRequest replaced,
       Map<Integer, Long> excess) {
-    long max = max(owner);
-    long free = max == 0 ? UNLIMITED : max - store.usage().of(owner.number()).bytes() + credit;
+    int number = owner.number();
+    long free = limits.remaining(number);
     List<Submission> fitting = new ArrayList<>(submissions.size());
-    Set<Cid> added = new HashSet<>();
+    Map<Cid, Long> added = new HashMap<>();
+    long pending = 0;
     for (int i = 0; i < submissions.size(); i++) {
       Pin pin = pins.get(i);
-      Cid cid = submissions.get(i).command().cid();
-      long size = pin == null ? 0 : pin.size();
-      if (added.contains(cid) || (pin != null && requestsOf(owner.number(), pin) > 0)) {
+      Command.Want want = (Command.Want) submissions.get(i).command();
+      PinMode mode = want.spec().mode();
+      long more =
+          Math.max(
+              0,
+              Charges.expected(pin, mode)
+                  - Charges.of(pin, number)
+                  - added.getOrDefault(want.cid(), 0L));
+      // Content of unknown size needs at least one byte.
+      long needed = pending + Math.max(1, more);
+      if (Charges.covers(pin, number, mode) || (more == 0 && added.containsKey(want.cid()))) {
         fitting.add(submissions.get(i));
-      } else if (free > 0 && size <= free) {
-        free -= size;
-        added.add(cid);
+      } else if (needed <= free
+          || (replaced != null
+              ? fitsAsReplacement(replaced.cid(), replaced.id(), true, needed)
+              : pin != null
+                  && pin.hasRejected(want.id())
+                  && fitsAsReplacement(want.cid(), want.id(), false, needed))) {
+        pending += more;
+        added.merge(want.cid(), more, Long::sum);
         fitting.add(submissions.get(i));
       } else {
-        excess.put(i, size);
+        excess.put(i, more);
       }
     }
     return fitting;
   }
 
-  static long requestsOf(int owner, Pin pin) {
-    return pin.requests().stream().filter(request -> request.owner() == owner).count();
+  private boolean fitsAsReplacement(Cid cid, RequestId id, boolean isReplaced, long bytes) {
+    return new SizeCheck(limits, retentions).fits(cid, id, isReplaced, bytes);
+  }
+
+  /// Runs `create` if all roots fit into the owner's limit, and stores their sizes.
+  ///
+  /// @throws ProblemException `quota_exceeded`
+  <T> T admitAll(Owner owner, List<PinService.Measured> roots, Supplier<T> create) {
+    List<Cid> cids = roots.stream().map(root -> root.wish().cid()).toList();
+    return limits.deciding(
+        cids,
+        () -> {
+          SizeCheck check = new SizeCheck(limits, retentions);
+          Set<Integer> owners = new HashSet<>(max(owner) == 0 ? Set.of() : Set.of(owner.number()));
+          PinBatches.abridged(store, cids).stream()
+              .filter(Objects::nonNull)
+              .forEach(pin -> owners.addAll(check.owners(pin)));
+          return limits.exclusively(
+              owners,
+              () -> {
+                checkFit(owner, roots, PinBatches.abridged(store, cids), check);
+                T created = create.get();
+                storeSizes(owner, roots, PinBatches.abridged(store, cids), check);
+                return created;
+              });
+        });
+  }
+
+  private void checkFit(
+      Owner owner, List<PinService.Measured> roots, List<@Nullable Pin> pins, SizeCheck check) {
+    Map<Cid, Long> added = new HashMap<>();
+    for (int i = 0; i < roots.size(); i++) {
+      Wish wish = roots.get(i).wish();
+      Pin pin = pins.get(i);
+      boolean isAccepted =
+          pin != null
+              && Charges.covers(pin, owner.number(), wish.spec().mode())
+              && !check.owners(pin).contains(owner.number());
+      long stored = Charges.expected(pin, wish.spec().mode());
+      long bytes = (stored > 0 ? stored : roots.get(i).bytes()) - Charges.of(pin, owner.number());
+      added.merge(wish.cid(), isAccepted ? 0 : Math.max(0, bytes), Math::max);
+    }
+    long more = added.values().stream().mapToLong(Long::longValue).sum();
+    if (more > remaining(owner)) {
+      throw new ProblemException(reject(owner, more));
+    }
+  }
+
+  /// A size also decides the requests of other owners who are waiting for the same content.
+  private void storeSizes(
+      Owner owner, List<PinService.Measured> roots, List<@Nullable Pin> pins, SizeCheck check) {
+    Set<Command> sizes = new LinkedHashSet<>();
+    for (int i = 0; i < roots.size(); i++) {
+      Pin pin = pins.get(i);
+      long bytes = roots.get(i).bytes();
+      PinMode mode = roots.get(i).wish().spec().mode();
+      if (pin == null
+          || bytes == 0
+          || Charges.expected(pin, mode) > 0
+          || !sizes.add(SizeRules.measure(pin.cid(), mode, bytes))
+          || (mode != pin.mode() && !Charges.isSingleBlock(pin))) {
+        continue;
+      }
+      List<RequestRef> failing =
+          check.exceeding(pin, bytes).stream()
+              .filter(ref -> ref.id().payer() != owner.number())
+              .toList();
+      if (!failing.isEmpty()) {
+        pin =
+            Objects.requireNonNullElse(
+                writer.applyVerdict(
+                    SizeRules.reject(pin.cid(), failing, bytes, writer.allocator())),
+                pin);
+        failing.stream().mapToInt(ref -> ref.id().payer()).distinct().forEach(this::report);
+      }
+      check.accept(pin, bytes);
+    }
+    writer.apply(sizes.stream().map(Submission::of).toList()).stream()
+        .filter(outcome -> !(outcome instanceof Outcome.Stale))
+        .forEach(Outcome::orThrow);
   }
 }

@@ -13,6 +13,7 @@ import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.records.RecordCache;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
 import java.time.Duration;
@@ -44,6 +45,7 @@ public final class Departures {
 
   private final PinStore store;
   private final PinWriter writer;
+  private final Retentions retentions;
   private final ByteQuotas byteQuotas;
   private final Owners owners;
   private final Registry registry;
@@ -60,6 +62,7 @@ public final class Departures {
     PinService.Wiring wiring = service.wiring();
     this.store = wiring.store();
     this.writer = wiring.writer();
+    this.retentions = wiring.retentions();
     this.byteQuotas = wiring.byteQuotas();
     this.owners = owners;
     this.registry = registry;
@@ -240,6 +243,10 @@ public final class Departures {
           .toList();
     }
     int heir = owners.require(to).number();
+    Outcome failure = retentions.handOver(requests, heir);
+    if (failure != null) {
+      failure.orThrow();
+    }
     return requests.stream()
         .map(request -> Submission.of(new Command.HandOver(request.cid(), request.id(), heir)))
         .toList();

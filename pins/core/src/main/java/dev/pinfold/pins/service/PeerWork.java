@@ -13,8 +13,11 @@ import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.hosts.HostState;
 import dev.pinfold.pins.quotas.FetchLimits;
+import dev.pinfold.pins.quotas.RootMeasurements;
 import dev.pinfold.pins.quotas.SizeDisputes;
+import dev.pinfold.pins.rules.DirectRules;
 import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.rules.SurplusRule;
 import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.DeniedWork;
@@ -58,6 +61,7 @@ public final class PeerWork {
   private final DeniedWork denied;
   private final SizeDisputes sizeDisputes;
   private final FetchLimits fetchLimits;
+  private final RootMeasurements roots;
   private final ServiceSettings settings;
   private final Sweeps sweeps;
   private final RestoreMark mark;
@@ -104,7 +108,10 @@ public final class PeerWork {
             wiring.byteLimits(),
             sizeDisputes,
             onExceeded,
-            wiring.quotaFailures()::record);
+            wiring.retentions(),
+            this::measures,
+            clock);
+    this.roots = wiring.roots();
     this.settings = settings;
     this.sweeps = sweeps;
     this.mark = mark;
@@ -274,6 +281,16 @@ public final class PeerWork {
     return fetchLimits.of(pin);
   }
 
+  /// Returns whether a peer should convert its recursive pin of this CID into a direct one.
+  public boolean needsNarrowing(String peer, Pin pin) {
+    return DirectRules.isNarrowing(pin) && !mark.holdsUnpins() && !peers.sharesDaemon(peer);
+  }
+
+  /// Records the size of a pin's root block, which a peer has reported with a check.
+  public void rootMeasured(String peer, Cid cid, long bytes) {
+    roots.record(peer, cid, bytes);
+  }
+
   private static long deadline(Duration wait) {
     return System.nanoTime() + (wait.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : wait).toNanos();
   }
@@ -328,8 +345,11 @@ public final class PeerWork {
     List<Outcome> outcomes =
         fetchLimits.acknowledge(
             told.stream().map(acknowledge -> acknowledge.with(peers.allocator())).toList());
-    for (Command.Acknowledge acknowledge : told) {
-      switch (acknowledge.observation()) {
+    for (int i = 0; i < told.size(); i++) {
+      Command.Acknowledge acknowledge = told.get(i);
+      switch (isHeldBack(acknowledge, outcomes.get(i))
+          ? Command.Observation.PINNING
+          : acknowledge.observation()) {
         case PINNING, UNPINNING -> leases.prolong(acknowledge.peer(), acknowledge.cid(), now);
         case PINNED, FAILED, UNPINNED -> {
           if (leases.end(acknowledge.peer(), acknowledge.cid(), acknowledge.epoch())) {
@@ -345,7 +365,9 @@ public final class PeerWork {
         .forEach(roomy::add);
     arrivals.arrive(roomy);
     return IntStream.range(0, told.size())
-        .mapToObj(i -> withoutUnsafeAction(told.get(i), outcomes.get(i)))
+        .mapToObj(
+            i ->
+                withoutUnsafeAction(told.get(i), withoutUnlimitedPin(told.get(i), outcomes.get(i))))
         .toList();
   }
 
@@ -373,6 +395,29 @@ public final class PeerWork {
     return safe ? outcome : new Outcome.Stale(now, 0);
   }
 
+  private static boolean isHeldBack(Command.Acknowledge report, Outcome outcome) {
+    Placement placement =
+        outcome instanceof Outcome.Done(Pin pin, _, _) && pin != null
+            ? pin.placements().get(report.peer())
+            : null;
+    return placement != null && SizeRules.awaitsSize(placement);
+  }
+
+  /// Removes a pin from a stale outcome if it needs instructions that only a work item can carry.
+  private Outcome withoutUnlimitedPin(Command.Acknowledge report, Outcome outcome) {
+    Pin pin =
+        outcome instanceof Outcome.Stale(PinIntent now, _) && now == PinIntent.HELD
+            ? store.pin(report.cid())
+            : null;
+    Placement placement = pin == null ? null : pin.placements().get(report.peer());
+    return pin != null
+            && placement != null
+            && !placement.status().isSettled()
+            && (DirectRules.isNarrowing(pin) || bytesMax(pin) != ByteQuotas.UNLIMITED)
+        ? new Outcome.Stale(PinIntent.HELD, 0)
+        : outcome;
+  }
+
   /// Returns the pins placed on a peer, in a stable order and without their metadata.
   ///
   /// @param after the last pin of the previous page, or null for the first page
@@ -394,6 +439,7 @@ public final class PeerWork {
   /// @return one outcome per result, in order
   public List<Outcome> verify(List<Command.Verify> found) {
     Set<Command.Verify> unchecked = new HashSet<>(filter.unchecked(found));
+    unchecked.addAll(fetchLimits.holdBack(found));
     found.stream().filter(each -> denied.stops(each.cid(), each.peer())).forEach(unchecked::add);
     Iterator<Outcome> applied =
         record(found.stream().filter(each -> !unchecked.contains(each)).toList()).iterator();
@@ -404,6 +450,11 @@ public final class PeerWork {
                     ? new Outcome.Stale(PinIntent.RELEASED, 0)
                     : applied.next())
         .toList();
+  }
+
+  private boolean measures(String peer) {
+    Peer known = peers.find(peer);
+    return known != null && peers.host(known).measures();
   }
 
   private boolean onlyMeasures(String peer) {

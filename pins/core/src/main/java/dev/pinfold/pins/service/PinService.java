@@ -22,6 +22,7 @@ import dev.pinfold.pins.allocation.Allocators;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.quotas.ByteLimits;
 import dev.pinfold.pins.quotas.Quotas;
+import dev.pinfold.pins.quotas.RootMeasurements;
 import dev.pinfold.pins.requests.RequestIds;
 import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.requests.SpecRules;
@@ -67,10 +68,21 @@ public final class PinService {
     this.quotas = new Quotas(store);
     Registry registry = peers.registry();
     ByteLimits limits = new ByteLimits(registry, store, clock);
-    this.byteQuotas = new ByteQuotas(limits, registry, store, quotaEvents);
     Arrivals arrivals = new Arrivals();
     this.writer = new PinWriter(store, arrivals, peers::allocator, peers::recordMissing);
-    this.retentions = new Retentions(writer, store, arrivals, peers::confirmations, clock);
+    RootMeasurements roots =
+        new RootMeasurements(
+            writer,
+            store,
+            peers::isAvailable,
+            (peer, pin) -> {
+              peers.checks().request(peer, pin.cid(), pin.mode());
+              arrivals.requestHeartbeat(peer);
+            },
+            clock);
+    this.retentions =
+        new Retentions(writer, store, arrivals, peers::confirmations, roots::request, clock);
+    this.byteQuotas = new ByteQuotas(limits, registry, store, quotaEvents, writer, retentions);
     writer.listen(retentions::pinChanged);
     this.sharded = new ShardedContent(writer, store, this::releaseExactly);
     this.wiring =
@@ -79,6 +91,7 @@ public final class PinService {
             writer,
             arrivals,
             retentions,
+            roots,
             limits,
             byteQuotas,
             new QuotaFailures(registry, clock),
@@ -92,6 +105,7 @@ public final class PinService {
       PinWriter writer,
       Arrivals arrivals,
       Retentions retentions,
+      RootMeasurements roots,
       ByteLimits byteLimits,
       ByteQuotas byteQuotas,
       QuotaFailures quotaFailures,
@@ -179,9 +193,14 @@ public final class PinService {
     int granted = quotas.reserve(owner.number(), owner.quota().pinsMax(), 1);
     quotas.release(owner.number(), owner.quota().pinsMax(), granted);
     if (granted == 0) {
-      quotaEvents.report(owner, "pins", quotas.used(owner.number()), owner.quota().pinsMax());
-      throw new ProblemException(owner.pinQuotaExceeded(quotas.used(owner.number())));
+      throw pinQuotaExceeded(owner);
     }
+  }
+
+  private ProblemException pinQuotaExceeded(Owner owner) {
+    long used = quotas.used(owner.number());
+    quotaEvents.report(owner, "pins", used, owner.quota().pinsMax());
+    return new ProblemException(owner.pinQuotaExceeded(used));
   }
 
   /// Asks the holders of a pin whose replicas are not known to be on disk for an early heartbeat.
@@ -213,6 +232,73 @@ public final class PinService {
             applyWithinQuota(owner, valid).stream()
                 .map(outcome -> retainUpdated(owner, outcome))
                 .toList());
+  }
+
+  /// A request for content that the server has measured.
+  ///
+  /// @param bytes the size as an agent would report it; 0 if the content is empty
+  public record Measured(Wish wish, long bytes) {}
+
+  /// Creates or changes all requests or none. When it returns, their sizes count, and no quota can
+  /// fail
+  /// them. Each CID is a separate write, so a crash or an unavailable store can leave some
+  /// requests.
+  ///
+  /// @return a result for each root, in order
+  /// @throws ProblemException the first rejection, after the new requests have been removed again
+  public List<Outcome.Done> wantAll(Owner owner, List<Measured> roots) {
+    owner.checkMayWrite();
+    Instant now = clock.instant();
+    List<Submission> submissions =
+        roots.stream().map(root -> submission(owner, root.wish(), now, List.of())).toList();
+    submissions.forEach(writer::check);
+    List<Withdrawal> created = new ArrayList<>();
+    try {
+      return byteQuotas.admitAll(owner, roots, () -> writeAll(owner, submissions, created)).stream()
+          .map(outcome -> retainUpdated(owner, outcome).orThrow())
+          .toList();
+    } catch (ProblemException e) {
+      releaseExactly(owner, created);
+      throw e;
+    }
+  }
+
+  /// Writes the new requests before it changes existing ones, because only the former can be
+  /// undone.
+  ///
+  /// @param created receives the requests that may have been created
+  private List<Outcome> writeAll(
+      Owner owner, List<Submission> submissions, List<Withdrawal> created) {
+    List<Integer> adding = new ArrayList<>();
+    List<Integer> changing = new ArrayList<>();
+    List<Withdrawal> undo = new ArrayList<>();
+    Set<Cid> keyed = new HashSet<>();
+    for (int i = 0; i < submissions.size(); i++) {
+      Command.Want want = (Command.Want) submissions.get(i).command();
+      if ((want.keyed() && !keyed.add(want.cid())) || changes(owner, want)) {
+        changing.add(i);
+      } else {
+        adding.add(i);
+        undo.add(Withdrawal.of(want.cid(), want.id()));
+      }
+    }
+    long max = owner.quota().pinsMax();
+    int granted = adding.isEmpty() ? 0 : quotas.reserve(owner.number(), max, adding.size());
+    try {
+      if (granted < adding.size()) {
+        throw pinQuotaExceeded(owner);
+      }
+      created.addAll(undo);
+      Outcome[] outcomes = new Outcome[submissions.size()];
+      for (List<Integer> positions : List.of(adding, changing)) {
+        Iterator<Outcome> written =
+            writer.write(positions.stream().map(submissions::get).toList()).iterator();
+        positions.forEach(i -> outcomes[i] = written.next().orThrow());
+      }
+      return List.of(outcomes);
+    } finally {
+      quotas.release(owner.number(), max, granted);
+    }
   }
 
   /// Retains the source of an update. If that fails, so does the update, and the client keeps the
@@ -271,7 +357,7 @@ public final class PinService {
     return writer.filtered(
         submissions,
         allowed ->
-            byteQuotas.admit(owner, allowed, 0, fitting -> applyWithinPinQuota(owner, fitting)));
+            byteQuotas.admit(owner, allowed, null, fitting -> applyWithinPinQuota(owner, fitting)));
   }
 
   private List<Outcome> applyWithinPinQuota(Owner owner, List<Submission> submissions) {
@@ -438,16 +524,36 @@ public final class PinService {
       return before.orThrow();
     }
     ShardedContent.checkReplaceable(existing.spec());
-    long freed = pin != null && ByteQuotas.requestsOf(owner.number(), pin) == 1 ? pin.size() : 0;
+    // All writes are part of the admission, so that no size is checked before the retention exists.
     Outcome.Done done =
-        byteQuotas.admit(owner, List.of(made), freed, writer::apply).getFirst().orThrow();
+        byteQuotas
+            .admit(
+                owner,
+                List.of(made),
+                existing,
+                fitting ->
+                    writer.apply(fitting).stream()
+                        .<Outcome>map(
+                            outcome -> supersede(owner, existing, outcome.orThrow(), operation))
+                        .toList())
+            .getFirst()
+            .orThrow();
+    // A repeated operation bypasses the admission if it no longer fits.
+    return done.repeated() && request(owner, old) != null
+        ? supersede(owner, existing, done, operation)
+        : done;
+  }
+
+  /// Retains the root of a request for its stored successor, and removes the request.
+  private Outcome.Done supersede(
+      Owner owner, PinRequest existing, Outcome.Done done, @Nullable Operation operation) {
     PinRequest request = Objects.requireNonNull(done.request());
     Outcome failure = retentions.retain(existing, request);
     if (failure != null) {
       return failure.orThrow();
     }
     Outcome released =
-        release(owner, List.of(new Withdrawal(existing.cid(), old, end(operation), null)))
+        release(owner, List.of(new Withdrawal(existing.cid(), existing.id(), end(operation), null)))
             .getFirst();
     if (!(released instanceof Outcome.Refused(Problem problem))
         || !problem.code().equals(ErrorCodes.NOT_PINNED)) {
@@ -504,7 +610,7 @@ public final class PinService {
                     request.version()),
                 operation,
                 true),
-        writer::apply);
+        valid -> byteQuotas.admit(owner, valid, null, writer::apply));
   }
 
   // ---- taking back
@@ -555,6 +661,7 @@ public final class PinService {
   public List<Outcome> evict(Pin pin) {
     return writer.apply(
         pin.requests().stream()
+            .filter(ref -> !ref.id().isBlockSize())
             .map(
                 ref ->
                     Submission.of(
@@ -606,10 +713,44 @@ public final class PinService {
     return pin;
   }
 
-  /// Retries the failed placements of pins independently.
+  /// Retries the failed placements of pins independently, and the rejected requests that fit now.
   public List<Outcome> recover(List<Cid> cids, @Nullable String peer) {
-    return writer.apply(
-        cids.stream().map(cid -> Submission.of(new Command.Recover(cid, peer))).toList());
+    return writer
+        .apply(cids.stream().map(cid -> Submission.of(new Command.Recover(cid, peer))).toList())
+        .stream()
+        .map(this::readmit)
+        .toList();
+  }
+
+  private Outcome readmit(Outcome recovered) {
+    if (!(recovered instanceof Outcome.Done(Pin pin, _, _)) || pin == null) {
+      return recovered;
+    }
+    Outcome result = recovered;
+    for (RequestRef ref : pin.requests()) {
+      PinRequest request = ref.isRejected() ? store.request(ref.id()) : null;
+      Owner owner = request == null ? null : Owners.stored(peers.registry(), ref.owner());
+      if (request != null && owner != null) {
+        Command want =
+            new Command.Want(
+                pin.cid(),
+                ref.id(),
+                ref.keyed(),
+                request.spec(),
+                request.created(),
+                writer.lenientAllocator(),
+                request.version());
+        result =
+            switch (byteQuotas
+                .admit(owner, List.of(Submission.of(want)), null, writer::apply)
+                .getFirst()) {
+              case Outcome.Done done -> new Outcome.Done(done.pin(), null, false);
+              case Outcome.Unknown unknown -> unknown;
+              case Outcome.Refused _, Outcome.Stale _ -> result;
+            };
+      }
+    }
+    return result;
   }
 
   static ProblemException notPinned() {

@@ -1,6 +1,5 @@
 package dev.pinfold.pins.service;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinRequest;
@@ -15,8 +14,8 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers for a week the requests that were removed from a shared pin because they exceeded
-/// their owner's byte quota, so that a client that polls its request learns the reason.
+/// Keeps for a week the requests that an earlier release removed from a shared pin because they
+/// exceeded their owner's byte quota. Such requests now stay on their pin, so no record is added.
 ///
 /// Thread-safe.
 public final class QuotaFailures {
@@ -34,19 +33,6 @@ public final class QuotaFailures {
   QuotaFailures(Registry registry, Clock clock) {
     this.registry = registry;
     this.clock = clock;
-  }
-
-  void record(PinRequest request, String reason) {
-    RecordKind.QUOTA_FAILURES.put(
-        registry,
-        request.id().toString(),
-        RecordJson.write(
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("cid", request.cid().toString())
-                .put("name", request.spec().name())
-                .put("reason", reason)
-                .put("at", clock.millis())));
   }
 
   /// Returns the failure of an owner's request, or null if there is none.

@@ -8,6 +8,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
@@ -15,10 +16,13 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.rules.DirectRules;
+import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.work.PinWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class Sweeps {
 
-  private static final String VERSION = "2";
+  private static final String VERSION = "3";
 
   private static final int PAGE = 500;
   private static final int SWEEPS_MAX = 20_000;
@@ -353,6 +357,13 @@ public final class Sweeps {
     for (Pin pin : page.pins()) {
       if (reason == Reason.SHORT && hasRegainedSource(pin)) {
         changes.add(Submission.of(new Command.Recover(pin.cid(), null)));
+      }
+      if (reason == Reason.RULES && DirectRules.lacksBlockSize(pin)) {
+        changes.add(Submission.of(SizeRules.measure(pin.cid(), PinMode.DIRECT, 0)));
+      } else if (reason == Reason.RULES
+          && DirectRules.mayHaveBeenRecursive(
+              pin, () -> store.events(pin.cid(), PinImage.EVENTS_MAX))) {
+        changes.add(Submission.of(SizeRules.narrow(pin.cid())));
       }
       if (concerns(reason, about, joined, pin)) {
         changes.add(Submission.of(new Command.Assign(pin.cid(), peers.allocator(), removed, null)));

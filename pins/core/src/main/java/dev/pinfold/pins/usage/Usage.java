@@ -1,16 +1,12 @@
 package dev.pinfold.pins.usage;
 
 import dev.pinfold.model.Pin;
-import dev.pinfold.model.RequestId;
-import dev.pinfold.model.RequestRef;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// An amount of stored content, or a difference between two amounts. A CID counts once for each
-/// owner who requests it, whatever its status and its number of replicas.
+/// owner who requests or retains it, whatever its status and its number of replicas.
 ///
 /// @param pins the number of distinct CIDs
 /// @param bytes the sum of their sizes, as far as peers have reported them
@@ -35,7 +31,7 @@ public record Usage(long pins, long bytes) {
   ///
   /// @param before null if the pin did not exist
   /// @param after null if the pin was removed
-  /// @return the differences other than zero, by owner number; retentions belong to no owner
+  /// @return the differences other than zero, by owner number
   public static Map<Integer, Usage> differences(@Nullable Pin before, @Nullable Pin after) {
     if (before != null
         && after != null
@@ -45,20 +41,13 @@ public record Usage(long pins, long bytes) {
     }
     Map<Integer, Usage> differences = new HashMap<>();
     if (after != null) {
-      Usage added = new Usage(1, after.size());
-      after.requests().forEach(request -> differences.put(request.owner(), added));
+      Charges.of(after).forEach((owner, bytes) -> differences.put(owner, new Usage(1, bytes)));
     }
     if (before != null) {
-      Usage removed = new Usage(-1, -before.size());
-      Set<Integer> seen = new HashSet<>();
-      for (RequestRef request : before.requests()) {
-        if (seen.add(request.owner())) {
-          differences.merge(request.owner(), removed, Usage::plus);
-        }
-      }
+      Charges.of(before)
+          .forEach((owner, bytes) -> differences.merge(owner, new Usage(-1, -bytes), Usage::plus));
       differences.values().removeIf(ZERO::equals);
     }
-    differences.remove(RequestId.RETENTION_OWNER);
     return differences;
   }
 

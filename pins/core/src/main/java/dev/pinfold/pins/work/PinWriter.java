@@ -77,6 +77,14 @@ public final class PinWriter {
     return filtered(submissions, this::write);
   }
 
+  /// Applies a verdict of `SizeRules`, and returns the resulting pin; null if it does not exist.
+  ///
+  /// @throws ProblemException if the write fails
+  public @Nullable Pin applyVerdict(Command.Acknowledge verdict) {
+    Outcome outcome = apply(List.of(Submission.of(verdict))).getFirst();
+    return outcome instanceof Outcome.Stale ? null : outcome.orThrow().pin();
+  }
+
   /// Passes on the commands that the content filter admits. Every change to a pin comes through
   /// here.
   public List<Outcome> filtered(
@@ -85,6 +93,16 @@ public final class PinWriter {
     return current == null
         ? next.apply(submissions)
         : submit(submissions, submission -> admit(current, submission), next);
+  }
+
+  /// Checks a command without applying it.
+  ///
+  /// @throws ProblemException the rejection of the content filter
+  public void check(Submission submission) {
+    Function<Cid, @Nullable Problem> current = filter;
+    if (current != null) {
+      admit(current, submission);
+    }
   }
 
   /// Retentions are exempt, so that an owner can replace rejected content. Recovering a pin without

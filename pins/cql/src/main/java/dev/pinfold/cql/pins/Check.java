@@ -455,7 +455,7 @@ public final class Check {
       for (Row row : rows) {
         if (row.getByte("part") == PinRows.REQUEST) {
           RequestId id = PinRows.id(Objects.requireNonNull(row.getByteBuffer("key")));
-          present.put(id, PinRows.request(id, pin.cid(), row, pin.status()));
+          present.put(id, PinRows.request(id, pin.cid(), row, pin.statusOf(id)));
         }
       }
       List<PinRequest> all = new ArrayList<>();

@@ -100,7 +100,7 @@ final class Misplaced {
     for (Row row : rows) {
       if (row.getByte("part") == PinRows.REQUEST) {
         RequestId id = PinRows.id(Objects.requireNonNull(row.getByteBuffer("key")));
-        found.putIfAbsent(id, PinRows.request(id, pin.cid(), row, pin.status()));
+        found.putIfAbsent(id, PinRows.request(id, pin.cid(), row, pin.statusOf(id)));
       }
     }
     List<PinRequest> requests = new ArrayList<>();

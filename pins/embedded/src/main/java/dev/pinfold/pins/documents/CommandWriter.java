@@ -24,7 +24,10 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Applies commands inside transactions: reads a pin, applies the rules, writes the result.
@@ -169,8 +172,6 @@ final class CommandWriter {
     }
     counting.placed(before, -1);
     counting.placed(after, 1);
-    PinStatus had = before == null ? PinStatus.QUEUED : before.status();
-    PinStatus has = after == null ? had : after.status();
     for (PinRequest request : change.put()) {
       boolean made =
           transaction.put(
@@ -186,16 +187,16 @@ final class CommandWriter {
                       "a request with this id already exists on another CID")
                   .with("request", request.id()));
         }
-        counting.request(request.owner(), had, -1);
+        counting.request(request.owner(), before.statusOf(request.id()), -1);
       }
-      counting.request(request.owner(), has, 1);
+      counting.request(request.owner(), Objects.requireNonNull(after).statusOf(request.id()), 1);
     }
     for (PinRequest request : change.removed()) {
       transaction.delete(DocumentPinStore.REQUESTS, RequestKey.of(request.id()));
-      counting.request(request.owner(), had, -1);
+      counting.request(request.owner(), Objects.requireNonNull(before).statusOf(request.id()), -1);
     }
-    if (has != had && after != null) {
-      restate(transaction, counting, change, after, had);
+    if (before != null && after != null) {
+      restate(transaction, counting, change, before, after);
     }
     if (audited && !change.events().isEmpty()) {
       audit(transaction, id, change.events(), after == null);
@@ -207,18 +208,29 @@ final class CommandWriter {
       DatabaseTransaction transaction,
       CounterDeltas counting,
       Change change,
-      Pin after,
-      PinStatus had) {
-    byte[] status = DocumentPinStore.utf8(Integer.toString(after.status().number()));
+      Pin before,
+      Pin after) {
+    Set<RequestId> rejected = new HashSet<>();
+    for (RequestRef ref : before.requests()) {
+      if (ref.isRejected()) {
+        rejected.add(ref.id());
+      }
+    }
     for (RequestRef ref : after.requests()) {
+      PinStatus had = rejected.contains(ref.id()) ? PinStatus.FAILED : before.status();
+      PinStatus has = after.statusOf(ref);
+      if (has == had) {
+        continue;
+      }
       boolean written = false;
       for (PinRequest request : change.put()) {
         written |= request.id().equals(ref.id());
       }
       if (!written) {
+        byte[] status = DocumentPinStore.utf8(Integer.toString(has.number()));
         transaction.set(DocumentPinStore.REQUESTS, RequestKey.of(ref.id()), STATUS, status);
         counting.request(ref.owner(), had, -1);
-        counting.request(ref.owner(), after.status(), 1);
+        counting.request(ref.owner(), has, 1);
       }
     }
   }

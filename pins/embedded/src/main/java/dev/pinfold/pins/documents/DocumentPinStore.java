@@ -270,7 +270,7 @@ public final class DocumentPinStore implements MovablePinStore {
       PinRequest request = request(ref.id());
       if (request == null
           || request.version() > pin.version()
-          || request.status() != pin.status()
+          || request.status() != pin.statusOf(ref)
           || !request.cid().equals(pin.cid())) {
         return null;
       }

@@ -7,6 +7,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.usage.Usage;
 import dev.pinfold.pins.usage.UsageChange;
 import dev.pinfold.pins.usage.UsageCounters;
@@ -27,16 +28,19 @@ import org.jspecify.annotations.Nullable;
 /// usage/bytes                                the total
 /// usage-day/<epoch day>/<owner>/<0 to 4>     the values of a UsageChange
 /// usage-check                                the counted requests and replicas, see checksum
+/// usage-internal                             the counted internal requests
 /// ```
 ///
 /// Older versions maintain the counters of requests and placements, but not these. If `usage-check`
 /// disagrees with them, such a version has written to the store, and the pins are counted again.
+/// `usage-internal` does the same for the release that billed no retentions.
 final class DocumentUsage implements UsageCounters {
 
   private static final String CURRENT = "usage/";
   private static final String DAYS = "usage-day/";
   private static final String TOTAL = CURRENT + "bytes";
   private static final String CHECK = "usage-check";
+  private static final String INTERNAL = "usage-internal";
 
   /// Counters per transaction when days are deleted.
   private static final int FORGET_MAX = 10_000;
@@ -56,6 +60,7 @@ final class DocumentUsage implements UsageCounters {
     private final Map<OwnerDay, long[]> days = new HashMap<>();
     private long total;
     private long check;
+    private long internal;
 
     /// Counts the change of a pin.
     ///
@@ -63,6 +68,7 @@ final class DocumentUsage implements UsageCounters {
     void add(@Nullable Pin before, @Nullable Pin after, @Nullable Instant at) {
       total += Usage.storedBytes(after) - Usage.storedBytes(before);
       check += checksum(after) - checksum(before);
+      internal += internalRequests(after) - internalRequests(before);
       Usage.differences(before, after)
           .forEach(
               (owner, difference) -> {
@@ -88,6 +94,7 @@ final class DocumentUsage implements UsageCounters {
           };
       changed.accept(TOTAL, total);
       changed.accept(CHECK, check);
+      changed.accept(INTERNAL, internal);
       current.forEach(
           (owner, usage) -> {
             changed.accept(pins(owner), usage.pins());
@@ -102,6 +109,14 @@ final class DocumentUsage implements UsageCounters {
             }
           });
     }
+  }
+
+  private static int internalRequests(@Nullable Pin pin) {
+    int count = 0;
+    for (int i = 0; pin != null && i < pin.requests().size(); i++) {
+      count += pin.requests().get(i).id().isRetention() ? 1 : 0;
+    }
+    return count;
   }
 
   private static long checksum(@Nullable Pin pin) {
@@ -194,7 +209,13 @@ final class DocumentUsage implements UsageCounters {
         long[] requests = {0};
         view.counters(CounterDeltas.REQUESTS, (_, count) -> requests[0] += count);
         long replicas = view.counter(CounterDeltas.placements(null, PlacementStatus.PINNED));
-        complete = view.counter(CHECK) == checksum(requests[0], replicas);
+        long[] internal = {0};
+        view.counters(
+            CounterDeltas.REQUESTS + RequestId.RETENTION_OWNER + '/',
+            (_, count) -> internal[0] += count);
+        complete =
+            view.counter(CHECK) == checksum(requests[0], replicas)
+                && view.counter(INTERNAL) == internal[0];
       }
     }
     return complete;
@@ -219,6 +240,7 @@ final class DocumentUsage implements UsageCounters {
       }
       view.counters(CURRENT, (name, value) -> corrections.put(name, -value));
       corrections.put(CHECK, -view.counter(CHECK));
+      corrections.put(INTERNAL, -view.counter(INTERNAL));
       found.forEach((name, value) -> corrections.merge(name, value, Long::sum));
     }
     add(corrections);

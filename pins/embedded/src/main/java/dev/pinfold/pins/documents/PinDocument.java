@@ -90,6 +90,11 @@ final class PinDocument {
     return requests;
   }
 
+  /// Returns whether an element of `requests` is a rejected request. It rarely has to parse it.
+  static boolean isRejected(String request) {
+    return request.endsWith(" 0") && ref(request).isRejected();
+  }
+
   private static RequestRef ref(String text) {
     int flags = text.indexOf(' ') + 1;
     int min = flags + 3;

@@ -41,9 +41,12 @@ record StoredEntry(
           }
         }
         case "requests" -> {
-          released = false;
-          if (!isSingle(member.children())) {
+          if (isSingle(member.children())) {
+            ValueReader only = member.children();
+            released = only.next() && PinDocument.isRejected(only.string());
+          } else {
             shared = PinDocument.requests(member);
+            released = shared.stream().noneMatch(RequestRef::isActive);
           }
         }
         case "allocations" -> peers = member.children();

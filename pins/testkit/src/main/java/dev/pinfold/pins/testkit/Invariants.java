@@ -17,6 +17,7 @@ import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.rules.OverQuota;
+import dev.pinfold.pins.usage.Charges;
 import dev.pinfold.pins.usage.Usage;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -83,6 +84,11 @@ public final class Invariants {
       assertEquals(
           new TreeSet<>(pin.allocations()), held, () -> "the chosen are to hold it: " + pin);
     }
+    if (pin.isReleased() && !refs.isEmpty()) {
+      assertTrue(refs.stream().allMatch(RequestRef::isRejected), what);
+      assertEquals(PinStatus.FAILED, pin.status(), what);
+      return;
+    }
     int needed = Math.max(1, pin.replicationMin());
     assertEquals(
         OverQuota.status(pin.placements().values(), needed, pin.status()), pin.status(), what);
@@ -133,7 +139,7 @@ public final class Invariants {
           check(pin, ref, Objects.requireNonNull(store.request(ref.id()), "a request is missing"));
           requests
               .computeIfAbsent(ref.owner(), _ -> zeros(PinStatus.class))
-              .merge(pin.status(), 1L, Long::sum);
+              .merge(pin.statusOf(ref), 1L, Long::sum);
           ids.computeIfAbsent(ref.owner(), _ -> new HashSet<>()).add(ref.id());
         }
         for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
@@ -187,13 +193,9 @@ public final class Invariants {
     long total = 0;
     try (PinStore.PinScan scan = store.scan()) {
       for (Pin pin = scan.next(); pin != null; pin = scan.next()) {
-        Usage one = new Usage(1, pin.size());
         total += pin.isReleased() ? 0 : pin.size();
-        pin.requests().stream()
-            .filter(ref -> !ref.id().isRetention())
-            .map(RequestRef::owner)
-            .distinct()
-            .forEach(owner -> owners.merge(owner, one, Usage::plus));
+        Charges.of(pin)
+            .forEach((owner, bytes) -> owners.merge(owner, new Usage(1, bytes), Usage::plus));
       }
     }
     assertEquals(total, store.usage().totalBytes(), "stored bytes");
@@ -204,11 +206,13 @@ public final class Invariants {
   private static void check(Pin pin, RequestRef ref, PinRequest request) {
     String what = request + " of " + pin;
     assertEquals(pin.cid(), request.cid(), what);
-    assertEquals(pin.status(), request.status(), what);
+    assertEquals(pin.statusOf(ref), request.status(), what);
     assertEquals(ref.keyed(), request.keyed(), what);
-    assertEquals(ref.mode(), request.spec().mode(), what);
-    assertEquals(ref.replicationMin(), request.spec().replicationMin(), what);
-    assertEquals(ref.replicationMax(), request.spec().replicationMax(), what);
+    if (!ref.isRejected()) {
+      assertEquals(ref.mode(), request.spec().mode(), what);
+      assertEquals(ref.replicationMin(), request.spec().replicationMin(), what);
+      assertEquals(ref.replicationMax(), request.spec().replicationMax(), what);
+    }
     assertTrue(request.version() <= pin.version(), what);
     if (ref.id().equals(pin.lead())) {
       assertEquals(request.spec(), pin.spec(), "the leading request speaks for the pin");

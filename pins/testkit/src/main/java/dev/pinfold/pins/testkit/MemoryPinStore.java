@@ -92,9 +92,9 @@ public final class MemoryPinStore implements PinStore {
     }
     change.removed().forEach(request -> requests.remove(request.id()));
     change.put().forEach(request -> requests.put(request.id(), request));
-    if (after != null && (pin == null || pin.status() != after.status())) {
+    if (after != null) {
       for (RequestRef ref : after.requests()) {
-        requests.computeIfPresent(ref.id(), (_, request) -> request.with(after.status()));
+        requests.computeIfPresent(ref.id(), (_, request) -> request.with(after.statusOf(ref)));
       }
     }
     events

@@ -3,7 +3,6 @@ package dev.pinfold.pins.testkit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +16,7 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.ReadCache;
+import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Quota;
@@ -49,6 +49,7 @@ abstract class ReportsContract extends ContractSection {
   private Services services;
   private Owner limited;
   private Owner unlimited;
+  private boolean measuring;
   private int cids;
   private Cid cid = Samples.v1(0);
 
@@ -83,7 +84,8 @@ abstract class ReportsContract extends ContractSection {
       services
           .work()
           .heartbeat(
-              new Peer(id, id, id, List.of(), "", 100, 0, Map.of(), "1", START, START), "session");
+              new Peer(id, id, id, List.of(), "", 100, 0, Map.of(), "1", START, START),
+              new HostReport("session", "", measuring, null));
     }
   }
 
@@ -289,33 +291,80 @@ abstract class ReportsContract extends ContractSection {
   }
 
   @Test
-  void excessOnASharedPinRemovesTheRequestAfterTheSecondReport() {
-    RequestId id = want(limited, on(2, 2));
-    want(unlimited, on(2, 2));
+  void excessOnASharedPinFailsTheRequestAfterTheSecondReportAndBeforeItIsPinned() {
+    RequestId id = want(limited, on(1, 2));
+    RequestId other = want(unlimited, on(1, 2));
     pinned("a", HUGE);
-    assertNotNull(store.request(id));
+    assertEquals(PinStatus.PINNING, request(id).status());
     startServer();
     pinned("b", HUGE);
-    assertNull(store.request(id));
+    assertEquals(PinStatus.FAILED, request(id).status());
+    assertEquals(PinStatus.PINNED, request(other).status());
+    assertEquals(PlacementStatus.QUEUED, placement(cid, "a").status());
     assertEquals(List.of(0L, HUGE), List.of(billed(limited), billed(unlimited)));
     assertEquals(Set.of(), suspects());
   }
 
   @Test
-  void excessOnASharedPinIsBilledIfNoSecondPeerIsAvailable() {
+  void excessOnASharedPinFailsTheRequestIfNoSecondPeerIsAvailable() {
     RequestId id = want(limited, on(1, 2));
     want(unlimited, on(1, 2));
     live.remove("b");
     pinned("a", HUGE);
     pass((int) ServiceSettings.DEFAULT.heartbeat().toSeconds() * 4);
+    pinned("a", HUGE);
+    assertEquals(PinStatus.FAILED, request(id).status());
+    assertEquals(List.of(0L, HUGE), List.of(billed(limited), billed(unlimited)));
+  }
+
+  @Test
+  void falseSmallFirstSizeKeepsTheRequestAndTheOtherHoldersCorrectTheBill() {
+    RequestId id = want(limited, on(3, 3));
+    pinned("a", 1);
+    for (String peer : List.of("b", "c")) {
+      stopped(peer);
+      assertEquals(Long.MAX_VALUE, services.work().bytesMax(pin(cid)));
+      pinned(peer, HUGE);
+    }
+    assertEquals(PinStatus.PINNED, request(id).status());
+    assertEquals(HUGE, billed(limited));
+    assertEquals(Set.of("a"), suspects());
+  }
+
+  @Test
+  void lostOrRemovedPeerDoesNotRetryAQuotaFailure() {
+    RequestId id = want(limited, on(1, 1));
+    stopped("a");
+    done(new Command.Assign(cid, Samples.on("b"), null, null));
+    assertEquals(Set.of("a"), pin(cid).placements().keySet());
+    done(new Command.Assign(cid, Samples.on("b"), "a", null));
+    assertEquals(Set.of(), pin(cid).placements().keySet());
+    assertEquals(PinStatus.FAILED, request(id).status());
+    Invariants.check(store);
+
+    services.pins().recover(cid, null);
+    assertEquals(PinStatus.QUEUED, request(id).status());
+  }
+
+  @Test
+  void lateSizeIsBilledAndDoesNotFailARequestThatWasPinned() {
+    RequestId id = want(limited, on(1, 1));
+    pinned("a", 0);
+    pinned("a", HUGE);
     assertEquals(PinStatus.PINNED, request(id).status());
     assertEquals(HUGE, billed(limited));
   }
 
   @Test
   void lateSizesOfOlderAgentsFailAPinThatExceedsTheQuota() {
+    measuring = true;
+    heartbeats();
     RequestId id = want(limited, on(3, 3));
     PEERS.forEach(peer -> pinned(peer, 0));
+    services
+        .work()
+        .verify(PEERS.stream().map(peer -> new Command.Verify(cid, peer, true)).toList());
+    assertEquals(PinStatus.PINNING, request(id).status());
     PEERS.forEach(peer -> pinned(peer, HUGE));
     pass(5);
     assertEquals(PinStatus.FAILED, request(id).status());
@@ -325,12 +374,13 @@ abstract class ReportsContract extends ContractSection {
 
   @Test
   void wideningADirectPinMeasuresItAgainAndChecksTheQuota() {
+    cid = Samples.v0(0);
     want(unlimited, on(2, 2).toBuilder().mode(PinMode.DIRECT).build());
     List<String> both = List.of("a", "b");
     both.forEach(peer -> pinned(peer, 10));
     RequestId id = want(limited, on(2, 2));
     both.forEach(this::stopped);
-    assertNull(store.request(id));
+    assertEquals(PinStatus.FAILED, request(id).status());
     both.forEach(peer -> pinned(peer, 10));
     assertEquals(PinStatus.PINNED, pin(cid).status());
     assertEquals(10, billed(unlimited));

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
@@ -18,12 +21,13 @@ import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.ReadCache;
+import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.rules.OverQuota;
-import dev.pinfold.pins.service.ByteQuotas;
+import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
+import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Quota;
-import dev.pinfold.pins.service.QuotaFailures;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.UsageDay;
@@ -41,6 +45,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -131,6 +136,33 @@ abstract class UsageContract extends ContractSection {
 
   private void stopped(Cid cid, long size) {
     acknowledge(report(cid, Observation.FAILED, "byte quota exceeded", size)).orThrow();
+  }
+
+  private RequestId replace(RequestId old, Cid cid) {
+    return Objects.requireNonNull(services.pins().replace(alice, old, cid, ONE, null).request())
+        .id();
+  }
+
+  private RequestId wantedDirect(Owner owner, Cid cid) {
+    Wish wish = Wish.of(cid, ONE.toBuilder().mode(PinMode.DIRECT).build(), true);
+    return Objects.requireNonNull(services.pins().want(owner, wish).request()).id();
+  }
+
+  /// Waits until new replicas count as written to disk.
+  private void releaseRetentions() {
+    for (int i = 0; i < 15; i++) {
+      pass(Duration.ofSeconds(10));
+    }
+    services.housekeeping().round();
+  }
+
+  private List<RequestId> failed(Owner owner) {
+    RequestQuery query = RequestQuery.of(owner.number()).withStatuses(Set.of(PinStatus.FAILED));
+    return store.requests(query, 10, null).requests().stream().map(PinRequest::id).toList();
+  }
+
+  private static PinService.Measured measured(Cid cid, PinSpec spec, long bytes) {
+    return new PinService.Measured(Wish.of(cid, spec, true), bytes);
   }
 
   private void limit(Owner owner, long bytes) {
@@ -249,11 +281,12 @@ abstract class UsageContract extends ContractSection {
     assertThrows(ProblemException.class, () -> services.pins().replace(alice, small, B, ONE, null));
     limit(alice, 120);
     services.pins().replace(alice, small, B, ONE, null);
+    releaseRetentions();
     assertEquals(new Usage(2, 120), usage(alice));
   }
 
   @Test
-  void aFetchThatStopsOnAllPeersFailsUntilAnOwnerWithRoomAsks() {
+  void aFetchThatStopsOnAllPeersStaysFailedWhenAnOwnerWithRoomPinsIt() {
     heartbeat("q");
     limit(alice, 100);
     RequestId id =
@@ -274,19 +307,14 @@ abstract class UsageContract extends ContractSection {
 
     RequestId other = wanted(bob, A);
     assertEquals(PinStatus.QUEUED, request(other).status());
-    assertEquals(ByteQuotas.UNLIMITED, services.work().bytesMax(pin(A)));
+    assertEquals(PinStatus.FAILED, request(id).status());
+    assertEquals(SizeRules.BYTES_MAX, services.work().bytesMax(pin(A)));
     pinned(A, 300);
     acknowledge(
         new Command.Acknowledge(A, "q", placement(A, "q").epoch(), Observation.PINNED, "", 300));
     assertEquals(PinStatus.PINNED, request(other).status());
-    assertEquals(List.of(Usage.ZERO, new Usage(1, 300)), List.of(usage(alice), usage(bob)));
-    QuotaFailures failures = services.quotaFailures();
-    assertEquals(OverQuota.error(300), Objects.requireNonNull(failures.find(alice, id)).reason());
-    assertNull(failures.find(bob, id));
-
-    pass(Duration.ofDays(8));
-    ledger.closeDays(() -> false);
-    assertNull(failures.find(alice, id));
+    assertEquals(List.of(new Usage(1, 0), new Usage(1, 300)), List.of(usage(alice), usage(bob)));
+    assertEquals(List.of(id), failed(alice));
   }
 
   @Test
@@ -297,7 +325,7 @@ abstract class UsageContract extends ContractSection {
     RequestId other = wanted(bob, A);
     assertEquals(1_000, services.work().bytesMax(pin(A)));
     stopped(A, 150);
-    assertNull(store.request(id));
+    assertEquals(PinStatus.FAILED, request(id).status());
     assertEquals(PinStatus.QUEUED, request(other).status());
     assertEquals(PlacementStatus.QUEUED, placement(A, PEER).status());
     assertEquals(0, pin(A).size());
@@ -326,6 +354,222 @@ abstract class UsageContract extends ContractSection {
     services.pins().recover(B, null);
     pinned(B, 70).orThrow();
     assertEquals(new Usage(2, 140), usage(alice));
+  }
+
+  @Test
+  void replacementOverTheQuotaOnASharedPinFailsAloneAndKeepsTheOldRoot() {
+    limit(alice, 200);
+    RequestId old = wanted(alice, A);
+    pinned(A, 100);
+    RequestId other = wanted(bob, B);
+    RequestId id = replace(old, B);
+    pinned(B, 300);
+    releaseRetentions();
+    services.pins().recover(B, null);
+    assertEquals(
+        "quota_exceeded",
+        refused(services.pins().want(alice, List.of(Wish.of(B, ONE, true))).getFirst()).code());
+    assertEquals(List.of(id), failed(alice));
+    assertEquals(PinStatus.PINNED, request(other).status());
+    assertEquals(PlacementStatus.PINNED, placement(A, PEER).status());
+    assertEquals(new Usage(2, 100), usage(alice));
+    Invariants.check(store);
+
+    limit(alice, 300);
+    services.pins().recover(B, null);
+    assertEquals(PinStatus.PINNED, request(id).status());
+    releaseRetentions();
+    assertEquals(new Usage(1, 300), usage(alice));
+  }
+
+  @Test
+  void rejectedRequestKeepsNoContentAndSurvivesARestartAndAHandOver() {
+    limit(alice, 200);
+    RequestId id = wanted(alice, A);
+    RequestId other = wanted(bob, A);
+    pinned(A, 300);
+    unpin(bob, A, other);
+    acknowledge(report(A, Observation.UNPINNED, "", 0)).orThrow();
+    reopen();
+    startServices();
+    assertEquals(0, store.usage().totalBytes());
+    assertEquals(List.of(id), failed(alice));
+    done(new Command.HandOver(A, id, bob.number()));
+    assertEquals(List.of(id.of(bob.number())), failed(bob));
+    Invariants.check(store);
+    unpin(bob, A, id.of(bob.number()));
+    assertNull(store.pin(A));
+  }
+
+  @Test
+  void retainedRootCountsForTheQuotaAndFollowsAHandOver() {
+    limit(alice, 150);
+    RequestId old = wanted(alice, A);
+    pinned(A, 100);
+    replace(old, B);
+    RequestId more = wanted(alice, C);
+    pinned(C, 100);
+    assertEquals(List.of(more), failed(alice));
+    assertEquals(100, usage(alice).bytes());
+
+    services.departures().handOver("alice", "bob");
+    releaseRetentions();
+    releaseRetentions();
+    assertEquals(List.of(Usage.ZERO, new Usage(3, 100)), List.of(usage(alice), usage(bob)));
+  }
+
+  @Test
+  void rootThatIsRetainedBeforeItsFetchEndsIsLimitedByTheQuota() {
+    limit(alice, 100);
+    replace(wanted(alice, A), B);
+    assertEquals(100, services.work().bytesMax(pin(A)));
+    pinned(A, 150);
+    assertEquals(PinStatus.FAILED, pin(A).status());
+  }
+
+  @Test
+  void concurrentReplacementsOverlapIfTheNewVersionsFitTogether() {
+    limit(alice, 100);
+    List<Cid> next = List.of(Samples.v1(4), Samples.v1(5), Samples.v1(6));
+    List<RequestId> ids = new ArrayList<>();
+    for (Cid cid : List.of(A, B, C)) {
+      RequestId old = wanted(alice, cid);
+      pinned(cid, 30);
+      ids.add(replace(old, next.get(ids.size())));
+    }
+    services
+        .work()
+        .acknowledge(next.stream().map(cid -> report(cid, Observation.PINNED, "", 35)).toList());
+    assertEquals(List.of(ids.getLast()), failed(alice));
+    assertEquals(160, usage(alice).bytes());
+    releaseRetentions();
+    assertEquals(100, usage(alice).bytes());
+  }
+
+  @Test
+  void retentionOfAnEarlierReleaseCountsAfterOnePass() {
+    RequestId old = wanted(alice, A);
+    pinned(A, 100);
+    RequestId successor = wanted(alice, B).of(RequestId.RETENTION_OWNER);
+    PinSpec spec =
+        ONE.toBuilder()
+            .metadata(
+                Map.of(
+                    "pinfold.replaced-by",
+                    B.toString(),
+                    "pinfold.replaced-by-request",
+                    successor.toString()))
+            .build();
+    done(new Command.Want(A, successor, false, spec, START, Samples.on(PEER), null));
+    unpin(alice, A, old);
+    assertEquals(new Usage(1, 0), usage(alice));
+    releaseRetentions();
+    assertEquals(new Usage(2, 100), usage(alice));
+    assertEquals(1, pin(A).requests().size());
+    assertEquals(PlacementStatus.PINNED, placement(A, PEER).status());
+  }
+
+  @Test
+  void recoverAfterTheQuotaWasLoweredFailsAgain() {
+    limit(alice, 100);
+    RequestId id = wanted(alice, A);
+    stopped(A, 150);
+    pass(Duration.ofSeconds(1));
+    limit(alice, 50);
+    services.pins().recover(A, null);
+    assertEquals(50, services.work().bytesMax(pin(A)));
+    pinned(A, 150);
+    assertEquals(List.of(id), failed(alice));
+  }
+
+  @Test
+  void directRequestCountsOneBlockWhileAnotherOwnerPinsAndUnpinsTheDag() {
+    Cid root = Samples.v0(1);
+    limit(alice, 10);
+    wantedDirect(alice, root);
+    pinned(root, 10);
+    RequestId whole = wanted(bob, root);
+    assertEquals(10, usage(alice).bytes());
+    pinned(root, 5_000);
+    assertEquals(List.of(10L, 5_000L), List.of(usage(alice).bytes(), usage(bob).bytes()));
+    Invariants.check(store);
+    unpin(bob, root, whole);
+    assertEquals(10, usage(alice).bytes());
+    assertTrue(services.work().needsNarrowing(PEER, pin(root)));
+    pinned(root, 10);
+    assertEquals(List.of(10L, 10L), List.of(usage(alice).bytes(), store.usage().totalBytes()));
+    assertEquals(1, pin(root).requests().size());
+  }
+
+  @Test
+  void directRequestOnARecursivePinIsMeasuredAndCannotBeWidenedBeyondTheQuota() {
+    Cid root = Samples.v0(1);
+    limit(alice, 100);
+    RequestId whole = wanted(bob, root);
+    pinned(root, 5_000);
+    RequestId id = wantedDirect(alice, root);
+    services.housekeeping().round();
+    assertTrue(Objects.requireNonNull(services.work().takeChecks(PEER)).cids().containsKey(root));
+    services.work().rootMeasured(PEER, root, 10);
+    assertEquals(10, usage(alice).bytes());
+    assertEquals("quota_exceeded", refused(want(alice, root)).code());
+    unpin(bob, root, whole);
+    unpin(alice, root, id);
+    assertEquals(List.of(), pin(root).requests());
+  }
+
+  @Test
+  void directPinsOfAnEarlierReleaseCountOneBlockAfterTheSweep() {
+    Cid shared = Samples.v0(1);
+    Cid narrowed = Samples.v0(2);
+    wantedDirect(alice, narrowed);
+    pinned(narrowed, 5_000_000);
+    List<RequestId> ids = List.of(wanted(bob, shared), wantedDirect(alice, shared));
+    pinned(shared, 0);
+    Pin pin = pin(shared);
+    Pin stored =
+        pin.withSize(7_000).with(pin.placements(), pin.status(), pin.updated(), pin.version() + 1);
+    ((MovablePinStore) store)
+        .install(
+            List.of(
+                new PinImage(
+                    shared,
+                    stored,
+                    ids.stream().sorted().map(this::request).toList(),
+                    List.of(),
+                    stored.version())));
+    assertEquals(5_007_000, usage(alice).bytes());
+
+    for (int i = 0; i < 3; i++) {
+      releaseRetentions();
+    }
+    assertTrue(services.work().needsNarrowing(PEER, pin(narrowed)));
+    assertEquals(0, usage(alice).bytes());
+    pinned(narrowed, 10);
+    services.work().rootMeasured(PEER, shared, 20);
+    assertEquals(List.of(30L, 7_000L), List.of(usage(alice).bytes(), usage(bob).bytes()));
+  }
+
+  @Test
+  void wantAllCreatesAllRequestsOrNoneAndCountsThemAtOnce() {
+    limit(alice, 100);
+    limit(bob, 10);
+    RequestId waiting = wanted(bob, A);
+    for (PinService.Measured second :
+        List.of(measured(B, ONE, 41), measured(B, Samples.some(9, 9), 40))) {
+      assertThrows(
+          ProblemException.class,
+          () -> services.pins().wantAll(alice, List.of(measured(A, ONE, 60), second)));
+      assertEquals(Usage.ZERO, usage(alice));
+    }
+    services
+        .pins()
+        .wantAll(alice, List.of(measured(A, ONE, 60), measured(B, ONE, 40), measured(A, ONE, 60)));
+    assertEquals(new Usage(2, 100), usage(alice));
+    assertEquals(List.of(waiting), failed(bob));
+    limit(alice, 1);
+    pinned(B, 40);
+    assertEquals(PinStatus.PINNED, pin(B).status());
   }
 
   @Test

@@ -37,10 +37,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -211,6 +213,9 @@ public final class AgentResource {
       }
       if (work.needsCheck(peer, pin)) {
         json.bool("check", true);
+      }
+      if (work.needsNarrowing(peer, pin)) {
+        json.bool("narrow", true);
       }
       Cid from = pin.spec().pinUpdate();
       if (from != null) {
@@ -405,15 +410,22 @@ public final class AgentResource {
 
   public void drift(Exchange exchange) {
     String peer = PeersResource.known(exchange, peers);
+    Map<Cid, Long> roots = new HashMap<>();
     List<Command.Verify> found =
         Ndjson.all(
             exchange,
             line -> {
               line.required("held");
               Members members = Members.of(line);
-              return new Command.Verify(cid(members), peer, members.bool("held", false));
+              Cid cid = cid(members);
+              long rootBytes = members.number("root_bytes", 0, 0, Long.MAX_VALUE);
+              if (rootBytes > 0) {
+                roots.put(cid, rootBytes);
+              }
+              return new Command.Verify(cid, peer, members.bool("held", false));
             });
     List<Outcome> outcomes = work.verify(found);
+    roots.forEach((cid, bytes) -> work.rootMeasured(peer, cid, bytes));
     outcomes.forEach(AgentResource::check);
     answer(
         exchange,

@@ -21,6 +21,7 @@ import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
@@ -231,7 +232,9 @@ public final class BulkResource {
     }
     RequestRef keyed = OwnedPinsResource.keyed(pin, owner);
     Outages outages = peers.outages();
-    json.text("status", outages.status(pin).word())
+    boolean rejected =
+        pin.requests().stream().noneMatch(ref -> ref.owner() == owner.number() && ref.isActive());
+    json.text("status", (rejected ? PinStatus.FAILED : outages.status(pin)).word())
         .number("size_bytes", pin.size())
         .text("id", keyed == null ? null : keyed.id().toString());
     PinJson.statuses(pin, outages, json);

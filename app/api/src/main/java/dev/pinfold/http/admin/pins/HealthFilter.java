@@ -74,6 +74,7 @@ record HealthFilter(PinStore store, HealthMonitor monitor) {
       return List.of();
     }
     return pin.requests().stream()
+        .filter(RequestRef::isActive)
         .filter(ref -> owner == RequestSearch.EVERYBODY || ref.owner() == owner)
         .map(RequestRef::id)
         .filter(id -> after == null || id.compareTo(after) > 0)

@@ -74,6 +74,7 @@ public record RetryingResource(Services services) {
       for (Pin pin : page.pins()) {
         for (RequestRef ref : PinDetails.isRetrying(pin) ? pin.requests() : List.<RequestRef>of()) {
           if (!ref.id().isRetention()
+              && ref.isActive()
               && (owner == RequestSearch.EVERYBODY || owner == ref.owner())) {
             found.put(ref.id(), pin.status());
           }

@@ -6,21 +6,27 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.rules.OverQuota;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// The fields of a pin that a list can show with each of its requests.
 ///
 /// @param error a failing peer's error; empty to omit it
 /// @param retrying whether the pin is still queued or pinning after a failed attempt
 /// @param size the size in bytes; 0 to omit it
-public record PinDetails(String error, boolean retrying, long size) {
+/// @param rejected the requests that have failed on their quota, to which the error does not apply
+public record PinDetails(String error, boolean retrying, long size, Set<RequestId> rejected) {
 
-  static final PinDetails NONE = new PinDetails("", false, 0);
+  static final PinDetails NONE = new PinDetails("", false, 0, Set.of());
 
   /// Reads the pins of some requests, as far as the selected fields need them.
   public static Map<Cid, PinDetails> read(
@@ -40,7 +46,11 @@ public record PinDetails(String error, boolean retrying, long size) {
             new PinDetails(
                 explained ? failure(pin).map(Placement::error).orElse("") : "",
                 errors && isRetrying(pin),
-                sizes ? pin.size() : 0));
+                sizes ? pin.size() : 0,
+                pin.requests().stream()
+                    .filter(ref -> errors && ref.isRejected())
+                    .map(RequestRef::id)
+                    .collect(Collectors.toSet())));
       }
     }
     return details;
@@ -58,6 +68,10 @@ public record PinDetails(String error, boolean retrying, long size) {
   }
 
   PinDetails withError(String other) {
-    return new PinDetails(other, retrying, size);
+    return new PinDetails(other, retrying, size, rejected);
+  }
+
+  PinDetails asRejected() {
+    return new PinDetails(OverQuota.REJECTED, false, size, rejected);
   }
 }

@@ -60,7 +60,9 @@ public final class PinJson {
       for (PinRequest request : some) {
         Pin pin = unavailable.get(request.cid());
         PinDetails more = details.getOrDefault(request.cid(), PinDetails.NONE);
-        if (pin == null) {
+        if (more.rejected().contains(request.id())) {
+          request(request, more.asRejected(), json);
+        } else if (pin == null || request.status() == PinStatus.FAILED) {
           request(request, more, json);
         } else {
           request(
@@ -149,7 +151,14 @@ public final class PinJson {
         .texts("allocations", pin.allocations());
     placements(pin, outages, scrubs, json);
     json.number("request_count", pin.requests().size()).beginArray("requests");
-    requests.forEach(request -> request(request.with(status), PinDetails.NONE, json));
+    requests.forEach(
+        request -> {
+          if (pin.hasRejected(request.id())) {
+            request(request.with(PinStatus.FAILED), PinDetails.NONE.asRejected(), json);
+          } else {
+            request(request.with(status), PinDetails.NONE, json);
+          }
+        });
     json.endArray().endObject();
   }
 

@@ -8,6 +8,7 @@ import dev.pinfold.http.error.FailureException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.service.Owner;
@@ -15,6 +16,7 @@ import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.RequestSearch;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -71,8 +73,13 @@ public record Scope(Owners owners, @Nullable Owner only) {
     if (pin == null || hers.isEmpty()) {
       throw notPinned(cid);
     }
-    return pin.withRequests(
-        hers, PinSpec.DEFAULT, Instant.ofEpochMilli(hers.getFirst().id().millis()));
+    Pin own =
+        pin.withRequests(
+            hers, PinSpec.DEFAULT, Instant.ofEpochMilli(hers.getFirst().id().millis()));
+    return own.isReleased()
+        ? own.with(Map.of(), PinStatus.FAILED, pin.updated(), pin.version())
+            .withAllocations(List.of())
+        : own;
   }
 
   /// Returns the caller's events of a pin, and peer events only while the caller has a request on

@@ -99,7 +99,7 @@ public final class CountDeltas {
       add(deltas, CountSubject.peer(entry.getKey()), status, by);
     }
     for (RequestRef request : pin.requests()) {
-      add(deltas, CountSubject.owner(request.owner()), pin.status().number(), by);
+      add(deltas, CountSubject.owner(request.owner()), pin.statusOf(request).number(), by);
     }
   }
 

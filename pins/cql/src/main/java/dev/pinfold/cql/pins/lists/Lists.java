@@ -112,7 +112,7 @@ public final class Lists implements AutoCloseable {
       Entries.of(pin, entries);
       for (RequestRef ref : pin.requests()) {
         if (!others.contains(ref.id())) {
-          entries.add(Entries.status(ref.id(), pin.status(), pin.cid()));
+          entries.add(Entries.status(ref.id(), pin.statusOf(ref), pin.cid()));
         }
       }
     }

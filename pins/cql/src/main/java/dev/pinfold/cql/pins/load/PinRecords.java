@@ -93,7 +93,7 @@ record PinRecords(PinRows rows, Events events, RowCodec codec, long number) {
     }
     for (BoundStatement row : primary.subList(1, primary.size())) {
       RequestId id = PinRows.id(Objects.requireNonNull(row.getByteBuffer("row_key")));
-      requests.add(PinRows.request(id, cid, row, pin.status()));
+      requests.add(PinRows.request(id, cid, row, pin.statusOf(id)));
     }
     return new Decoded(
         pin,

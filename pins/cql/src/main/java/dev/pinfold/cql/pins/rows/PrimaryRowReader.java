@@ -191,7 +191,7 @@ public final class PrimaryRowReader implements EntryValidator {
     for (Row row : requestRows) {
       RequestId id = PinRows.id(Objects.requireNonNull(row.getByteBuffer("key")));
       if (pin != null && Stored.ref(pin, id) != null) {
-        requests.put(id, PinRows.request(id, cid, row, pin.status()));
+        requests.put(id, PinRows.request(id, cid, row, pin.statusOf(id)));
       }
     }
     return new Seen(stored, requests, donePin == null ? null : first(cid, donePin, doneRequest));

@@ -38,7 +38,7 @@ public record Stored(@Nullable Pin pin, long version, long number, long leadVers
     return ref == null
         ? null
         : new PinRequest(
-            id, pin.cid(), ref.keyed(), pin.spec(), pin.created(), pin.status(), leadVersion);
+            id, pin.cid(), ref.keyed(), pin.spec(), pin.created(), pin.statusOf(ref), leadVersion);
   }
 
   /// The pin's reference to a request; null if the request is not on it.

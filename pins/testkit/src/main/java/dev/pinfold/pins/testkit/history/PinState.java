@@ -47,7 +47,7 @@ record PinState(
       changed.putAll(requests);
       change.removed().forEach(request -> changed.remove(request.id()));
       change.put().forEach(request -> changed.put(request.id(), request));
-      changed.replaceAll((_, request) -> request.with(after.status()));
+      changed.replaceAll((id, request) -> request.with(after.statusOf(id)));
     }
     return new PinState(after, changed, past, newVersion);
   }

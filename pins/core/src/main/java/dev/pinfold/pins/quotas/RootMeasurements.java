@@ -1,0 +1,87 @@
+package dev.pinfold.pins.quotas;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.rules.DirectRules;
+import dev.pinfold.pins.rules.SizeRules;
+import dev.pinfold.pins.work.PinWriter;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/// Obtains the size of the root block for direct requests that have joined a recursive pin. An
+/// agent
+/// reports it with the result of a requested check.
+///
+/// Thread-safe.
+public final class RootMeasurements {
+
+  /// A check reads the whole DAG, and agents of earlier releases report no size.
+  private static final Duration RETRY = Duration.ofDays(1);
+
+  private static final int REMEMBERED_MAX = 100_000;
+
+  private final PinWriter writer;
+  private final PinStore store;
+  private final Predicate<String> isAvailable;
+  private final BiConsumer<String, Pin> check;
+  private final Clock clock;
+  private final Cache<Cid, Instant> requested =
+      Caffeine.newBuilder().maximumSize(REMEMBERED_MAX).build();
+
+  /// @param check asks a peer to check a pin
+  public RootMeasurements(
+      PinWriter writer,
+      PinStore store,
+      Predicate<String> isAvailable,
+      BiConsumer<String, Pin> check,
+      Clock clock) {
+    this.writer = writer;
+    this.store = store;
+    this.isAvailable = isAvailable;
+    this.check = check;
+    this.clock = clock;
+  }
+
+  /// Asks one holder of a pin for the size, unless this server has done so recently.
+  public void request(Cid cid) {
+    Instant now = clock.instant();
+    Instant last = requested.getIfPresent(cid);
+    Pin pin =
+        last == null || Duration.between(last, now).abs().compareTo(RETRY) >= 0
+            ? store.pin(cid)
+            : null;
+    if (pin != null && DirectRules.lacksBlockSize(pin)) {
+      pin.placements().keySet().stream()
+          .filter(peer -> holds(peer, pin) && isAvailable.test(peer))
+          .findFirst()
+          .ifPresent(
+              peer -> {
+                check.accept(peer, pin);
+                requested.put(cid, now);
+              });
+    }
+  }
+
+  /// Stores a holder's report if the size is unknown.
+  public void record(String peer, Cid cid, long bytes) {
+    Pin pin = store.pin(cid);
+    if (pin != null && DirectRules.lacksBlockSize(pin) && holds(peer, pin) && bytes <= pin.size()) {
+      requested.invalidate(cid);
+      writer.applyVerdict(SizeRules.measure(cid, PinMode.DIRECT, bytes));
+    }
+  }
+
+  private static boolean holds(String peer, Pin pin) {
+    Placement placement = pin.placements().get(peer);
+    return placement != null && placement.status() == PlacementStatus.PINNED;
+  }
+}

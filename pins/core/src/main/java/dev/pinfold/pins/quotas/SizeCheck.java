@@ -1,0 +1,132 @@
+package dev.pinfold.pins.quotas;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.requests.Retentions;
+import dev.pinfold.pins.rules.DirectRules;
+import dev.pinfold.pins.rules.SizeRules;
+import dev.pinfold.pins.usage.Charges;
+import dev.pinfold.pins.usage.Usage;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Checks the first sizes of some pins against the quotas of their owners, and adds up the accepted
+/// sizes until they are stored. The caller holds the [locks][ByteLimits#exclusively] of the owners.
+///
+/// Not thread-safe.
+public final class SizeCheck {
+
+  private final ByteLimits limits;
+  private final Retentions retentions;
+  private final Map<Integer, Long> remaining = new HashMap<>();
+  private final Map<Integer, Long> added = new HashMap<>();
+  private final Set<Cid> accepted = new HashSet<>();
+
+  public SizeCheck(ByteLimits limits, Retentions retentions) {
+    this.limits = limits;
+    this.retentions = retentions;
+  }
+
+  /// Returns the requests that need all of a pin's content, which excludes direct ones on a
+  /// recursive pin.
+  static List<RequestRef> fetching(Pin pin) {
+    PinMode mode = pin.mode();
+    return pin.requests().stream().filter(ref -> ref.isActive() && ref.mode() == mode).toList();
+  }
+
+  /// Returns the requests that a quota can still fail. There are none once the content is accepted.
+  public List<RequestRef> undecided(Pin pin) {
+    if (pin.size() > 0 || pin.status() == PinStatus.PINNED || DirectRules.isNarrowing(pin)) {
+      return List.of();
+    }
+    long stored =
+        pin.placements().values().stream()
+            .filter(placement -> placement.status() == PlacementStatus.PINNED)
+            .mapToLong(placement -> placement.observed().toEpochMilli())
+            .min()
+            .orElse(Long.MAX_VALUE);
+    return fetching(pin).stream()
+        .filter(
+            ref -> {
+              ByteLimits.Limit limit = limits.limit(ref.id().payer());
+              return limit.bytes() > 0 && stored >= limit.sinceMillis();
+            })
+        .toList();
+  }
+
+  /// Returns the owners of the [#undecided] requests.
+  public Set<Integer> owners(Pin pin) {
+    return undecided(pin).stream().map(ref -> ref.id().payer()).collect(Collectors.toSet());
+  }
+
+  /// Returns a size above which the content fits none of a pin's [#undecided] requests.
+  long upperBound(Pin pin) {
+    Map<Integer, Long> charges = Charges.of(pin);
+    long bound = 0;
+    for (RequestRef request : undecided(pin)) {
+      int owner = request.id().payer();
+      long max = limits.limit(owner).bytes();
+      long free = Math.min(SizeRules.BYTES_MAX, remaining(owner)) + charges.getOrDefault(owner, 0L);
+      bound = Math.max(bound, free);
+      if (bound < max && retentions.isSuccessor(pin.cid(), request.id())) {
+        bound = max;
+      }
+    }
+    return bound;
+  }
+
+  /// Returns the requests whose owners cannot keep content of this size.
+  public List<RequestRef> exceeding(Pin pin, long bytes) {
+    List<RequestRef> undecided = undecided(pin);
+    Map<Integer, Long> charges = Charges.of(pin);
+    Set<Integer> fitting = new HashSet<>();
+    for (RequestRef request : undecided) {
+      int owner = request.id().payer();
+      if (!fitting.contains(owner)
+          && fits(pin.cid(), request.id(), false, bytes - charges.getOrDefault(owner, 0L))) {
+        fitting.add(owner);
+      }
+    }
+    return undecided.stream().filter(ref -> !fitting.contains(ref.id().payer())).toList();
+  }
+
+  /// Returns whether the owner of a request can add bytes for it. The cheaper conditions come
+  /// first.
+  ///
+  /// @param isReplaced whether the bytes are those of a request that is about to replace this one
+  public boolean fits(Cid cid, RequestId id, boolean isReplaced, long bytes) {
+    int owner = id.payer();
+    long pending = added.getOrDefault(owner, 0L);
+    return bytes <= remaining(owner) - pending
+        || bytes
+            <= limits.remaining(owner, () -> retentions.credit(cid, id, isReplaced, null)) - pending
+        || bytes
+            <= limits.remaining(
+                    owner, () -> retentions.credit(cid, id, isReplaced, this::isCounted))
+                - pending;
+  }
+
+  private boolean isCounted(Pin pin) {
+    return pin.size() > 0 || accepted.contains(pin.cid());
+  }
+
+  private long remaining(int owner) {
+    return remaining.computeIfAbsent(owner, limits::remaining);
+  }
+
+  /// Counts a size that is about to be stored.
+  public void accept(Pin pin, long bytes) {
+    accepted.add(pin.cid());
+    Usage.differences(pin, pin.withSize(bytes))
+        .forEach((owner, usage) -> added.merge(owner, usage.bytes(), Long::sum));
+  }
+}

@@ -1,0 +1,76 @@
+package dev.pinfold.pins.usage;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestRef;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The rule for the bytes that a pin adds to its owners' quotas and bills.
+///
+/// For every pin that an earlier release can write, the result equals that release's. Stored
+/// counters therefore stay valid, and the commands that upgrade a pin correct them.
+public final class Charges {
+
+  private Charges() {}
+
+  /// Returns the bytes of each owner that has a request or a retention on a pin.
+  public static Map<Integer, Long> of(Pin pin) {
+    Map<Integer, Long> charges = new HashMap<>();
+    long block = rootBytes(pin);
+    for (RequestRef request : pin.requests()) {
+      long bytes = request.mode() == PinMode.RECURSIVE ? pin.size() : block;
+      charges.merge(request.id().payer(), request.isActive() ? bytes : 0, Math::max);
+    }
+    charges.remove(RequestId.RETENTION_OWNER);
+    return charges;
+  }
+
+  /// Returns the bytes of one owner.
+  public static long of(@Nullable Pin pin, int owner) {
+    return pin == null ? 0 : of(pin).getOrDefault(owner, 0L);
+  }
+
+  /// Returns the bytes that a new request of this mode would count, or 0 if they are unknown.
+  public static long expected(@Nullable Pin pin, PinMode mode) {
+    if (pin == null) {
+      return 0;
+    }
+    if (mode == PinMode.DIRECT && blockSize(pin) != null) {
+      return rootBytes(pin);
+    }
+    return mode == pin.mode() || isSingleBlock(pin) ? pin.size() : 0;
+  }
+
+  /// Returns whether a pin already keeps for an owner all that a request of this mode needs.
+  public static boolean covers(@Nullable Pin pin, int owner, PinMode mode) {
+    return pin != null
+        && pin.requests().stream()
+            .anyMatch(
+                request ->
+                    request.isActive()
+                        && request.id().payer() == owner
+                        && (request.mode() == mode || mode == PinMode.DIRECT));
+  }
+
+  /// Returns whether the CID cannot have links, so that both modes keep the same bytes.
+  public static boolean isSingleBlock(Pin pin) {
+    return pin.cid().codec() == Cid.RAW;
+  }
+
+  /// Returns the id that records the size of the root block, or null if the pin has none.
+  public static @Nullable RequestId blockSize(Pin pin) {
+    RequestId last = pin.requests().isEmpty() ? null : pin.requests().getLast().id();
+    return last != null && last.isBlockSize() ? last : null;
+  }
+
+  private static long rootBytes(Pin pin) {
+    RequestId recorded = blockSize(pin);
+    return recorded == null || (pin.size() > 0 && pin.mode() == PinMode.DIRECT)
+        ? pin.size()
+        : recorded.blockBytes();
+  }
+}
