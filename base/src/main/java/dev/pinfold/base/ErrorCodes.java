@@ -438,6 +438,7 @@ public final class ErrorCodes {
   public static final String STORE_WRITERS_BUSY = "store_writers_busy";
   public static final String STORE_WRITERS_EXHAUSTED = "store_writers_exhausted";
   public static final String TARGET_NOT_EMPTY = "target_not_empty";
+  public static final String TEST_COPY_PERMANENT = "test_copy_permanent";
   public static final String TOKEN_AMBIGUOUS = "token_ambiguous";
   public static final String TOKEN_NEEDED = "token_needed";
   public static final String TOKEN_NOT_FOUND = "token_not_found";
@@ -499,6 +500,7 @@ public final class ErrorCodes {
   public static final String WEBHOOK_ADDRESS_NOT_ALLOWED = "webhook_address_not_allowed";
   public static final String WEBHOOK_DISABLED = "webhook_disabled";
   public static final String WEBHOOK_NOT_FOUND = "webhook_not_found";
+  public static final String WEBHOOK_SUSPENDED = "webhook_suspended";
   public static final String WRONG_PASSPHRASE = "wrong_passphrase";
   public static final String ZFS_BUSY = "zfs_busy";
   public static final String ZFS_CHECKSUM_MISMATCH = "zfs_checksum_mismatch";

@@ -2045,6 +2045,7 @@ paths:
                     required: [moment, unpins_held, unpins_waiting]
                     properties:
                       moment: {type: string, format: date-time}
+                      role: {type: string, enum: [replacement, copy, test_copy]}
                       unpins_held: {type: boolean}
                       unpins_waiting: {type: integer}
         default:
@@ -2068,6 +2069,24 @@ paths:
                 required: [verification]
                 properties:
                   verification: {type: integer}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/backup/declare-replacement:
+    post:
+      operationId: declareReplacement
+      tags: [backup]
+      summary: Resume webhooks and feeds on a restored copy
+      description: A test copy rejects this with `test_copy_permanent`.
+      responses:
+        "200":
+          description: The server replaces the original.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [was_copy]
+                properties:
+                  was_copy: {type: boolean}
         default:
           $ref: "#/components/responses/Problem"
   /v1/backup/release-unpins:
@@ -2681,6 +2700,24 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/Job"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/usage/reopen:
+    post:
+      operationId: reopenUsage
+      tags: [owners]
+      summary: Reopen the days that a wrong clock has closed
+      description: Accepts the server's clock as correct, and reopens today and all later days.
+      responses:
+        "200":
+          description: Today is open.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [reopened]
+                properties:
+                  reopened: {type: boolean}
         default:
           $ref: "#/components/responses/Problem"
   /v1/usage:
@@ -3873,6 +3910,9 @@ components:
         tag:
           type: [string, "null"]
           description: The tag that a published request must have, or null.
+        active:
+          type: boolean
+          description: False if the listing is not served, because its owner was removed or handed over.
         path:
           type: string
           description: The path of the listing in the Pinning Service API.

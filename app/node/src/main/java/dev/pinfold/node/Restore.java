@@ -3,12 +3,15 @@ package dev.pinfold.node;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Restoration;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.backup.BackupRestore;
 import dev.pinfold.node.backup.DocumentRestore;
 import dev.pinfold.node.backup.ExportRestore;
+import dev.pinfold.node.backup.PendingRestoreMark;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.member.StandaloneConversion;
@@ -17,6 +20,7 @@ import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.UnfinishedRestore;
 import dev.pinfold.node.volume.Volume;
 import dev.pinfold.node.volume.VolumeMount;
+import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.state.StateImport;
 import java.io.Closeable;
 import java.io.IOException;
@@ -37,7 +41,8 @@ public final class Restore {
   /// Imports a state export.
   /// @param progress receives the number of lines imported so far
   /// @throws ProblemException if the store cannot be opened or [StateImport#run] fails
-  public static StateImport.Restored run(NodeConfig config, InputStream in, LongConsumer progress)
+  public static StateImport.Restored run(
+      NodeConfig config, InputStream in, RestoreMark.Role role, LongConsumer progress)
       throws IOException {
     try (Closeable _ = mount(config)) {
       if (config.store() != StoreKind.CQL) {
@@ -45,7 +50,8 @@ public final class Restore {
       }
       try (Backends backends = new Backends(config, new NodeMetrics(), Clock.systemUTC())) {
         StandaloneConversion.ofLastMember(config);
-        StateImport.Restored restored = StateImport.run(in, backends.configured(), progress);
+        StateImport.Restored restored =
+            StateImport.run(in, backends.configured(), progress, () -> {}, role);
         UnfinishedRestore.end(config);
         return restored;
       }
@@ -62,6 +68,7 @@ public final class Restore {
       NodeConfig config,
       Function<Archive, Restoration> reading,
       Moment moment,
+      RestoreMark.Role role,
       boolean withDocuments,
       Consumer<Database> check,
       Consumer<String> warnings)
@@ -70,7 +77,7 @@ public final class Restore {
       UnfinishedRestore.begin(config, UnfinishedRestore.Source.BACKUP);
       try (Archive archive = Archives.open(Objects.requireNonNull(config.backup()))) {
         return BackupRestore.restore(
-            config, reading.apply(archive), moment, withDocuments, check, warnings);
+            config, reading.apply(archive), moment, role, withDocuments, check, warnings);
       }
     }
   }
@@ -81,7 +88,16 @@ public final class Restore {
   public static Restoration.@Nullable Restored documents(
       DocumentRestore restore, Moment moment, boolean alone) throws IOException {
     try (Closeable _ = mount(restore.config())) {
-      return alone ? restore.alone(moment) : restore.withPins(moment);
+      NodeConfig config = restore.config();
+      Restoration.Restored restored = alone ? restore.alone(moment) : restore.withPins(moment);
+      if (restored != null
+          && config.store() == StoreKind.EMBEDDED
+          && !Database.isIn(config.databaseDirectory())) {
+        // Documents without pins are those of a new server, whose feeds may be the original's.
+        PendingRestoreMark.write(
+            config.databaseDirectory(), restored.time(), RestoreMark.Role.COPY);
+      }
+      return restored;
     }
   }
 
@@ -90,6 +106,26 @@ public final class Restore {
       throws IOException {
     try (Closeable _ = mount(restore.config())) {
       return restore.run(moment);
+    }
+  }
+
+  /// Marks a store that another tool has restored or copied.
+  ///
+  /// @throws ProblemException if there is no store, or it cannot be opened
+  public static void mark(NodeConfig config, RestoreMark.Role role) throws IOException {
+    Clock clock = Clock.systemUTC();
+    try (Closeable _ = mount(config)) {
+      if (config.store() != StoreKind.CQL && !Database.isIn(config.databaseDirectory())) {
+        throw new ProblemException(
+            Problem.of(
+                    Problem.Kind.NOT_FOUND,
+                    ErrorCodes.FILE_NOT_FOUND,
+                    "the data directory has no pin store")
+                .with("data", config.data().toString()));
+      }
+      try (Backends backends = new Backends(config, new NodeMetrics(), clock)) {
+        RestoreMark.set(backends.configured().registry(), clock.instant(), role);
+      }
     }
   }
 

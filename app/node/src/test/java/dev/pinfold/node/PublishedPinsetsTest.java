@@ -11,10 +11,12 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Wish;
+import dev.pinfold.systems.Poll;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -193,5 +195,18 @@ class PublishedPinsetsTest {
     assertEquals(1, pages(after).stream().filter(page -> !pages(before).contains(page)).count());
     assertEquals(1_999, lines("set", after).size());
     assertEquals(2_000, lines("set", before).size(), "a download in progress can finish");
+  }
+
+  @Test
+  void aHandOverStopsThePublicationWithoutEmptyingIt() throws Exception {
+    pin(alice, 1, PinMode.RECURSIVE);
+    pin(bob, 2, PinMode.RECURSIVE);
+    admin("PUT", "set", "{'owner':'alice'}");
+    String before = version(awaitIndex("set", "none"));
+    server.services().departures().handOver("alice", "bob");
+    int status =
+        Poll.every(50, Duration.ofMinutes(1))
+            .until("the index changes", () -> get("set", before).statusCode(), code -> code != 304);
+    assertEquals(404, status);
   }
 }

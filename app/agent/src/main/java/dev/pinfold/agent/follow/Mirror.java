@@ -8,8 +8,10 @@ import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.NamedPins;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class Mirror {
   /// A CID that keeps failing is retried after at most two to the power of this many rounds.
   private static final int BACKOFF_MAX = 6;
+
+  /// A CID that has failed this often no longer delays unpins. That takes about 1,500 rounds.
+  private static final int AWAITED_FAILURES = 50;
 
   /// The result of one round.
   ///
@@ -58,6 +63,12 @@ public final class Mirror {
   private final RandomGenerator random;
   private final Map<String, Retry> retries = new ConcurrentHashMap<>();
   private long round;
+
+  /// Pins that have left the listing, and the new pins that must be fetched before they are
+  /// removed.
+  private Set<NamedPins.Held> leaving = new HashSet<>();
+
+  private Set<String> awaited = new HashSet<>();
 
   /// @param bytesMax the limit for the sum of the published sizes; [Long#MAX_VALUE] for none
   /// @param random orders new pins, so that followers with a limit store different parts
@@ -94,37 +105,73 @@ public final class Mirror {
     retries.keySet().retainAll(missing.keySet());
     Tally tally = new Tally();
     List<NamedPins.Held> surplus = new ArrayList<>();
+    Set<NamedPins.Held> unlisted = new HashSet<>();
     daemon.list(
         held -> {
           PublishedPin wanted = missing.remove(held.cid());
           if (!held.named()) {
             return;
           }
-          if (wanted != null && wanted.recursive() != held.recursive()) {
+          if (wanted == null) {
+            unlisted.add(held);
+          } else if (wanted.recursive() != held.recursive()) {
             missing.put(wanted.cid(), wanted);
             surplus.add(held);
-          } else if (wanted == null || !tally.reserve(wanted)) {
+          } else if (!tally.reserve(wanted)) {
             surplus.add(held);
           }
         });
-    int unpinned = 0;
-    for (NamedPins.Held held : surplus) {
-      unpinned += daemon.unpin(held) ? 1 : 0;
-    }
+    int unpinned = unpinAll(surplus);
     List<PublishedPin> due = new ArrayList<>(missing.values());
     due.removeIf(
         pin ->
             (pin.size() == 0 && bytesMax != Long.MAX_VALUE)
                 || retries.getOrDefault(pin.cid(), new Retry(0, 0)).round() > round);
     Collections.shuffle(due, random);
-    int pending = pinAll(due, tally, Deadline.in(time));
-    return tally.result(published.size(), unpinned, pending);
+    Queue<PublishedPin> queue = new ConcurrentLinkedQueue<>(due);
+    pinAll(queue, tally, Deadline.in(time));
+    Set<String> unfetched = new HashSet<>();
+    if (!unlisted.isEmpty()) {
+      queue.forEach(pin -> unfetched.add(pin.cid()));
+      missing.values().stream()
+          .filter(this::isRetryAwaited)
+          .forEach(pin -> unfetched.add(pin.cid()));
+    }
+    unpinned += unpinAll(removable(unlisted, unfetched));
+    return tally.result(published.size(), unpinned, queue.size());
   }
 
-  /// Returns the number of pins that were not considered before the deadline.
-  private int pinAll(List<PublishedPin> due, Tally tally, Deadline deadline)
+  /// A pin without a size is not on the operator's peers either, so the server still lists the root
+  /// that it replaces.
+  private boolean isRetryAwaited(PublishedPin pin) {
+    Retry retry = retries.get(pin.cid());
+    return retry != null && pin.size() > 0 && retry.failures() < AWAITED_FAILURES;
+  }
+
+  /// Selects the unlisted pins that can be removed now. Any unfetched pin may be their replacement.
+  /// They wait in
+  /// batches, so that a steady arrival of new pins does not delay them forever.
+  private Set<NamedPins.Held> removable(Set<NamedPins.Held> unlisted, Set<String> unfetched) {
+    leaving.retainAll(unlisted);
+    awaited.retainAll(unfetched);
+    if (leaving.isEmpty() || unfetched.isEmpty()) {
+      leaving = unlisted;
+      awaited = unfetched;
+    }
+    return awaited.isEmpty() ? leaving : Set.of();
+  }
+
+  private int unpinAll(Collection<NamedPins.Held> pins) {
+    int unpinned = 0;
+    for (NamedPins.Held held : pins) {
+      unpinned += daemon.unpin(held) ? 1 : 0;
+    }
+    return unpinned;
+  }
+
+  /// Leaves the pins that were not considered before the deadline in the queue.
+  private void pinAll(Queue<PublishedPin> queue, Tally tally, Deadline deadline)
       throws InterruptedException {
-    Queue<PublishedPin> queue = new ConcurrentLinkedQueue<>(due);
     Callable<Void> worker =
         () -> {
           while (!deadline.passed() && !Thread.currentThread().isInterrupted()) {
@@ -134,6 +181,8 @@ public final class Mirror {
             }
             if (tally.reserve(pin)) {
               pin(pin, tally);
+            } else {
+              retries.remove(pin.cid());
             }
           }
           return null;
@@ -147,7 +196,6 @@ public final class Mirror {
           ? problem
           : new IllegalStateException(e);
     }
-    return queue.size();
   }
 
   private void pin(PublishedPin pin, Tally tally) {
@@ -160,9 +208,9 @@ public final class Mirror {
         // The daemon is at fault, and would fail every other pin too.
         throw e;
       }
-      int failures =
-          Math.min(BACKOFF_MAX, retries.getOrDefault(pin.cid(), new Retry(0, 0)).failures() + 1);
-      retries.put(pin.cid(), new Retry(failures, round + (1L << (failures - 1))));
+      int failures = retries.getOrDefault(pin.cid(), new Retry(0, 0)).failures() + 1;
+      retries.put(
+          pin.cid(), new Retry(failures, round + (1L << (Math.min(BACKOFF_MAX, failures) - 1))));
       tally.failed(pin, DaemonProblem.text(e));
     }
   }

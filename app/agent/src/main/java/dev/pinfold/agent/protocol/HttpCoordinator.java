@@ -326,7 +326,9 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   private static String said(byte[] bytes) throws IOException {
     try {
       JsonNode node = JsonLines.object(new ByteArrayInputStream(bytes), ERROR_BYTES_MAX);
-      return node.path("code").asText() + ": " + node.path("message").asText();
+      return node.path("code").asText()
+          + ": "
+          + node.path("title").asText(node.path("message").asText());
     } catch (JsonLines.BadAnswerException e) {
       return new String(bytes, StandardCharsets.UTF_8).strip();
     }

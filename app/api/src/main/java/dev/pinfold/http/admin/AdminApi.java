@@ -126,6 +126,7 @@ public final class AdminApi {
           .add("GET /v1/jobs/{id}", OWNER_READ, RETRY, a -> a.jobs::get)
           .add("POST /v1/jobs/{id}/stop", OWNER_PIN, RETRY, NONE, a -> a.jobs::stop)
           .add("GET /v1/usage", OWNER_READ, RETRY, a -> a.usage::list)
+          .add("POST /v1/usage/reopen", ADMINISTER, ONCE, NONE, a -> a.usage::reopen)
           .add("GET /v1/uploads", OWNER_READ, RETRY, a -> a.uploads::describe)
           .add("POST /v1/uploads", OWNER_PIN, ONCE, STREAM, a -> a.uploads::upload)
           .add("GET /v1/overview", READ, RETRY, a -> a.overview::counts)
@@ -207,7 +208,8 @@ public final class AdminApi {
         new OwnersResource(ownerList, services.departures(), store, services.byteQuotas(), audit);
     this.tokens = new TokensResource(ownerList, clock, audit);
     this.publications =
-        new PublicationsResource(new Publications(services.registry()), ownerList, audit);
+        new PublicationsResource(
+            new Publications(services.registry()), ownerList, services.departures(), audit);
     this.peers =
         new PeersResource(services.peers(), services.sweeps(), store, services.health(), audit);
     this.agent =

@@ -18,8 +18,7 @@ record LabelledPins(PinStore store, Owners owners) {
   private static final int PAGE = 500;
 
   void forEach(ExtensionFilter filter, Consumer<Pin> each) {
-    int last = owners.lastNumber();
-    for (int owner = 1; owner <= last; owner++) {
+    for (int owner : owners.numbers().toArray()) {
       forEach(filter.addTo(RequestQuery.of(owner)), filter, each);
     }
   }

@@ -1,6 +1,7 @@
 package dev.pinfold.http.published;
 
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.service.Departures;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -32,6 +33,7 @@ final class ListingCache implements AutoCloseable {
 
   private final Publication publication;
   private final PinStore store;
+  private final Departures departures;
   private final Executor scanner;
   private @Nullable PagedListing current;
   private @Nullable PagedListing previous;
@@ -43,9 +45,10 @@ final class ListingCache implements AutoCloseable {
   private long scannedChange = -1;
 
   /// @param scanner a single thread that all publications share
-  ListingCache(Publication publication, PinStore store, Executor scanner) {
+  ListingCache(Publication publication, PinStore store, Departures departures, Executor scanner) {
     this.publication = publication;
     this.store = store;
+    this.departures = departures;
     this.scanner = scanner;
   }
 
@@ -94,9 +97,19 @@ final class ListingCache implements AutoCloseable {
 
   private void scan() throws IOException, InterruptedException {
     long change = store.lastChange();
-    if (change != scannedChange) {
-      install(PagedListing.of(publication, store));
-      scannedChange = change;
+    if (change == scannedChange || !publication.isSettled(departures)) {
+      return;
+    }
+    PagedListing listing = PagedListing.of(publication, store);
+    try {
+      if (publication.isSettled(departures)) {
+        install(listing);
+        scannedChange = change;
+      }
+    } finally {
+      if (scannedChange != change) {
+        listing.close();
+      }
     }
   }
 

@@ -4,7 +4,8 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.pins.PinStore;
-import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.service.Departures;
+import dev.pinfold.pins.service.Services;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class PublishedPinsets implements AutoCloseable {
 
   private final Publications publications;
   private final PinStore store;
+  private final Departures departures;
   private final ExecutorService scanner =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("published pinsets").daemon().factory());
@@ -31,9 +33,10 @@ public final class PublishedPinsets implements AutoCloseable {
   private long readNanos = System.nanoTime() - DEFINITIONS_AGE.toNanos();
   private boolean closed;
 
-  public PublishedPinsets(Registry registry, PinStore store) {
-    this.publications = new Publications(registry);
-    this.store = store;
+  public PublishedPinsets(Services services) {
+    this.publications = new Publications(services.registry());
+    this.store = services.store();
+    this.departures = services.departures();
   }
 
   /// Serves `GET /pinsets/{name}`.
@@ -91,7 +94,8 @@ public final class PublishedPinsets implements AutoCloseable {
 
   /// Discards the listings of changed and removed publications, which may reveal too much now.
   private void readDefinitions() {
-    List<Publication> all = publications.all();
+    List<Publication> all =
+        publications.all().stream().filter(one -> one.isActive(departures)).toList();
     for (ListingCache cache : List.copyOf(caches.values())) {
       if (!all.contains(cache.publication())) {
         caches.remove(cache.publication().name());
@@ -99,7 +103,9 @@ public final class PublishedPinsets implements AutoCloseable {
       }
     }
     all.forEach(
-        one -> caches.computeIfAbsent(one.name(), _ -> new ListingCache(one, store, scanner)));
+        one ->
+            caches.computeIfAbsent(
+                one.name(), _ -> new ListingCache(one, store, departures, scanner)));
     readNanos = System.nanoTime();
   }
 

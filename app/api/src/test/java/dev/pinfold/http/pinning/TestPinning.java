@@ -146,7 +146,7 @@ final class TestPinning implements AutoCloseable {
             delegates,
             Priority.HIGH,
             new TokenHandler(null),
-            new PublishedPinsets(registry, store),
+            new PublishedPinsets(services),
             null,
             clock);
     api =

@@ -22,7 +22,9 @@ public final class BackupCommand {
             .with("verify", VerifyCommand::new)
             .with("prune", PruneCommand::new)
             .with("allow-timeline", AllowTimelineCommand::new)
-            .with("release-unpins", ReleaseCommand::new),
+            .with("release-unpins", ReleaseCommand::new)
+            .with("declare-replacement", DeclareReplacementCommand::new)
+            .with("mark-restored", MarkRestoredCommand::new),
         arguments,
         "Shows, verifies and prunes the continuous backup.",
         "",

@@ -55,6 +55,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold restore --from /mnt/backup/pins --to 2026-12-18T10:15:00Z DIR",
       "  pinfold restore --config /etc/pinfold/pinfold.yaml --at 2h --only documents",
       "  pinfold restore --from /mnt/backup/pins --to 2h --pins alice,CID",
+      "  pinfold restore --from /mnt/backup/pins --test-copy DIR",
       "  pinfold restore state.json.gz --data /var/lib/pinfold",
       "  pinfold restore state.json.gz --store cql --cql-hosts db1,db2",
       "Without --pins, the store must be empty; start its server after the restore.",
@@ -62,12 +63,10 @@ import picocli.CommandLine.Parameters;
     })
 public final class RestoreCommand implements Callable<Integer> {
 
-  private static final String NEXT =
-      "Start the server. Unpinning is paused until you run: pinfold backup release-unpins";
-
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ArchiveOptions archive = new ArchiveOptions();
   @Mixin MomentOptions when = new MomentOptions();
+  @Mixin RoleOptions copy = new RoleOptions();
   @Mixin ServerOptions server = new ServerOptions();
 
   @Parameters(
@@ -108,6 +107,10 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (copy.testCopy && (!pins.isEmpty() || "documents".equals(only))) {
+      throw common.usage(
+          "--test-copy marks the pin store, and cannot be combined with --pins or --only documents");
+    }
     if (yes && pins.isEmpty()) {
       throw common.usage("--yes requires --pins");
     }
@@ -159,6 +162,7 @@ public final class RestoreCommand implements Callable<Integer> {
               config,
               opened -> ArchiveOptions.restoration(opened, common, progress),
               moment,
+              copy.role(),
               withDocuments(),
               this::check,
               this::warn);
@@ -188,7 +192,7 @@ public final class RestoreCommand implements Callable<Integer> {
             "%,d pins restored to %s, with their owners", restored.pins(), config.data()));
     tell(database);
     tellDocuments(config, restored.documents());
-    output.note(NEXT);
+    copy.printNextSteps(output);
     return ExitCode.DONE;
   }
 
@@ -244,7 +248,11 @@ public final class RestoreCommand implements Callable<Integer> {
       restored =
           Restore.run(
               new ExportRestore(
-                  config, check, ArchiveOptions.counting(common, progress), this::warn),
+                  config,
+                  copy.role(),
+                  check,
+                  ArchiveOptions.counting(common, progress),
+                  this::warn),
               moment);
     }
     Export export = restored.export();
@@ -264,7 +272,7 @@ public final class RestoreCommand implements Callable<Integer> {
     tell(export);
     tellDocuments(config, documents);
     output.note("Set backup.to to a new location: this one stays with the original keyspace.");
-    output.note(NEXT);
+    copy.printNextSteps(output);
     return ExitCode.DONE;
   }
 
@@ -372,6 +380,7 @@ public final class RestoreCommand implements Callable<Integer> {
           Restore.run(
               archive.node.read(),
               in,
+              copy.role(),
               lines -> {
                 common.interruption().check();
                 progress.at(lines, in.consumed(), in.size());
@@ -383,7 +392,7 @@ public final class RestoreCommand implements Callable<Integer> {
           String.format(
               "%,d pins restored, with their owners, as they were at %s",
               restored.pins(), restored.at()));
-      output.note(NEXT);
+      copy.printNextSteps(output);
     }
   }
 }

@@ -100,6 +100,15 @@ final class StatusCommand implements Callable<Integer> {
     if (restored.isObject()) {
       output.line("restored  as of " + restored.path("moment").asText());
     }
+    switch (restored.path("role").asText()) {
+      case "copy" ->
+          output.line(
+              "copy      webhooks and feeds are paused until you run: pinfold backup declare-replacement");
+      case "test_copy" ->
+          output.line(
+              "copy      a test copy: it ignores backup.to, sends no webhooks and runs no feeds");
+      default -> {}
+    }
     if (restored.path("unpins_held").asBoolean()) {
       output.line(
           "unpins    "

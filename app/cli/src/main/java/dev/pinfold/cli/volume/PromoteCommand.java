@@ -108,6 +108,9 @@ final class PromoteCommand implements Callable<Integer> {
           to.label()
               + " is now the primary: mount it with \"zfs mount\", and start a server on"
               + " it");
+      if (force != null) {
+        output.note("before you start the server, run: pinfold backup mark-restored");
+      }
     }
     return ExitCode.DONE.number();
   }

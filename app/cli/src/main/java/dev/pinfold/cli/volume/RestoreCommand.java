@@ -5,12 +5,15 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Progress;
+import dev.pinfold.node.backup.PendingRestoreMark;
 import dev.pinfold.node.volume.Volume;
+import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.volumes.checkpoint.Catalogue;
 import dev.pinfold.volumes.checkpoint.Checkpoint;
 import dev.pinfold.volumes.checkpoint.Restore;
 import dev.pinfold.volumes.checkpoint.Verification;
 import dev.pinfold.volumes.tool.DatasetName;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +59,7 @@ final class RestoreCommand implements Callable<Integer> {
   @Nullable Path mountpoint;
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     Output output = common.output();
     Volume volume = options.volume();
     Checkpoint one = new Catalogue(volume.zfs().tool()).find(volume.place().dataset(), checkpoint);
@@ -68,6 +71,9 @@ final class RestoreCommand implements Callable<Integer> {
               .run(one, target, mountpoint, bytes -> progress.at(bytes, bytes, one.referenced()));
     }
     Path mounted = restored.mountpoint();
+    if (mounted != null) {
+      PendingRestoreMark.write(volume.place().database(mounted), one.time(), RestoreMark.Role.COPY);
+    }
     Verification found = restored.verification();
     if (output.isJson()) {
       output.json(
@@ -86,6 +92,7 @@ final class RestoreCommand implements Callable<Integer> {
     if (found == null) {
       output.note("the dataset is encrypted and was not verified; load its key, then mount it:");
       output.note("  zfs load-key " + target + " && zfs mount " + target);
+      output.note("before you start a server on it, run: pinfold backup mark-restored");
       return ExitCode.DONE.number();
     }
     VerifyCommand.print(found, output);

@@ -4,12 +4,15 @@ import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
+import dev.pinfold.node.backup.PendingRestoreMark;
 import dev.pinfold.node.volume.Volume;
+import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.volumes.checkpoint.Catalogue;
 import dev.pinfold.volumes.checkpoint.Checkpoint;
 import dev.pinfold.volumes.checkpoint.Rollback;
 import dev.pinfold.volumes.plan.PlanFile;
 import dev.pinfold.volumes.tool.Snapshot;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +51,7 @@ final class RollbackCommand implements Callable<Integer> {
   boolean yes;
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     if (dryRun && yes) {
       throw common.usage("--dry-run and --yes cannot be used together");
     }
@@ -60,6 +63,7 @@ final class RollbackCommand implements Callable<Integer> {
     print(loss, output);
     if (yes) {
       rollback.run(loss, step -> output.note(step.command().toString()));
+      PendingRestoreMark.write(rollback.directory(), one.time(), RestoreMark.Role.REPLACEMENT);
       output.note("done: the database is at commit " + one.sequence());
     } else if (loss.isBlocked()) {
       output.note("cannot roll back while later snapshots have holds or clones");

@@ -27,6 +27,7 @@ const backupView = ({ backup, restored }) => html`
     command`pinfold backup verify`
   ] : html`<p>${t('backup.none')}</p>`}
   ${restored && facts([[t('backup.restored'), time(restored.moment)], [t('backup.unpins'), restored.unpins_held && number(restored.unpins_waiting)]])}
+  ${restored?.role === 'copy' ? command`pinfold backup declare-replacement` : ''}
   ${restored?.unpins_held ? command`pinfold backup release-unpins` : ''}`
 
 const membersView = ({ members }) => [

@@ -54,16 +54,20 @@ public final class BackupPart implements Part {
   @Override
   public Starter prepare(NodeConfig config, Closing closing) {
     BackupConfig backup = config.backup();
-    if (backup == null) {
-      return context -> running(context, null, new RestoreMetrics(mark(context)));
-    }
-    if (backup.restoreIfEmpty() && lacksDatabase(config)) {
+    if (backup != null && backup.restoreIfEmpty() && lacksDatabase(config)) {
       Backends.requireNoBulkLoad(config);
       try (Archive archive = Archives.open(backup)) {
         BackupRestore.ifEmpty(config, archive);
       }
     }
     return context -> {
+      PendingRestoreMark.apply(config.databaseDirectory(), context.store().services());
+      if (mark(context).isCopy()) {
+        LOG.warn(copyAlert(mark(context).role()));
+      }
+      if (backup == null || mark(context).role() == RestoreMark.Role.TEST_COPY) {
+        return running(context, null, new RestoreMetrics(mark(context)));
+      }
       StartingBackups backups =
           new StartingBackups(
               backup,
@@ -141,7 +145,17 @@ public final class BackupPart implements Part {
     if (mark.holdsUnpins()) {
       alerts.put("unpins_held", "");
     }
+    if (mark.isCopy()) {
+      alerts.put("restored_copy", copyAlert(mark.role()));
+    }
     return Alert.all("backup", "", alerts);
+  }
+
+  private static String copyAlert(RestoreMark.Role role) {
+    return role == RestoreMark.Role.TEST_COPY
+        ? "this server is a test copy; it writes no backup, sends no webhooks and runs no feeds"
+        : "this server is a restored copy; it sends no webhooks and runs no feeds until it acquires"
+            + " the original's archive, or you run `pinfold backup declare-replacement`";
   }
 
   private record RestoreMetrics(RestoreMark mark) implements MultiCollector {
@@ -152,6 +166,10 @@ public final class BackupPart implements Part {
           "pinfold_unpins_held",
           "1 while unpinning is suspended after a restore, otherwise 0.",
           mark.holdsUnpins() ? 1 : 0);
+      scrape.gauge(
+          "pinfold_restored_copy",
+          "1 while webhooks and feeds are suspended on a restored copy, otherwise 0.",
+          mark.isCopy() ? 1 : 0);
       return scrape.build();
     }
   }
@@ -221,6 +239,14 @@ public final class BackupPart implements Part {
           .forEach(alert -> findings.add(Finding.warning(SUBJECT, alert, MANUAL)));
     }
     JsonValue restored = answer.asObject().optional("restored");
+    JsonValue role = restored == null ? null : restored.asObject().optional("role");
+    if (role != null && !role.asText().equals(RestoreMark.Role.REPLACEMENT.word())) {
+      findings.add(
+          Finding.warning(
+              SUBJECT,
+              "webhooks and feeds are suspended on this restored copy",
+              "see docs/operations/restore.md"));
+    }
     if (restored != null && restored.asObject().required("unpins_held").asBool()) {
       findings.add(
           Finding.warning(

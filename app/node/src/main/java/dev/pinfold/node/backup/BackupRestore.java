@@ -43,6 +43,7 @@ public final class BackupRestore {
       NodeConfig config,
       Restoration from,
       Moment moment,
+      RestoreMark.Role role,
       boolean withDocuments,
       Consumer<Database> check,
       Consumer<String> warnings)
@@ -56,7 +57,7 @@ public final class BackupRestore {
             (database, found) -> {
               check.accept(database);
               pins.set(new PastRequests(database, config).pins());
-              RestoreMark.set(new DocumentRegistry(database), found.time());
+              RestoreMark.set(new DocumentRegistry(database), found.time(), role);
               if (withDocuments) {
                 try {
                   documents.set(
@@ -107,7 +108,14 @@ public final class BackupRestore {
     Lease.awaitEnd(archive);
     UnfinishedRestore.begin(config, UnfinishedRestore.Source.AUTOMATIC);
     Restored restored =
-        restore(config, new Restoration(archive), Moment.NEWEST, false, _ -> {}, LOG::warn);
+        restore(
+            config,
+            new Restoration(archive),
+            Moment.NEWEST,
+            RestoreMark.Role.COPY,
+            false,
+            _ -> {},
+            LOG::warn);
     LOG.atInfo()
         .addKeyValue("moment", restored.database.time())
         .addKeyValue("commit", restored.database.commit())

@@ -60,14 +60,16 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
       closing.add("backup", exports::close);
       return exports;
     }
+    Database database = Objects.requireNonNull(store.backends().database());
     return run(
         new DatabaseArchiving(
             backup,
-            Objects.requireNonNull(store.backends().database()),
+            database,
             archive,
             writer(),
             context.scratch().apply("backup-base"),
             () -> true,
+            new ReplacementCheck(store.services().work().restoreMark(), database, archive),
             clock()),
         archive,
         () -> store.mover().serving().name().equals(StoreKind.EMBEDDED.word()));
@@ -83,6 +85,7 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
             writer(),
             context.store().config().data().resolve("backup-base-documents"),
             () -> mayWrite(own, pins),
+            () -> {},
             clock()),
         own,
         () -> true);

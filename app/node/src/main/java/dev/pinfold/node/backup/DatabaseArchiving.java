@@ -26,10 +26,12 @@ final class DatabaseArchiving implements Archiving {
   private final Archive archive;
   private final Archiver archiver;
   private final BooleanSupplier mayWrite;
+  private final Runnable archived;
   private final Clock clock;
 
   /// @param scratch a dedicated directory on the database's file system
   /// @param mayWrite whether this server may become the archive's writer now; throws if it must not
+  /// @param archived runs after each round in which this server was the writer
   DatabaseArchiving(
       BackupConfig config,
       Database database,
@@ -37,11 +39,13 @@ final class DatabaseArchiving implements Archiving {
       String writer,
       Path scratch,
       BooleanSupplier mayWrite,
+      Runnable archived,
       Clock clock) {
     this.config = config;
     this.database = database;
     this.archive = archive;
     this.mayWrite = mayWrite;
+    this.archived = archived;
     this.clock = clock;
     this.archiver =
         new Archiver(
@@ -57,6 +61,9 @@ final class DatabaseArchiving implements Archiving {
       return false;
     }
     archiver.step();
+    if (archiver.progress() != null) {
+      archived.run();
+    }
     return true;
   }
 

@@ -16,6 +16,7 @@ import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.UnfinishedRestore;
 import dev.pinfold.pins.move.Backend;
+import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.state.StateImport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,7 +33,11 @@ import java.util.function.LongConsumer;
 /// @param progress receives the number of lines read so far; may throw to cancel
 /// @param warnings receives a message for each damaged backup that is skipped
 public record ExportRestore(
-    NodeConfig config, boolean check, LongConsumer progress, Consumer<String> warnings) {
+    NodeConfig config,
+    RestoreMark.Role role,
+    boolean check,
+    LongConsumer progress,
+    Consumer<String> warnings) {
 
   /// The result of a restore.
   public record Restored(Export export, long pins) {}
@@ -81,7 +86,7 @@ public record ExportRestore(
             config.store() == StoreKind.CQL
                 ? backends.cqlToLoad("the backup of " + export.ended(), null)
                 : backends.configured();
-        long pins = StateImport.run(in, into, progress, () -> check(into, backends)).pins();
+        long pins = StateImport.run(in, into, progress, () -> check(into, backends), role).pins();
         UnfinishedRestore.end(config);
         return new Restored(export, pins);
       }

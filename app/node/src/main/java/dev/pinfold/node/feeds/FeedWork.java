@@ -24,6 +24,7 @@ import dev.pinfold.node.part.Part;
 import dev.pinfold.node.store.Store;
 import dev.pinfold.pins.RequestIndex;
 import dev.pinfold.pins.move.Serving;
+import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.shards.router.ShardedDatabase;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -57,6 +58,7 @@ final class FeedWork implements Feeds, AutoCloseable {
 
   private final Serving serving;
   private final Clock clock;
+  private final RestoreMark mark;
   private final PinSource pins;
   private final SearchIndex index;
   private final List<Feed> running = new CopyOnWriteArrayList<>();
@@ -72,6 +74,7 @@ final class FeedWork implements Feeds, AutoCloseable {
     this.clock = store.services().clock();
     this.pins = SearchIndex.pins(store);
     this.index = index;
+    this.mark = store.services().work().restoreMark();
   }
 
   /// Starts the feeds without waiting for their sinks.
@@ -135,6 +138,11 @@ final class FeedWork implements Feeds, AutoCloseable {
       if (closed) {
         feed.close();
       } else {
+        feed.suspendWhile(
+            () ->
+                mark.isCopy()
+                    ? "the server is a restored copy; see `pinfold backup status`"
+                    : null);
         running.add(feed);
         feed.start(isShared);
       }

@@ -60,7 +60,11 @@ public final class StandaloneConversion {
       if (!consent.test(survivor.history(), found)) {
         return false;
       }
-      survivor.secede(database -> RestoreMark.set(new DocumentRegistry(database), found.time()));
+      survivor.secede(
+          database -> {
+            DocumentRegistry registry = new DocumentRegistry(database);
+            RestoreMark.set(registry, found.time(), new RestoreMark(registry).role());
+          });
       return true;
     }
   }

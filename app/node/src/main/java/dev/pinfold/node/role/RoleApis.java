@@ -98,7 +98,7 @@ public record RoleApis(Apis policies, Map<String, Api> byName) {
       made.put(api.name(), api);
     }
     if (config.pinning().endpoint().enabled()) {
-      PublishedPinsets published = new PublishedPinsets(services.registry(), services.store());
+      PublishedPinsets published = new PublishedPinsets(services);
       closing.add("published pinsets", published::close);
       Api api =
           apis.pinning(

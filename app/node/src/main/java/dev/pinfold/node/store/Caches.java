@@ -15,9 +15,12 @@ import dev.pinfold.pins.move.Serving;
 import dev.pinfold.pins.service.TimedCache;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Clock;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +31,33 @@ import org.jspecify.annotations.Nullable;
 /// @param alerts supplies an alert for each cache that is failing
 record Caches(
     ReadCache owners, OwnerRateLimit.@Nullable Buckets buckets, Supplier<List<Alert>> alerts) {
+  /// Keeps a restored copy out of Redis, where the original would accept its values.
+  private record UnlessCopy(BooleanSupplier isCopy, ReadCache shared, ReadCache local)
+      implements ReadCache {
+    private ReadCache active() {
+      return isCopy.getAsBoolean() ? local : shared;
+    }
+
+    @Override
+    public <T extends Record> @Nullable T get(
+        String key, Class<T> type, Function<T, String> subject, Supplier<@Nullable T> read) {
+      return active().get(key, type, subject, read);
+    }
+
+    @Override
+    public void changed(Collection<String> subjects) {
+      active().changed(subjects);
+    }
+  }
+
   /// Starts the caches and installs the pin cache in front of the store.
   static Caches start(
-      CachesConfig config, Serving serving, NodeMetrics metrics, Clock clock, Closing closing) {
+      CachesConfig config,
+      Serving serving,
+      BooleanSupplier isCopy,
+      NodeMetrics metrics,
+      Clock clock,
+      Closing closing) {
     ReadCache owners = new TimedCache();
     ReadCache pins = ReadCache.NONE;
     OwnerRateLimit.Buckets buckets = null;
@@ -42,8 +69,8 @@ record Caches(
       SharedCache ofPins = new SharedCache(channel);
       closing.add("cache metrics", metrics.offer(() -> collect(channel, ofOwners, ofPins)));
       failures.put("redis", channel::failure);
-      owners = ofOwners;
-      pins = ofPins;
+      owners = new UnlessCopy(isCopy, ofOwners, owners);
+      pins = new UnlessCopy(isCopy, ofPins, pins);
       buckets = new SharedBuckets(channel)::take;
     }
     if (config.purge() != null) {

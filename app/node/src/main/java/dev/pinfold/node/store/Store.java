@@ -11,12 +11,15 @@ import dev.pinfold.node.metrics.MeteredPinStore;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.move.Serving;
+import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.state.StateImport;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +50,16 @@ public record Store(
     Optional.ofNullable(backends.database()).ifPresent(open -> DatabaseIdFile.write(config, open));
     MeteredPinStore pins =
         new MeteredPinStore(serving.pins(), metrics.store(), config.log().slowFrom());
-    Caches caches = Caches.start(config.caches(), serving, metrics, clock, closing);
+    // The services need the caches, and their own mark is the one that stays current.
+    AtomicReference<RestoreMark> mark = new AtomicReference<>(new RestoreMark(serving.registry()));
+    Caches caches =
+        Caches.start(
+            config.caches(),
+            serving,
+            () -> Objects.requireNonNull(mark.get()).isCopy(),
+            metrics,
+            clock,
+            closing);
     Services services =
         Services.over(
             pins,
@@ -57,6 +69,7 @@ public record Store(
             config.admin().eventsKept(),
             clock,
             new SecureRandom());
+    mark.set(services.work().restoreMark());
     if (!config.countHealth()) {
       services.health().disable();
     }

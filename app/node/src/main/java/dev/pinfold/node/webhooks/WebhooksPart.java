@@ -57,6 +57,7 @@ public final class WebhooksPart implements Part {
     context.closing().add("webhooks", dispatcher::close);
     dispatcher.start();
     Webhooks webhooks = new Webhooks(services, stores, transport);
+    services.departures().onRemoval(webhooks::removeAll);
     services.quotaEvents().listen(webhooks::quotaExceeded);
     return new Running(
         WebhooksResource.ROUTES.bind(

@@ -17,6 +17,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ public final class Feed implements AutoCloseable {
   private volatile FeedStatus status;
   private volatile FeedCommands orders = FeedCommands.NONE;
   private volatile boolean closed;
+  private volatile Supplier<@Nullable String> suspension = () -> null;
   private volatile @Nullable Thread thread;
   private volatile @Nullable Thread leaseKeeper;
   private long ordersNanos = System.nanoTime();
@@ -83,6 +85,11 @@ public final class Feed implements AutoCloseable {
     lease.preempt();
   }
 
+  /// Pauses the feed while the supplier returns a reason. Call it before [#start].
+  public void suspendWhile(Supplier<@Nullable String> reason) {
+    suspension = reason;
+  }
+
   /// Keeps the lease during a step that takes longer than it lasts.
   private void keepLease(BooleanSupplier isShared) {
     while (!closed) {
@@ -118,13 +125,14 @@ public final class Feed implements AutoCloseable {
   private long step(boolean isShared) {
     try {
       readOrders();
+      String suspended = suspension.get();
       FeedStatus told = isShared ? lease.claim(status) : null;
       if (told != null) {
         copies.abandon();
         status = told;
-      } else if (orders.paused()) {
+      } else if (orders.paused() || suspended != null) {
         copies.leave();
-        status = status.with(State.PAUSED, null);
+        status = status.with(State.PAUSED, suspended);
       } else {
         long wait = copies.step(orders, this::order);
         status = copies.status(status, orders);

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the [EventCollector], the [AvailabilityCollector] and one [Sender] per webhook. Without
-/// webhooks it only polls one registry record.
+/// webhooks it only polls one registry record, as it does on a restored copy.
 public final class Dispatcher implements AutoCloseable {
 
   private static final Logger LOG = System.getLogger(Dispatcher.class.getName());
@@ -134,7 +134,7 @@ public final class Dispatcher implements AutoCloseable {
       refresh();
     }
     DispatcherStatus elsewhere =
-        owned.isEmpty()
+        owned.isEmpty() || services.work().restoreMark().isCopy()
             ? DispatcherStatus.IDLE
             : isShared.getAsBoolean() ? lease.claim(status) : null;
     if (elsewhere != null) {

@@ -9,6 +9,7 @@ import dev.pinfold.feeds.webhooks.Subscriptions.Owned;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Services;
 import java.lang.System.Logger;
 import java.security.SecureRandom;
@@ -46,6 +47,7 @@ public final class Webhooks {
   private final Supplier<MovablePinStore> stores;
   private final Transport transport;
   private final Clock clock;
+  private final RestoreMark mark;
   private final SecureRandom random = new SecureRandom();
   private final Seldom seldom = new Seldom();
 
@@ -60,6 +62,7 @@ public final class Webhooks {
     this.stores = stores;
     this.transport = transport;
     this.clock = services.clock();
+    this.mark = services.work().restoreMark();
   }
 
   public List<Webhook> of(Owner owner) {
@@ -171,6 +174,15 @@ public final class Webhooks {
     subscriptions.remove(webhook);
   }
 
+  /// Removes all webhooks of an owner, and deletes their messages without waiting for the
+  /// dispatcher.
+  public void removeAll(Owner owner) {
+    of(owner).forEach(subscriptions::remove);
+    for (String id : subscriptions.of(owner.number()).removed()) {
+      new MessageQueue(registry, id).delete(Integer.MAX_VALUE);
+    }
+  }
+
   /// Returns the queue of a webhook, for reading.
   public MessageQueue queue(Webhook webhook) {
     return new MessageQueue(registry, webhook.id());
@@ -178,7 +190,7 @@ public final class Webhooks {
 
   /// Queues a test event, and returns its id.
   ///
-  /// @throws ProblemException `webhook_disabled`
+  /// @throws ProblemException `webhook_disabled`, `webhook_suspended`
   public String test(Webhook webhook) {
     requireEnabled(webhook);
     Message message =
@@ -189,7 +201,7 @@ public final class Webhooks {
 
   /// Sends the matching messages of the log again, and returns their number.
   ///
-  /// @throws ProblemException `webhook_disabled`
+  /// @throws ProblemException `webhook_disabled`, `webhook_suspended`
   public int replay(Webhook webhook, Predicate<Message> filter) {
     requireEnabled(webhook);
     int count = queue(webhook).replay(filter);
@@ -197,7 +209,14 @@ public final class Webhooks {
     return count;
   }
 
-  private static void requireEnabled(Webhook webhook) {
+  private void requireEnabled(Webhook webhook) {
+    if (mark.isCopy()) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              ErrorCodes.WEBHOOK_SUSPENDED,
+              "this server is a restored copy, and sends no webhooks until it is declared the replacement"));
+    }
     String reason = webhook.disabledReason();
     if (reason != null) {
       throw new ProblemException(

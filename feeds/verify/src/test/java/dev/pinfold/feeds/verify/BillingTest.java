@@ -340,7 +340,7 @@ final class BillingTest {
 
   private Map<Integer, Amount> ledger(LocalDate first, LocalDate end) {
     Map<Integer, Amount> amounts = new TreeMap<>();
-    for (int owner = 1; owner <= services.owners().lastNumber(); owner++) {
+    for (int owner : services.owners().numbers().toArray()) {
       List<UsageDay> days = ledger.days(owner, first, end.minusDays(1), ledger.progress());
       long pinSeconds = days.stream().mapToLong(UsageDay::pinSeconds).sum();
       if (pinSeconds > 0) {

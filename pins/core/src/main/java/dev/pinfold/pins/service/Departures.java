@@ -21,6 +21,8 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Removes owners, and either deletes their requests or transfers them to another owner. An owner's
@@ -50,6 +52,7 @@ public final class Departures {
   private final Owners owners;
   private final Registry registry;
   private final Clock clock;
+  private final List<Consumer<Owner>> cleanups = new CopyOnWriteArrayList<>();
 
   /// By owner, where its next page begins: the list from its beginning would have to step over all
   /// that has gone.
@@ -67,6 +70,25 @@ public final class Departures {
     this.owners = owners;
     this.registry = registry;
     this.clock = clock;
+    cleanups.add(wiring.quotaFailures()::removeAll);
+  }
+
+  /// Registers an idempotent action that deletes an owner's records. It runs when a removal begins,
+  /// and again
+  /// before the owner is deleted, for the records that other servers have written meanwhile.
+  public void onRemoval(Consumer<Owner> cleanup) {
+    cleanups.add(cleanup);
+  }
+
+  /// Returns whether an owner exists and is not being removed. Bypasses the cache.
+  public boolean stays(int number) {
+    Owner owner = Owners.stored(registry, number);
+    return owner != null && !owner.leaving();
+  }
+
+  /// Returns whether a hand-over to an owner is in progress.
+  public boolean isReceiving(int number) {
+    return all().stream().anyMatch(departure -> owners.nameOf(number).equals(departure.to()));
   }
 
   /// How an owner goes; null if it stays.
@@ -151,6 +173,7 @@ public final class Departures {
     RecordKind.DEPARTURES.put(registry, owner.name(), departure.encode());
     owners.leave(owner.name());
     next = Instant.MIN;
+    cleanups.forEach(cleanup -> cleanup.accept(owner));
     return departure;
   }
 
@@ -171,7 +194,7 @@ public final class Departures {
   /// @return whether there is more that can be done at once
   public synchronized boolean step() {
     Instant now = clock.instant();
-    if (now.isBefore(next)) {
+    if (now.isBefore(next) && !next.isAfter(now.plus(LOOK_EVERY))) {
       return false;
     }
     List<Departure> all = all();
@@ -217,9 +240,11 @@ public final class Departures {
       tokens.remove(name);
       return true;
     }
-    if (clock.instant().isBefore(departure.begun().plus(GRACE))) {
+    // The removal may have begun while the clock was ahead.
+    if (Duration.between(departure.begun(), clock.instant()).abs().compareTo(GRACE) < 0) {
       return false;
     }
+    cleanups.forEach(cleanup -> cleanup.accept(owner));
     owners.remove(name);
     RecordKind.DEPARTURES.remove(registry, name);
     tokens.remove(name);

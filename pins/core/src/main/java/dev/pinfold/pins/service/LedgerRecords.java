@@ -185,7 +185,7 @@ public final class LedgerRecords {
       return;
     }
     LocalDate first = progress.firstOpen();
-    for (int owner = Owners.lastNumber(registry); owner > 0; owner--) {
+    for (int owner : OwnerNumbers.assigned(registry).toArray()) {
       LocalDate day = first;
       for (UsageChange change : store.usage().read(owner, first, today).changes()) {
         visitor.accept(owner, day, change);
@@ -206,10 +206,10 @@ public final class LedgerRecords {
     if (earlier == null || !earlier.firstOpen().isBefore(today)) {
       return;
     }
-    int owners = Owners.lastNumber(registry);
+    int[] owners = OwnerNumbers.assigned(registry).toArray();
     YearMonth month = YearMonth.from(earlier.firstOpen());
     for (; !month.isAfter(YearMonth.from(today)); month = month.plusMonths(1)) {
-      for (int owner = 1; owner <= owners; owner++) {
+      for (int owner : owners) {
         copy(id(owner, month), RecordKind.USAGE.get(registry, id(owner, month)), target);
       }
     }

@@ -1,19 +1,36 @@
 package dev.pinfold.pins.service;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks and repairs owner numbers. Requests refer to their owner by number, so two owners with
+/// Assigns, checks and repairs owner numbers. Requests refer to their owner by number, so two
+/// owners with
 /// the same number would share their pins. This can happen if a backup is loaded over records that
 /// a server created later.
 public final class OwnerNumbers {
 
   private static final int PAGE = 1_000;
+
+  /// After a restore, at least this many numbers are skipped, and a random amount below it in
+  /// addition.
+  private static final int SKIP = 1_000_000;
+
+  private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
   private final Registry registry;
   private final boolean repair;
@@ -30,6 +47,59 @@ public final class OwnerNumbers {
     this.registry = registry;
     this.repair = repair;
     this.findings = findings;
+  }
+
+  private static ObjectNode counter(byte @Nullable [] json) {
+    return json == null
+        ? JsonNodeFactory.instance.objectNode().put("number", 1)
+        : RecordJson.read(json);
+  }
+
+  /// Returns all numbers that were assigned, in ascending order.
+  static IntStream assigned(Registry registry) {
+    ObjectNode counter = counter(RecordKind.OWNER_NUMBERS.get(registry, Owners.NEXT));
+    List<IntStream> ranges = new ArrayList<>();
+    int first = 1;
+    for (JsonNode skipped : counter.path("skipped")) {
+      ranges.add(IntStream.range(first, skipped.path(0).asInt()));
+      first = skipped.path(1).asInt();
+    }
+    ranges.add(IntStream.range(first, counter.path("number").asInt()));
+    return ranges.stream().flatMapToInt(range -> range);
+  }
+
+  /// Assigns a number. The first one after a restore skips those that the lost owners may have had.
+  /// The clock
+  /// and a random offset separate several restores of one backup, which cannot know of each other.
+  static int assign(Registry registry, Instant now, RandomGenerator random) {
+    String restore = RestoreMark.idIfCurrent(registry);
+    byte[] advanced =
+        RecordKind.OWNER_NUMBERS.update(
+            registry,
+            Owners.NEXT,
+            json -> {
+              ObjectNode counter = counter(json);
+              int number = counter.path("number").asInt();
+              if (restore != null && !restore.equals(counter.path("restore").asText())) {
+                // The limits keep a wrong clock and frequent restores from exhausting the numbers.
+                int base =
+                    Math.max(
+                        number,
+                        Math.clamp(
+                            Duration.between(EPOCH, now).toSeconds(), 0, Integer.MAX_VALUE / 2));
+                int skip = Math.clamp((Integer.MAX_VALUE - base) / 1_000, 1, SKIP);
+                int first = base + skip + random.nextInt(skip);
+                counter
+                    .put("restore", restore)
+                    .withArrayProperty("skipped")
+                    .addArray()
+                    .add(number)
+                    .add(first);
+                number = first;
+              }
+              return RecordJson.write(counter.put("number", Math.incrementExact(number)));
+            });
+    return number(Objects.requireNonNull(advanced)) - 1;
   }
 
   /// Goes through all owners.
@@ -97,7 +167,10 @@ public final class OwnerNumbers {
       RecordKind.OWNER_NUMBERS.update(
           registry,
           Owners.NEXT,
-          found -> found != null && number(found) >= free ? found : Owners.next(free));
+          found ->
+              found != null && number(found) >= free
+                  ? found
+                  : RecordJson.write(counter(found).put("number", free)));
     }
     findings.accept(
         new Finding(

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Manages owners and their [Tokens]. If several servers share a store, a change reaches the other
@@ -36,6 +37,7 @@ public final class Owners {
 
   private final Registry registry;
   private final Clock clock;
+  private final SecureRandom random;
   private final ReadCache cache;
   private final Cache<Integer, @Nullable String> names = RecordCache.create();
   private final Tokens tokens;
@@ -48,6 +50,7 @@ public final class Owners {
     this.cache = cache;
     this.registry = registry;
     this.clock = clock;
+    this.random = random;
     this.tokens = new Tokens(this, registry, cache, clock, random);
   }
 
@@ -138,12 +141,15 @@ public final class Owners {
     return json == null ? null : RecordJson.read(json).path("name").asText();
   }
 
-  /// The greatest number that an owner has had; 0 if there was none.
-  public int lastNumber() {
-    return lastNumber(registry);
+  /// Returns the numbers of all present and removed owners, in ascending order. A restore leaves a
+  /// large gap in them.
+  public IntStream numbers() {
+    return OwnerNumbers.assigned(registry);
   }
 
-  static int lastNumber(Registry registry) {
+  /// The greatest number that an owner has had; 0 if there was none.
+  public int lastNumber() {
+
     byte[] json = RecordKind.OWNER_NUMBERS.get(registry, NEXT);
     return json == null ? 0 : RecordJson.read(json).path("number").asInt() - 1;
   }
@@ -163,17 +169,10 @@ public final class Owners {
     if (find(name) != null) {
       throw exists(name);
     }
-    int[] number = new int[1];
-    RecordKind.OWNER_NUMBERS.update(
-        registry,
-        NEXT,
-        json -> {
-          number[0] = json == null ? 1 : RecordJson.read(json).path("number").asInt();
-          return next(number[0] + 1);
-        });
+    int number = OwnerNumbers.assign(registry, clock.instant(), random);
     Owner owner =
         new Owner(
-            number[0], name, quota, false, false, clock.instant().truncatedTo(ChronoUnit.MILLIS));
+            number, name, quota, false, false, clock.instant().truncatedTo(ChronoUnit.MILLIS));
     RecordKind.OWNER_NUMBERS.put(registry, Integer.toString(owner.number()), numbered(name));
     byte[] record = encode(owner);
     byte[] kept = RecordKind.OWNERS.update(registry, name, json -> json == null ? record : json);
@@ -331,10 +330,5 @@ public final class Owners {
   /// The record of a number.
   static byte[] numbered(String name) {
     return RecordJson.write(JSON.createObjectNode().put("name", name));
-  }
-
-  /// The record of the number that the next owner gets.
-  static byte[] next(int number) {
-    return RecordJson.write(JSON.createObjectNode().put("number", number));
   }
 }

@@ -63,6 +63,11 @@ public final class QuotaFailures {
         && RecordKind.QUOTA_FAILURES.remove(registry, id.toString());
   }
 
+  void removeAll(Owner owner) {
+    RecordKind.QUOTA_FAILURES.forEach(
+        registry, (id, _) -> RequestId.parse(id).ifPresent(request -> remove(owner, request)));
+  }
+
   void forgetExpired() {
     long oldest = clock.millis() - KEPT.toMillis();
     RecordKind.QUOTA_FAILURES.forEach(

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Lists and counts the requests of one owner or of all owners. Stores index requests by owner, so
@@ -129,9 +128,9 @@ public final class RequestSearch {
 
   private List<Integer> everybody() {
     // A list of owners asks hundreds of partitions on CQL. One who is gone has no requests.
-    int last = owners.lastNumber();
-    if (last <= OWNERS_MAX) {
-      return IntStream.rangeClosed(1, last).boxed().toList();
+    List<Integer> numbers = owners.numbers().limit(OWNERS_MAX + 1).boxed().toList();
+    if (numbers.size() <= OWNERS_MAX) {
+      return numbers;
     }
     return owners.list("", OWNERS_MAX + 1).stream().map(Owner::number).toList();
   }

@@ -1,20 +1,25 @@
 package dev.pinfold.pins.service;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Marks a store as restored from a backup, and suspends unpins until the operator resumes them. A
 /// restored store may lack later requests and may contain unpins that were later reversed, so an
 /// unpin could remove the last copy of wanted content.
+///
+/// The mark also has the store's [Role], because the original may still be running.
 ///
 /// Thread-safe.
 public final class RestoreMark {
@@ -28,17 +33,83 @@ public final class RestoreMark {
   /// @param moment that was restored
   public record Restore(String id, Instant moment, boolean holdsUnpins) {}
 
+  /// The relation of a restored store to the original. The names are stored.
+  public enum Role {
+    /// The store is in production. So is one that was never restored, or whose mark has no role.
+    REPLACEMENT,
+    /// The store sends no webhooks and runs no feeds until it is declared the replacement.
+    COPY,
+    /// A copy that cannot be declared the replacement, and writes no backup.
+    TEST_COPY;
+
+    /// Returns the name in records and in the admin API.
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   private final Registry registry;
   private volatile @Nullable Restore last;
+  private volatile Role role = Role.REPLACEMENT;
 
   public RestoreMark(Registry registry) {
     this.registry = registry;
-    this.last = read(registry);
+    reload();
+  }
+
+  /// Marks a store that does not serve yet as a [Role#COPY].
+  public static void set(Registry registry, Instant moment) {
+    set(registry, moment, Role.COPY);
   }
 
   /// Marks a store that does not serve yet.
-  public static void set(Registry registry, Instant moment) {
-    write(registry, new Restore(UUID.randomUUID().toString(), moment, true));
+  public static void set(Registry registry, Instant moment, Role role) {
+    RecordKind.SERVER.put(
+        registry,
+        ID,
+        RecordJson.write(
+            JSON.createObjectNode()
+                .put("id", UUID.randomUUID().toString())
+                .put("moment", moment.toString())
+                .put("held", true)
+                .put("role", role.word())));
+  }
+
+  /// Returns the id of the last restore, or null if there was none or an earlier release made it.
+  /// Servers of that
+  /// release may still share the store.
+  static @Nullable String idIfCurrent(Registry registry) {
+    byte[] stored = RecordKind.SERVER.get(registry, ID);
+    JsonNode mark = stored == null ? JSON.missingNode() : RecordJson.read(stored);
+    return mark.has("role") ? mark.path("id").asText() : null;
+  }
+
+  public Role role() {
+    return role;
+  }
+
+  /// Returns whether webhooks and feeds are suspended.
+  public boolean isCopy() {
+    return role != Role.REPLACEMENT;
+  }
+
+  /// Declares that the store replaces the original.
+  ///
+  /// @return false if it was not a copy
+  /// @throws ProblemException `test_copy_permanent`
+  public synchronized boolean declareReplacement() {
+    if (role == Role.TEST_COPY) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              ErrorCodes.TEST_COPY_PERMANENT,
+              "a test copy cannot replace the original; restore again without --test-copy"));
+    }
+    boolean wasCopy = isCopy();
+    if (wasCopy) {
+      change(mark -> mark.put("role", Role.REPLACEMENT.word()));
+    }
+    return wasCopy;
   }
 
   /// The last restore; null if there was none.
@@ -59,42 +130,38 @@ public final class RestoreMark {
     if (now == null || !now.holdsUnpins) {
       return false;
     }
-    Restore released = new Restore(now.id, now.moment, false);
-    write(registry, released);
-    last = released;
+    change(mark -> mark.put("held", false));
     return true;
   }
 
-  /// Looks whether another node on the same store has released them: a step of [Housekeeping].
-  public synchronized boolean step() {
-    if (holdsUnpins()) {
-      last = read(registry);
+  /// Reads the changes of other servers on the same store: a step of [Housekeeping].
+  public boolean step() {
+    if (holdsUnpins() || role == Role.COPY) {
+      reload();
     }
     return false;
   }
 
-  private static void write(Registry registry, Restore restore) {
-    JsonNode json =
-        JSON.createObjectNode()
-            .put("id", restore.id)
-            .put("moment", restore.moment.toString())
-            .put("held", restore.holdsUnpins);
-    RecordKind.SERVER.put(registry, ID, json.toString().getBytes(UTF_8));
+  private void change(UnaryOperator<ObjectNode> edit) {
+    RecordKind.SERVER.update(
+        registry,
+        ID,
+        json -> json == null ? null : RecordJson.write(edit.apply(RecordJson.read(json))));
+    reload();
   }
 
-  private static @Nullable Restore read(Registry registry) {
+  /// Reads the mark from the store.
+  public synchronized void reload() {
     byte[] stored = RecordKind.SERVER.get(registry, ID);
-    if (stored == null) {
-      return null;
-    }
-    try {
-      JsonNode json = JSON.readTree(stored);
-      return new Restore(
-          json.path("id").asText(),
-          Instant.parse(json.path("moment").asText()),
-          json.path("held").asBoolean());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    if (stored != null) {
+      JsonNode json = RecordJson.read(stored);
+      last =
+          new Restore(
+              json.path("id").asText(),
+              Instant.parse(json.path("moment").asText()),
+              json.path("held").asBoolean());
+      role =
+          Role.valueOf(json.path("role").asText(Role.REPLACEMENT.word()).toUpperCase(Locale.ROOT));
     }
   }
 }

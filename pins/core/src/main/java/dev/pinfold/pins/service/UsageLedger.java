@@ -226,7 +226,7 @@ public final class UsageLedger {
     if (last == null) {
       return;
     }
-    for (int owner = owners.lastNumber(); owner > 0; owner--) {
+    for (int owner : owners.numbers().toArray()) {
       if (cancelled.getAsBoolean()) {
         return;
       }
@@ -259,7 +259,7 @@ public final class UsageLedger {
     if (!due || !counters.isComplete()) {
       return;
     }
-    for (int owner = owners.lastNumber(); owner > 0; owner--) {
+    for (int owner : owners.numbers().toArray()) {
       if (cancelled.getAsBoolean()) {
         return;
       }

@@ -22,8 +22,10 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,10 +69,15 @@ public final class StateExport {
       page = PinBatches.page(pins, page.getLast().cid(), PINS);
     }
     changed.catchUp(this::again);
+    // The outcomes of a removed owner contain pin names, and nobody can retry them.
+    Set<String> removed = new HashSet<>();
+    RecordKind.FORMER_OWNERS.forEach(from.registry(), (number, _) -> removed.add(number));
     String token = null;
     do {
       OperationPage operations = pins.operations(Instant.EPOCH, PINS, token);
-      operations.operations().forEach(operation -> line(StateLine.of(operation)));
+      operations.operations().stream()
+          .filter(past -> !removed.contains(Integer.toString(past.operation().owner())))
+          .forEach(operation -> line(StateLine.of(operation)));
       token = operations.next();
     } while (token != null);
     Stream.of(RecordKind.values())

@@ -79,7 +79,14 @@ public final class StateImport {
   /// @param check throws to leave the store incomplete
   public static Restored run(InputStream in, Backend into, LongConsumer progress, Runnable check)
       throws IOException {
-    return new StateImport(into).put(in, progress, check);
+    return run(in, into, progress, check, RestoreMark.Role.COPY);
+  }
+
+  /// Imports and checks all lines, and gives the restored store a role.
+  public static Restored run(
+      InputStream in, Backend into, LongConsumer progress, Runnable check, RestoreMark.Role role)
+      throws IOException {
+    return new StateImport(into).put(in, progress, check, role);
   }
 
   /// Marks an empty store as incomplete before the export is opened, so that no server starts on it
@@ -107,7 +114,8 @@ public final class StateImport {
     }
   }
 
-  private Restored put(InputStream in, LongConsumer progress, Runnable check) throws IOException {
+  private Restored put(InputStream in, LongConsumer progress, Runnable check, RestoreMark.Role role)
+      throws IOException {
     try (MappingIterator<StateLine> read =
         StateJson.MAPPER.readerFor(StateLine.class).readValues(in)) {
       StateLine first = read.hasNextValue() ? read.nextValue() : null;
@@ -150,7 +158,7 @@ public final class StateImport {
                 .with("lines", lines));
       }
       check.run();
-      RestoreMark.set(into.registry(), begin.at());
+      RestoreMark.set(into.registry(), begin.at(), role);
       RecordKind.SERVER.remove(into.registry(), MARK);
       return new Restored(begin.at(), found);
     } catch (JsonProcessingException e) {

@@ -1,6 +1,7 @@
 package dev.pinfold.pins.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.service.OwnerNumbers.Finding;
@@ -70,5 +71,22 @@ class OwnerNumbersTest {
     stage.registry.remove("owner-numbers", Integer.toString(number));
     assertEquals(List.of("owner_number_unnamed mended"), check(true));
     assertEquals(List.of(), check(false));
+  }
+
+  @Test
+  void restoresOfOneBackupAssignDifferentNumbers() {
+    byte[] backedUp = stage.registry.get("owner-numbers", "next");
+    List<Integer> before = stage.owners.numbers().boxed().toList();
+    int lost = stage.owners.create("lost", Quota.UNLIMITED).number();
+    for (String name : List.of("first", "second")) {
+      stage.registry.put("owner-numbers", "next", backedUp);
+      RestoreMark.set(stage.registry, stage.clock.instant());
+      int number = stage.owners.create(name, Quota.UNLIMITED).number();
+      stage.owners.create("after-" + name, Quota.UNLIMITED);
+      assertNotEquals(lost, number);
+      assertEquals(
+          List.of(number, number + 1), stage.owners.numbers().skip(before.size()).boxed().toList());
+      lost = number;
+    }
   }
 }

@@ -85,7 +85,8 @@ public final class Rollback {
     return facts(sequence);
   }
 
-  private Path directory() {
+  /// Returns the directory of the database. Its dataset must be mounted.
+  public Path directory() {
     Path mountpoint = mountpoint(zfs, volume.dataset());
     return volume.database(mountpoint);
   }

@@ -99,6 +99,7 @@ class AgentSetupTest {
                 .expect(4)
                 .errors();
         assertTrue(refusal.contains("peer_enrolled"), refusal);
+        assertTrue(refusal.contains("pinfold token create --peer"), refusal);
 
         agent.kill();
         Files.delete(Path.of(join));

@@ -147,6 +147,19 @@ class FollowTest {
     awaitListing(3, 2);
     assertTrue(follow("--once", "--stall", "1").expect(1).output().contains("failed 1"));
 
+    // The volunteer cannot fetch a new root while the operator's daemon is down.
+    String next = pin("g", 100, "tag", "public");
+    awaitListing(4, 3);
+    pinset.unpin(root);
+    awaitListing(3, 2);
+    operator.daemon().kill();
+    follow("--once", "--stall", "1").expect(1);
+    assertTrue(held().contains(root), "the old root stays until the new one is fetched");
+    volunteer.add("g".repeat(100).getBytes(UTF_8));
+    follow("--once", "--stall", "1").expect(1);
+    assertTrue(held().contains(next));
+    assertFalse(held().contains(root));
+
     Set<String> mirrored = held();
     publish("rm", "archive");
     Await.until(

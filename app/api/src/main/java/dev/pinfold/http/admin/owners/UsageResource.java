@@ -1,9 +1,12 @@
 package dev.pinfold.http.admin.owners;
 
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.admin.support.Scope;
+import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.LedgerRecords;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.RequestSearch;
@@ -18,8 +21,10 @@ import java.math.RoundingMode;
 import java.time.LocalDate;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /// Serves the usage ledger.
 public final class UsageResource {
@@ -63,10 +68,12 @@ public final class UsageResource {
     int only =
         Scope.of(exchange, owners)
             .number(Objects.requireNonNullElse(parameters.text("owner"), "*"));
-    boolean all = only == RequestSearch.EVERYBODY;
-    int first = all ? after + 1 : Math.max(after + 1, only);
-    int last = all ? owners.lastNumber() : only;
-    int end = (int) Math.min(last, first + Math.min(limit, PAGE_DAYS_MAX / length) - 1);
+    int size = (int) Math.min(limit, PAGE_DAYS_MAX / length);
+    int[] numbers =
+        (only == RequestSearch.EVERYBODY ? owners.numbers() : IntStream.of(only))
+            .filter(number -> number > after)
+            .limit(size + 1L)
+            .toArray();
 
     LedgerRecords.Progress progress = ledger.progress();
     boolean complete = services.store().usage().isComplete();
@@ -83,7 +90,7 @@ public final class UsageResource {
                       : null)
               .bool("complete", complete)
               .beginArray("owners");
-          for (int owner = first; owner <= end; owner++) {
+          for (int owner : Arrays.copyOf(numbers, Math.min(size, numbers.length))) {
             List<UsageDay> days = ledger.days(owner, from, to, progress);
             if (!days.isEmpty()) {
               totals(owner, days, to, length, json.beginObject());
@@ -93,8 +100,25 @@ public final class UsageResource {
               json.endObject();
             }
           }
-          json.endArray().name("next").value(end < last ? end : null).endObject();
+          json.endArray()
+              .name("next")
+              .value(numbers.length > size ? numbers[size - 1] : null)
+              .endObject();
         });
+  }
+
+  public void reopen(Exchange exchange) {
+    Parameters.of(exchange);
+    boolean reopened = ledger.reopen();
+    if (reopened) {
+      new Audit(services.audit())
+          .note(
+              exchange,
+              AuditEvent.Kind.SETTINGS_CHANGED,
+              null,
+              "reopened the usage ledger from today");
+    }
+    exchange.json(Json.document(json -> json.beginObject().bool("reopened", reopened).endObject()));
   }
 
   private static LocalDate day(Parameters parameters, String name, LocalDate otherwise) {

@@ -39,7 +39,13 @@ public record BackupResource(
       new Routes<BackupResource>()
           .add("GET /v1/backup", READ, RETRY, api -> api::status)
           .add("POST /v1/backup/verify", ADMINISTER, ONCE, NONE, api -> api::verify)
-          .add("POST /v1/backup/release-unpins", ADMINISTER, ONCE, NONE, api -> api::releaseUnpins);
+          .add("POST /v1/backup/release-unpins", ADMINISTER, ONCE, NONE, api -> api::releaseUnpins)
+          .add(
+              "POST /v1/backup/declare-replacement",
+              ADMINISTER,
+              ONCE,
+              NONE,
+              api -> api::declareReplacement);
 
   void status(Exchange exchange) {
     Parameters.of(exchange);
@@ -58,6 +64,7 @@ public record BackupResource(
               if (restore != null) {
                 json.beginObject("restored")
                     .text("moment", Rfc3339.format(restore.moment()))
+                    .text("role", mark.role().word())
                     .bool("unpins_held", restore.holdsUnpins())
                     .number("unpins_waiting", unpins())
                     .endObject();
@@ -107,6 +114,19 @@ public record BackupResource(
         202,
         "application/json",
         Json.document(json -> json.beginObject().number("verification", number).endObject()));
+  }
+
+  void declareReplacement(Exchange exchange) {
+    Parameters.of(exchange);
+    boolean wasCopy = mark.declareReplacement();
+    if (wasCopy) {
+      audit.note(
+          exchange,
+          AuditEvent.Kind.SETTINGS_CHANGED,
+          null,
+          "declared the restored copy the replacement");
+    }
+    exchange.json(Json.document(json -> json.beginObject().bool("was_copy", wasCopy).endObject()));
   }
 
   void releaseUnpins(Exchange exchange) {

@@ -9,11 +9,13 @@ import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.http.published.Publication;
 import dev.pinfold.http.published.Publications;
 import dev.pinfold.pins.service.AuditEvent;
+import dev.pinfold.pins.service.Departures;
 import dev.pinfold.pins.service.Owners;
 import java.util.List;
 
 /// Serves the routes that publish pinsets for followers.
-public record PublicationsResource(Publications publications, Owners owners, Audit audit) {
+public record PublicationsResource(
+    Publications publications, Owners owners, Departures departures, Audit audit) {
   private static final int TEXT_CHARS_MAX = 255;
 
   public void list(Exchange exchange) {
@@ -67,6 +69,7 @@ public record PublicationsResource(Publications publications, Owners owners, Aud
         .text("name", publication.name())
         .text("owner", owner == null ? null : owners.nameOf(owner))
         .text("tag", publication.tag())
+        .bool("active", publication.isActive(departures))
         .text("path", "/pinsets/" + publication.name())
         .endObject();
   }

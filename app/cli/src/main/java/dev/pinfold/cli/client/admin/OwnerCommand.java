@@ -44,7 +44,8 @@ public final class OwnerCommand {
             .with("show", Show::new)
             .with("set", Set::new)
             .with("rm", OwnerRemovalCommands.Rm::new)
-            .with("hand-over", OwnerRemovalCommands.HandOver::new);
+            .with("hand-over", OwnerRemovalCommands.HandOver::new)
+            .with("reopen-usage", ReopenUsageCommand::new);
     return CommandGroup.commandLine(
         NAME,
         commands,

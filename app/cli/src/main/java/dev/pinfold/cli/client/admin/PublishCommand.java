@@ -118,7 +118,9 @@ public final class PublishCommand {
                 one.path("name").asText(),
                 one.path("owner").asText("(all)"),
                 one.path("tag").asText("(any)"),
-                one.path("path").asText());
+                one.path("active").asBoolean(true)
+                    ? one.path("path").asText()
+                    : "(not served: the owner was removed)");
           }
         }
       }

@@ -1,0 +1,41 @@
+package dev.pinfold.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// `pinfold backup declare-replacement`.
+@Command(
+    name = "declare-replacement",
+    description = "Resumes webhooks and feeds, which are paused on a restored copy.",
+    footer = {
+      "",
+      "Example:",
+      "  pinfold backup declare-replacement",
+      "Stop the original server first."
+    })
+final class DeclareReplacementCommand implements Callable<Integer> {
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin ServerOptions server = new ServerOptions();
+
+  @Override
+  public Integer call() {
+    JsonNode response =
+        Objects.requireNonNull(server.admin().ask("POST", "/v1/backup/declare-replacement", null));
+    boolean changed = response.path("was_copy").asBoolean();
+    common
+        .output()
+        .thing(
+            response,
+            Boolean.toString(changed),
+            changed
+                ? "this server now replaces the original; webhooks and feeds resume"
+                : "this server is not a restored copy; nothing was changed");
+    return ExitCode.DONE.number();
+  }
+}
