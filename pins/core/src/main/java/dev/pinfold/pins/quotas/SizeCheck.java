@@ -1,5 +1,6 @@
 package dev.pinfold.pins.quotas;
 
+import dev.pinfold.model.Charges;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
@@ -10,7 +11,6 @@ import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.rules.DirectRules;
 import dev.pinfold.pins.rules.SizeRules;
-import dev.pinfold.pins.usage.Charges;
 import dev.pinfold.pins.usage.Usage;
 import java.util.HashMap;
 import java.util.HashSet;

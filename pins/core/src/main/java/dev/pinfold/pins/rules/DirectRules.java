@@ -1,7 +1,7 @@
 package dev.pinfold.pins.rules;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.model.Charges;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinMode;
@@ -13,7 +13,6 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinEvent;
-import dev.pinfold.pins.usage.Charges;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,8 +131,7 @@ public final class DirectRules {
   }
 
   private static RequestId id(Pin pin, long bytes) {
-    long tie =
-        UUID.nameUUIDFromBytes(pin.cid().toString().getBytes(UTF_8)).getLeastSignificantBits();
+    long tie = UUID.nameUUIDFromBytes(pin.cid().bytes()).getLeastSignificantBits();
     return RequestId.ofBlockSize(Math.min(bytes, RequestId.BLOCK_BYTES_MAX), tie);
   }
 

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.rules;
 
+import dev.pinfold.model.Charges;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
@@ -11,7 +12,6 @@ import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command.Acknowledge;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.PinEvent;
-import dev.pinfold.pins.usage.Charges;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

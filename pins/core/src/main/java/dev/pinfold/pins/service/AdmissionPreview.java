@@ -1,11 +1,11 @@
 package dev.pinfold.pins.service;
 
 import dev.pinfold.base.Problem;
+import dev.pinfold.model.Charges;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.quotas.Quotas;
-import dev.pinfold.pins.usage.Charges;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

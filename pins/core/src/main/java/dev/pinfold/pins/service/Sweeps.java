@@ -56,7 +56,10 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class Sweeps {
 
-  private static final String VERSION = "3";
+  private static final String VERSION = "2";
+
+  /// The mark and the subject of the sweep that only corrects the sizes of direct requests.
+  private static final String DIRECT = "direct";
 
   private static final int PAGE = 500;
   private static final int SWEEPS_MAX = 20_000;
@@ -325,6 +328,9 @@ public final class Sweeps {
       if (RecordKind.RULES.get(registry, VERSION) == null) {
         begin(Reason.RULES, "");
         markRules();
+      } else if (RecordKind.RULES.get(registry, DIRECT) == null) {
+        begin(Reason.RULES, DIRECT);
+        markRules();
       }
       current = true;
     }
@@ -332,7 +338,9 @@ public final class Sweeps {
 
   /// Notes that no pin needs a sweep for the rules of this version, as in a new store.
   public void markRules() {
-    RecordKind.RULES.put(registry, VERSION, "{}".getBytes(StandardCharsets.UTF_8));
+    for (String mark : List.of(VERSION, DIRECT)) {
+      RecordKind.RULES.put(registry, mark, "{}".getBytes(StandardCharsets.UTF_8));
+    }
   }
 
   private Step sweepPage(String id, Progress progress) {
@@ -432,7 +440,10 @@ public final class Sweeps {
         Instant now = Instant.parse(about);
         yield pin.placements().values().stream().anyMatch(each -> each.isAhead(now));
       }
-      case RULES -> !pin.isReleased() && (pin.status() != PinStatus.PINNED || isUneven(pin));
+      case RULES ->
+          !about.equals(DIRECT)
+              && !pin.isReleased()
+              && (pin.status() != PinStatus.PINNED || isUneven(pin));
     };
   }
 

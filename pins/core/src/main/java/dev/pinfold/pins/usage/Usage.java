@@ -1,5 +1,6 @@
 package dev.pinfold.pins.usage;
 
+import dev.pinfold.model.Charges;
 import dev.pinfold.model.Pin;
 import java.util.HashMap;
 import java.util.Map;

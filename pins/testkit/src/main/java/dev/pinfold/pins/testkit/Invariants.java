@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.model.Charges;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinDigests;
@@ -17,7 +18,6 @@ import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.rules.OverQuota;
-import dev.pinfold.pins.usage.Charges;
 import dev.pinfold.pins.usage.Usage;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.testkit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -22,12 +23,14 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.RequestQuery;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Quota;
+import dev.pinfold.pins.service.QuotaFailures;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.UsageDay;
@@ -470,6 +473,20 @@ abstract class UsageContract extends ContractSection {
   }
 
   @Test
+  void quotaFailureOfAnEarlierReleaseIsKeptForAWeek() {
+    RequestId id = RequestId.of(clock.millis(), alice.number(), 1);
+    String json =
+        "{\"cid\":\"%s\",\"name\":\"\",\"reason\":\"why\",\"at\":%d}".formatted(A, clock.millis());
+    RecordKind.QUOTA_FAILURES.put(registry, id.toString(), json.getBytes(UTF_8));
+    QuotaFailures failures = services.quotaFailures();
+    assertEquals("why", Objects.requireNonNull(failures.find(alice, id)).reason());
+    assertNull(failures.find(bob, id));
+    pass(Duration.ofDays(8));
+    ledger.closeDays(() -> false);
+    assertNull(failures.find(alice, id));
+  }
+
+  @Test
   void recoverAfterTheQuotaWasLoweredFailsAgain() {
     limit(alice, 100);
     RequestId id = wanted(alice, A);
@@ -520,6 +537,7 @@ abstract class UsageContract extends ContractSection {
 
   @Test
   void directPinsOfAnEarlierReleaseCountOneBlockAfterTheSweep() {
+    RecordKind.RULES.put(registry, "2", "{}".getBytes(UTF_8));
     Cid shared = Samples.v0(1);
     Cid narrowed = Samples.v0(2);
     wantedDirect(alice, narrowed);

@@ -226,6 +226,61 @@ class ByteQuotaTest {
       asAlice(server, "report", "daily", "--to", parquet.toString()).expect(0);
       assertEquals("PAR1", new String(Files.readAllBytes(parquet), 0, 4, UTF_8));
       assertEquals(stored + 700_000, admin.get("/v1/overview").json().path("bytes").asLong());
+
+      directPinCountsAndKeepsOneBlock(admin, server.pinning(bobs), daemon);
+      unfinishedFetchesShareTheQuota(server.pinning(token), daemon, origin);
     }
+  }
+
+  private void directPinCountsAndKeepsOneBlock(Http admin, Http bob, Kubo daemon) throws Exception {
+    String root = daemon.add(bytes(2 * QUOTA), "--cid-version=1");
+    String leaf = daemon.run("refs", root).lines().findFirst().orElseThrow();
+    long expected = billed(admin) + daemon.pipe(new byte[0], "block", "get", root).length;
+    String whole = settled(bob, root).path("requestid").asText();
+    admin.send("PUT", "/v1/owners/alice/pins/" + root, "{\"mode\":\"direct\"}").expect(201);
+    Await.until("the root block is billed", () -> billed(admin) == expected);
+
+    bob.delete("/pins/" + whole).expect(202);
+    Await.until("the pin is direct", () -> daemon.run("pin", "ls", "--type=direct").contains(root));
+    daemon.run("repo", "gc");
+    assertTrue(daemon.hasBlock(root));
+    assertFalse(daemon.hasBlock(leaf));
+    assertEquals(expected, billed(admin));
+  }
+
+  private static long billed(Http admin) throws Exception {
+    return admin.get("/v1/owners/alice").json().path("bytes").asLong();
+  }
+
+  /// Each DAG lacks its second block, and its first fits into the remaining quota only once.
+  private void unfinishedFetchesShareTheQuota(Http alice, Kubo daemon, Kubo origin)
+      throws Exception {
+    List<String> roots = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      roots.add(origin.add(bytes(400_100), "--cid-version=1", "--chunker=size-400000"));
+      List<String> blocks = origin.run("refs", roots.getLast()).lines().toList();
+      origin.run("block", "rm", blocks.getLast());
+    }
+    for (String root : roots) {
+      alice.post("/pins", "{\"cid\":\"" + root + "\"}").expect(202);
+    }
+    Await.until(
+        "all fetches but one have stopped",
+        () ->
+            alice
+                    .get("/pins?status=queued,pinning")
+                    .json()
+                    .findValuesAsText("status_details")
+                    .stream()
+                    .filter(text -> text.startsWith("other unfinished pins"))
+                    .count()
+                == roots.size() - 1);
+    String late = origin.add(bytes(400_100), "--cid-version=1", "--chunker=size-400000");
+    alice.post("/pins", "{\"cid\":\"" + late + "\"}").expect(202);
+    Await.until(
+        "a further fetch is put off",
+        () ->
+            alice.get("/pins?status=queued&cid=" + late).body().contains("other unfinished pins"));
+    assertFalse(daemon.hasBlock(origin.run("refs", late).lines().findFirst().orElseThrow()));
   }
 }

@@ -1,10 +1,5 @@
-package dev.pinfold.pins.usage;
+package dev.pinfold.model;
 
-import dev.pinfold.model.Cid;
-import dev.pinfold.model.Pin;
-import dev.pinfold.model.PinMode;
-import dev.pinfold.model.RequestId;
-import dev.pinfold.model.RequestRef;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
