@@ -8,8 +8,11 @@ import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.RequestId;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.pins.Command;
 import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Wish;
 import dev.pinfold.systems.Poll;
 import java.net.http.HttpClient;
@@ -17,6 +20,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -208,5 +212,36 @@ class PublishedPinsetsTest {
         Poll.every(50, Duration.ofMinutes(1))
             .until("the index changes", () -> get("set", before).statusCode(), code -> code != 304);
     assertEquals(404, status);
+  }
+
+  private void report(int number, Command.Observation observation, long size) {
+    long epoch = server.services().store().pin(cid(number)).placements().get("p").epoch();
+    server
+        .services()
+        .work()
+        .acknowledge(
+            List.of(new Command.Acknowledge(cid(number), "p", epoch, observation, "", size)));
+  }
+
+  @Test
+  void aReplacementThatFailsItsQuotaIsOmittedAndTheOldRootStaysListed() throws Exception {
+    Instant now = Instant.now();
+    server
+        .services()
+        .work()
+        .heartbeat(
+            new Peer("p", "p", "p", List.of(), "", 1 << 30, 0, Map.of(), "1", now, now), "session");
+    server.services().byteQuotas().set(alice, 100);
+    PinSpec spec = new PinSpec.Builder().tags(List.of("public")).replication(1, 1).build();
+    RequestId old = server.service().want(alice, Wish.of(cid(1), spec, false)).request().id();
+    report(1, Command.Observation.PINNED, 50);
+    server.service().want(bob, Wish.of(cid(2), spec, false));
+    server.service().replace(alice, old, cid(2), spec, null);
+    report(2, Command.Observation.PINNED, 5_000);
+
+    admin("PUT", "set", "{'owner':'alice','tag':'public'}");
+    assertEquals(
+        Set.of(line(1, ",'size_bytes':50,'tags':['public']")),
+        lines("set", awaitIndex("set", "none")));
   }
 }

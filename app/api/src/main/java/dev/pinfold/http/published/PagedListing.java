@@ -8,6 +8,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PinType;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinBatches;
@@ -108,10 +109,22 @@ final class PagedListing implements AutoCloseable {
 
   /// Returns the options of the published requests on a pin. Nothing else may reach the listing.
   private static List<PinSpec> published(Pin pin, Publication publication, PinStore store) {
+    // A failed pin with a size was once stored, and followers may have its last replicas.
+    if (pin.status() == PinStatus.FAILED && pin.size() == 0) {
+      return List.of();
+    }
     List<PinSpec> specs = new ArrayList<>();
     for (RequestRef ref : pin.requests()) {
-      if (!ref.id().isRetention() && ref.isActive() && publication.includesOwner(ref.owner())) {
+      // A retained root stays listed for as long as the peers keep it.
+      if (ref.isActive() && publication.includesOwner(ref.id().payer())) {
         PinSpec spec = ref.id().equals(pin.lead()) ? pin.spec() : spec(store.request(ref.id()));
+        // A hand-over or a replacement may have just given the request another id.
+        Pin current = spec == null ? store.pin(pin.cid()) : null;
+        if (current != null
+            && current.version() > pin.version()
+            && !current.requests().contains(ref)) {
+          return published(current, publication, store);
+        }
         // A meta-pin stands for shards, which are listed themselves.
         if (spec != null && spec.type() != PinType.META && publication.includesTags(spec.tags())) {
           specs.add(spec);

@@ -24,11 +24,13 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests which restored servers send webhooks, run feeds and write backups. The original has a
 /// webhook, and is stopped.
+@Tag("backups")
 class RestoredCopyTest {
   private static final Poll POLL = Poll.every(50, Duration.ofSeconds(90));
 
