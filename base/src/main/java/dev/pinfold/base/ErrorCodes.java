@@ -52,6 +52,7 @@ public final class ErrorCodes {
   public static final String COLLECTION_EXISTS = "collection_exists";
   public static final String COLLECTION_FAILED = "collection_failed";
   public static final String COLLECTION_NOT_FOUND = "collection_not_found";
+  public static final String COMMAND_NOT_ALLOWED = "command_not_allowed";
   public static final String COMMIT_ABORTED = "commit_aborted";
   public static final String CONFIGURATION_EXISTS = "configuration_exists";
   public static final String CONFIGURATION_UNREADABLE = "configuration_unreadable";
@@ -76,6 +77,7 @@ public final class ErrorCodes {
   /// The connection to the daemon failed. The outcome of the call is unknown.
   public static final String DAEMON_UNREACHABLE = "daemon_unreachable";
 
+  public static final String DAG_INCOMPLETE = "dag_incomplete";
   public static final String DATABASE_CLOSED = "database_closed";
   public static final String DATABASE_NOT_FOUND = "database_not_found";
   public static final String DATABASE_NOT_OPEN = "database_not_open";
@@ -133,6 +135,7 @@ public final class ErrorCodes {
   public static final String INVALID_AUTHORIZATION = "invalid_authorization";
   public static final String INVALID_BATCH = "invalid_batch";
   public static final String INVALID_BODY = "invalid_body";
+  public static final String INVALID_CAR = "invalid_car";
   public static final String INVALID_CHANGE = "invalid_change";
   public static final String INVALID_CHANGE_POSITION = "invalid_change_position";
   public static final String INVALID_CID = "invalid_cid";
@@ -399,6 +402,7 @@ public final class ErrorCodes {
   public static final String SHARDS_NOT_CONFIGURED = "shards_not_configured";
   public static final String SHARDS_NOT_EMPTY = "shards_not_empty";
   public static final String SOURCE_NOT_FENCED = "source_not_fenced";
+  public static final String SPOOL_FULL = "spool_full";
   public static final String SSTABLE_WRITER_FAILED = "sstable_writer_failed";
   public static final String SSTABLES_EXIST = "sstables_exist";
   public static final String STALE_ACKNOWLEDGEMENT = "stale_acknowledgement";
@@ -487,7 +491,9 @@ public final class ErrorCodes {
   public static final String UNUSABLE_ARCHIVE = "unusable_archive";
   public static final String UNUSABLE_TLS_FILES = "unusable_tls_files";
   public static final String UPGRADE_INCOMPLETE = "upgrade_incomplete";
+  public static final String UPLOAD_COLLECTED = "upload_collected";
   public static final String UPLOAD_INCOMPLETE = "upload_incomplete";
+  public static final String UPLOAD_TOO_LARGE = "upload_too_large";
   public static final String URI_TOO_LONG = "uri_too_long";
   public static final String USAGE = "usage";
   public static final String VERIFICATION_FAILED = "verification_failed";

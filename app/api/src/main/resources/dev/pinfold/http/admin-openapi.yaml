@@ -2822,8 +2822,8 @@ paths:
       tags: [pins]
       summary: Upload files or CAR files, and pin them
       description: |-
-        An upload whose length exceeds the owner's remaining byte quota is rejected with `quota_exceeded` before
-        the daemon receives anything. An upload of unknown length is aborted when it exceeds the quota. Without
+        An upload succeeds or fails as a whole, and its size counts for the byte quota before the response. An existing
+        request keeps its settings. A CAR file that lacks a block is rejected with `dag_incomplete`. Without
         `ipfs.add-api`, the status is 501.
       parameters:
         - name: owner
@@ -2846,9 +2846,13 @@ paths:
           in: query
           description: The CID version of files.
           schema: {type: integer, minimum: 0, maximum: 1, default: 1}
+        - name: file-names
+          in: query
+          description: With `encoded`, file names are URL-encoded, as for Kubo's `add`.
+          schema: {enum: [literal, encoded], default: literal}
         - name: length
           in: query
-          description: The expected length of a chunked body, so that the quota can be checked in advance.
+          description: The expected length of a chunked body, so that disk space and quota can be checked in advance.
           schema: {type: integer, minimum: 0}
       requestBody:
         required: true
@@ -2856,7 +2860,7 @@ paths:
           multipart/form-data:
             schema:
               type: object
-              description: One part per file or directory, as for Kubo's `add`.
+              description: One part per file. Slashes in a file name create directories. Text fields are ignored.
       responses:
         "201":
           description: The pins were requested.

@@ -56,6 +56,7 @@ public final class Exchange {
   private @Nullable CacheHeaders cacheHeaders;
   private @Nullable BodyStream body;
   private @Nullable TimeLimit timeLimit;
+  private volatile boolean readWhole;
 
   Exchange(Transport transport, String requestId, Query query, RequestPermit permit) {
     this.transport = transport;
@@ -228,6 +229,7 @@ public final class Exchange {
     }
     boolean hadPlace = permit.leave();
     byte[] whole = readAll(bytesMax);
+    readWhole = true;
     if (hadPlace) {
       permit.enter();
     }
@@ -283,7 +285,7 @@ public final class Exchange {
   /// reader detects that instead.
   public boolean clientGone() {
     BodyStream stream = body;
-    return (stream == null ? !hasBody() : stream.ended()) && transport.clientGone();
+    return (stream == null ? readWhole || !hasBody() : stream.ended()) && transport.clientGone();
   }
 
   /// Returns the body as a stream of any number of lines.

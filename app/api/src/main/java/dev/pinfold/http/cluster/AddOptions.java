@@ -2,6 +2,7 @@ package dev.pinfold.http.cluster;
 
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Query;
+import dev.pinfold.http.cluster.UploadCommand.Format;
 import dev.pinfold.http.error.Failure;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -11,21 +12,9 @@ import java.util.Set;
 /// The options of `POST /add`. They have IPFS Cluster's names and defaults, so a file gets the same
 /// CID as there, regardless of the daemon's own defaults.
 ///
-/// @param car whether the body contains CAR files
-/// @param wrapped whether the files are wrapped in a directory
-/// @param pinned whether the roots are pinned
 /// @param local whether allocation prefers the peer whose daemon receives the upload
 /// @param streamed whether each item of the response is sent as soon as it is known
-/// @param reencoded whether the daemon may print a version 0 CID as version 1
-/// @param daemon the encoded options for the daemon, without `pin` and `pin-name`
-record AddOptions(
-    boolean car,
-    boolean wrapped,
-    boolean pinned,
-    boolean local,
-    boolean streamed,
-    boolean reencoded,
-    String daemon) {
+record AddOptions(UploadCommand command, boolean local, boolean streamed) {
 
   private static final String SHA2_256 = "sha2-256";
   private static final List<String> FORWARDED_FLAGS =
@@ -42,19 +31,22 @@ record AddOptions(
     oneOf("format", query, Set.of("", "unixfs", "car"));
     boolean wrapped = flag("wrap-with-directory", query, false);
     return new AddOptions(
-        query.first("format", "").equals("car"),
-        wrapped,
-        !flag("no-pin", query, false),
+        command(query, query.first("format", "").equals("car"), wrapped),
         flag("local", query, false),
-        flag("stream-channels", query, true),
-        false,
-        daemon(query, wrapped));
+        flag("stream-channels", query, true));
   }
 
-  /// Returns the default options for pinned content of this kind.
-  static AddOptions of(boolean car, boolean wrapped, int cidVersion) {
-    String daemon = daemon(Query.parse("cid-version=" + cidVersion), wrapped);
-    return new AddOptions(car, wrapped, true, false, false, false, daemon);
+  /// Returns the command with default options for pinned content of this kind.
+  static UploadCommand defaults(boolean car, boolean wrapped, int cidVersion) {
+    return command(Query.parse("cid-version=" + cidVersion), car, wrapped);
+  }
+
+  private static UploadCommand command(Query query, boolean car, boolean wrapped) {
+    boolean pinned = !flag("no-pin", query, false);
+    String options = daemon(query, wrapped);
+    return car
+        ? new UploadCommand(Format.CARS, "", pinned, false, false)
+        : new UploadCommand(Format.FILES, options, pinned, wrapped, false);
   }
 
   private static String daemon(Query query, boolean wrapped) {

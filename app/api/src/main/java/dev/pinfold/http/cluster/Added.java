@@ -30,6 +30,12 @@ record Added(
         new String(line, StandardCharsets.UTF_8));
   }
 
+  /// Returns the root of a CAR file, with the line that `dag import` prints for a pinned root.
+  static Added ofCarRoot(String file, Cid cid) {
+    return new Added(
+        file, cid, null, null, "{\"Root\":{\"Cid\":{\"/\":\"" + cid + "\"},\"PinErrorMsg\":\"\"}}");
+  }
+
   /// Kubo prints some numbers as strings.
   private static @Nullable Long number(@Nullable JsonValue value) {
     if (value == null) {

@@ -241,7 +241,7 @@ public final class ClusterApi {
               "cannot resolve " + path + ": no IPFS daemon is configured (set ipfs.add-api)")
           .raise();
     }
-    return known.resolve(path);
+    return known.resolve(exchange, path);
   }
 
   // ---- the pinset

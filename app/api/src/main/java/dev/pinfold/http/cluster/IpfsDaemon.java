@@ -3,10 +3,12 @@ package dev.pinfold.http.cluster;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.KuboContent;
 import dev.pinfold.content.kubo.KuboTimeouts;
+import dev.pinfold.http.Exchange;
 import dev.pinfold.model.Cid;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The server's own IPFS daemon (`ipfs.add-api`), which receives uploads and resolves paths.
@@ -23,18 +25,25 @@ public final class IpfsDaemon implements AutoCloseable {
   }
 
   /// Resolves a path such as `/ipns/example.org/a` to a CID.
-  public Cid resolve(String path) {
-    return Cid.parse(kubo.content().resolve(path));
+  ///
+  /// @param exchange the request whose disconnect cancels the call
+  public Cid resolve(Exchange exchange, String path) {
+    return Cid.parse(content(() -> !exchange.clientGone()).resolve(path));
   }
 
   KuboContent content() {
     return kubo.content();
   }
 
+  /// Returns commands that are cancelled once `wanted` is false.
+  KuboContent content(BooleanSupplier wanted) {
+    return kubo.content(wanted);
+  }
+
   /// Pins local content recursively, unless it is already pinned.
-  void pin(Cid cid) {
+  void pin(Cid cid, BooleanSupplier wanted) {
     if (!kubo.holds(cid.toString(), true)) {
-      kubo.content().pinLocal(cid.toString());
+      content(wanted).pinLocal(cid.toString());
     }
   }
 

@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
+import dev.pinfold.http.form.Spool;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -22,7 +23,6 @@ import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
-import dev.pinfold.pins.service.Wish;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +37,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +45,7 @@ import org.slf4j.LoggerFactory;
 
 /// Manages the temporary pins that protect uploaded content on the server's own daemon.
 ///
-/// The daemon pins each root as it receives it. That pin stays until the allocated peers hold the
+/// Each root is pinned before it is requested. That pin stays until the allocated peers hold the
 /// content, or until no pin request exists for it. A background thread then removes it, unless the
 /// daemon is itself an allocated peer. Two kinds of records let this continue after a restart:
 ///
@@ -75,6 +76,7 @@ public final class Uploads implements AutoCloseable {
   private final Registry registry;
   private final IpfsDaemon daemon;
   private final UploadQuotas quotas;
+  private final Spool spool;
   private final Clock clock;
 
   /// The number of running uploads that contain each root.
@@ -89,7 +91,7 @@ public final class Uploads implements AutoCloseable {
   /// Names that were already inactive in the previous round. Used by the background thread only.
   private Set<String> inactiveNames = Set.of();
 
-  /// Uploads take the read lock to pin. Removing a temporary pin takes the write lock.
+  /// Uploads take the read lock to register roots. Removing a temporary pin takes the write lock.
   private final ReadWriteLock pinning = new ReentrantReadWriteLock();
 
   private final CountDownLatch closing = new CountDownLatch(1);
@@ -103,13 +105,15 @@ public final class Uploads implements AutoCloseable {
       Peers peers,
       Registry registry,
       IpfsDaemon daemon,
+      Spool spool,
       Clock clock) {
     this.service = service;
     this.store = store;
     this.peers = peers;
     this.registry = registry;
     this.daemon = daemon;
-    this.quotas = new UploadQuotas(service, byteQuotas);
+    this.quotas = new UploadQuotas(byteQuotas);
+    this.spool = spool;
     this.clock = clock;
   }
 
@@ -120,6 +124,23 @@ public final class Uploads implements AutoCloseable {
 
   UploadQuotas quotas() {
     return quotas;
+  }
+
+  Spool spool() {
+    return spool;
+  }
+
+  PinService service() {
+    return service;
+  }
+
+  PinStore store() {
+    return store;
+  }
+
+  /// Returns the peers whose daemon receives uploads.
+  List<String> localPeers() {
+    return localPeers(daemon.id());
   }
 
   // ---- running uploads
@@ -143,8 +164,13 @@ public final class Uploads implements AutoCloseable {
       this.daemonId = daemonId;
     }
 
-    /// Records a new name that the daemon must give to the pins of this upload.
-    String newPinName() {
+    /// Returns the name that the daemon must give to the pins of this upload. The first call
+    /// records
+    /// the name.
+    String pinName() {
+      if (pinName != null) {
+        return pinName;
+      }
       String name = PIN_NAME + UUID.randomUUID();
       pinName = name;
       activeNames.add(name);
@@ -164,36 +190,34 @@ public final class Uploads implements AutoCloseable {
       allRootsKnown = true;
     }
 
-    /// Returns the peers whose daemon receives this upload.
-    List<String> localPeers() {
-      return Uploads.this.localPeers(daemonId);
-    }
-
-    /// Makes sure that the roots are pinned on the daemon, then requests their pins.
-    List<Outcome> want(Owner owner, List<Wish> wishes) {
+    /// Pins roots on the daemon, unless they are pinned already.
+    ///
+    /// @param wanted false cancels the call
+    void pin(List<Cid> complete, BooleanSupplier wanted) {
+      // The lock waits for a removal in progress. Later removals skip the roots in flight.
       pinning.readLock().lock();
       try {
-        for (Wish wish : wishes) {
-          received(wish.cid());
-          recordRoot(wish.cid());
-          daemon.pin(wish.cid());
-        }
+        complete.forEach(this::received);
       } finally {
         pinning.readLock().unlock();
       }
+      for (Cid root : complete) {
+        recordRoot(root);
+        daemon.pin(root, wanted);
+      }
+    }
+
+    /// Requests pins for all roots or for none.
+    List<Outcome.Done> want(Owner owner, List<PinService.Measured> measured) {
       outcomeKnown = false;
       try {
-        List<Outcome> outcomes = service.want(owner, wishes);
-        outcomeKnown = outcomes.stream().allMatch(Upload::isDefinite);
+        List<Outcome.Done> outcomes = service.wantAll(owner, measured);
+        outcomeKnown = true;
         return outcomes;
       } catch (ProblemException e) {
         outcomeKnown = isRejection(e.problem());
         throw e;
       }
-    }
-
-    private static boolean isDefinite(Outcome outcome) {
-      return !(outcome instanceof Outcome.Refused(Problem problem)) || isRejection(problem);
     }
 
     private static boolean isRejection(Problem problem) {
@@ -378,7 +402,7 @@ public final class Uploads implements AutoCloseable {
                 pin, PlacementStatus.QUEUED, PlacementStatus.PINNING, PlacementStatus.FAILED));
       } else if (isRecent(record) && !isAllocatedHere(pin)) {
         // The local agent may have finished an earlier unpin of this CID after the upload.
-        daemon.pin(pin.cid());
+        daemon.pin(pin.cid(), () -> true);
       }
     }
 
@@ -396,7 +420,7 @@ public final class Uploads implements AutoCloseable {
           daemon.unpin(root);
           // The agent may have been assigned the CID just now, and found it already pinned.
           if (isAllocatedHere(store.pin(root))) {
-            daemon.pin(root);
+            daemon.pin(root, () -> true);
           }
         }
         RecordKind.SERVER.remove(registry, key);

@@ -120,7 +120,17 @@ final class Forwarder {
   /// Runs a handler only for requests that the daemon would accept, and adds its CORS headers.
   Handler guarded(Handler handler) {
     return exchange -> {
-      if (!isFromBrowser(exchange) || daemonAccepts(exchange)) {
+      if (!isFromBrowser(exchange) || daemonAccepts(exchange, HARMLESS, 200)) {
+        handler.handle(exchange);
+      }
+    };
+  }
+
+  /// Runs a handler only if the daemon would allow the client this command, which must be one that
+  /// needs a file. Without the file, the daemon checks access and then responds with 400.
+  Handler authorized(Handler handler) {
+    return exchange -> {
+      if (daemonAccepts(exchange, exchange.rawPath(), 400)) {
         handler.handle(exchange);
       }
     };
@@ -134,11 +144,11 @@ final class Forwarder {
         || (agent != null && agent.startsWith("Mozilla"));
   }
 
-  private boolean daemonAccepts(Exchange exchange) {
+  private boolean daemonAccepts(Exchange exchange, String path, int expectedStatus) {
     Request harmless =
-        new Request(exchange.method(), HARMLESS).with(headers(exchange, BROWSER_HEADERS));
+        new Request(exchange.method(), path).with(headers(exchange, BROWSER_HEADERS));
     try (Answer answer = daemon.call(harmless, () -> !exchange.clientGone())) {
-      if (answer.status() != 200) {
+      if (answer.status() != expectedStatus) {
         exchange.pass(answer);
         return false;
       }

@@ -23,7 +23,7 @@ import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /// Serves Kubo's RPC API for programs that know nothing of the cluster. Their pins become pins of
 /// the cluster.
@@ -53,7 +53,7 @@ public final class IpfsProxy {
       UploadHandler uploads,
       Collecting collecting,
       ProxiedDaemon daemon,
-      Function<String, Cid> resolver,
+      BiFunction<Exchange, String, Cid> resolver,
       boolean authorizing) {
     this.owners = owners;
     this.forwarder = new Forwarder(daemon, authorizing);
@@ -129,7 +129,7 @@ public final class IpfsProxy {
   /// A preflight request has no credentials and is exempt.
   private void pass(Exchange exchange) {
     boolean asks = exchange.method().equals("OPTIONS");
-    Handler passing = asks ? forwarder::pass : changing(forwarder::pass);
+    Handler passing = asks ? forwarder::pass : changing(content::other);
     passing.handle(exchange);
   }
 }

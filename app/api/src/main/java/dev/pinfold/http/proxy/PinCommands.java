@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ final class PinCommands {
   private final PinStore store;
   private final PinStreams streams;
   private final Function<Exchange, Owner> owners;
-  private final Function<String, Cid> resolver;
+  private final BiFunction<Exchange, String, Cid> resolver;
 
   /// @param owners returns the owner of a request's pins
   /// @param resolver resolves a path to a CID
@@ -53,7 +54,7 @@ final class PinCommands {
       PinService service,
       PinStore store,
       Function<Exchange, Owner> owners,
-      Function<String, Cid> resolver) {
+      BiFunction<Exchange, String, Cid> resolver) {
     this.service = service;
     this.store = store;
     this.streams = new PinStreams(store, STREAMS_MAX);
@@ -74,7 +75,7 @@ final class PinCommands {
             .build();
     Owner owner = owners.apply(exchange);
     paths.forEach(service::checkPath);
-    List<Cid> cids = cids(paths);
+    List<Cid> cids = cids(exchange, paths);
     Supplier<@Nullable Operation> operations = operations(exchange, owner);
     for (List<Cid> some : batches(cids)) {
       service
@@ -94,7 +95,7 @@ final class PinCommands {
 
   void remove(Exchange exchange, List<String> paths) {
     Owner owner = owners.apply(exchange);
-    List<Cid> cids = cids(paths);
+    List<Cid> cids = cids(exchange, paths);
     Supplier<@Nullable Operation> operations = operations(exchange, owner);
     for (List<Cid> some : batches(cids)) {
       List<Withdrawal> withdrawals =
@@ -114,8 +115,8 @@ final class PinCommands {
     }
     Owner owner = owners.apply(exchange);
     service.checkPath(paths.get(1));
-    Cid from = cid(paths.get(0));
-    Cid to = cid(paths.get(1));
+    Cid from = cid(exchange, paths.get(0));
+    Cid to = cid(exchange, paths.get(1));
     if (!from.equals(to)) {
       PinSpec spec = new PinSpec.Builder().pinUpdate(from).build();
       translated(
@@ -147,15 +148,15 @@ final class PinCommands {
 
   // ---- arguments
 
-  private List<Cid> cids(List<String> paths) {
+  private List<Cid> cids(Exchange exchange, List<String> paths) {
     if (paths.isEmpty()) {
       throw Arguments.invalid("argument \"ipfs-path\" is required");
     }
-    return paths.stream().map(this::cid).toList();
+    return paths.stream().map(path -> cid(exchange, path)).toList();
   }
 
   /// A bare CID needs no daemon.
-  private Cid cid(String path) {
+  private Cid cid(Exchange exchange, String path) {
     String bare = path.startsWith("/ipfs/") ? path.substring("/ipfs/".length()) : path;
     String root = bare.endsWith("/") ? bare.substring(0, bare.length() - 1) : bare;
     if (!root.contains("/")) {
@@ -169,7 +170,7 @@ final class PinCommands {
             .raise();
       }
     }
-    return resolver.apply(path.startsWith("/") ? path : "/ipfs/" + path);
+    return resolver.apply(exchange, path.startsWith("/") ? path : "/ipfs/" + path);
   }
 
   /// Removes duplicates, and splits the CIDs into batches that the store accepts.
@@ -241,7 +242,7 @@ final class PinCommands {
     boolean streamed = Arguments.flag(query, false, "stream", "s");
     exchange.hold(PinStreams.HELD_BYTES);
     if (!paths.isEmpty()) {
-      some(exchange, listed, streamed, pinned(paths, listed));
+      some(exchange, listed, streamed, pinned(exchange, paths, listed));
     } else if (streamed) {
       exchange.stream(
           JSON,
@@ -260,10 +261,10 @@ final class PinCommands {
     }
   }
 
-  private List<Pin> pinned(List<String> paths, Listed listed) {
+  private List<Pin> pinned(Exchange exchange, List<String> paths, Listed listed) {
     List<Pin> pins = new ArrayList<>();
     for (String path : paths) {
-      Pin pin = store.pin(cid(path));
+      Pin pin = store.pin(cid(exchange, path));
       if (pin == null || !listed.has(pin)) {
         throw Failure.of(500, ErrorCodes.NOT_PINNED, "path '" + path + "' is not pinned").raise();
       }

@@ -12,6 +12,7 @@ import dev.pinfold.http.TokenHandler;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.error.ErrorShape;
+import dev.pinfold.http.form.Spool;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.model.Cid;
@@ -60,7 +61,8 @@ public final class TestCluster implements AutoCloseable {
   public final DocumentPinStore store;
   public final Peers peers;
   public final PinService service;
-  private final Services services;
+  public final Services services;
+  final Spool spool;
   public final GarbageCollections collections;
   public final Registry registry;
   private final Database database;
@@ -90,6 +92,7 @@ public final class TestCluster implements AutoCloseable {
     service = services.pins();
     collections = new GarbageCollections(registry, clock);
     owners = new Owners(registry, clock, random);
+    spool = new Spool(directory.resolve("uploads"), 8 << 20);
     daemon = ipfs == null ? null : new IpfsDaemon(ipfs, null);
     uploads = ipfs == null ? null : restartedUploads();
     ClusterApi cluster =
@@ -126,6 +129,7 @@ public final class TestCluster implements AutoCloseable {
         peers,
         registry,
         Objects.requireNonNull(daemon),
+        spool,
         clock);
   }
 

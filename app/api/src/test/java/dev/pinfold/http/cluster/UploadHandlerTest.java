@@ -1,15 +1,22 @@
 package dev.pinfold.http.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.Problem;
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinMode;
+import dev.pinfold.model.PinSpec;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.service.ContentFilter;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Quota;
+import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -20,7 +27,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -217,6 +227,140 @@ class UploadHandlerTest extends KuboFixture {
     assertEquals(List.of(), kubo.pins());
   }
 
+  @Test
+  void addCar_withoutAChildThatAPeerProvides_namesTheBlockAndFetchesNothing() throws IOException {
+    String root = kubo.add(random(33), "-w", "--stdin-name=a", "--cid-version=1");
+    byte[] car = car(root);
+    kubo.run("repo", "gc");
+    try (Kubo provider = Kubo.start()) {
+      String child = provider.add(random(33), "--cid-version=1");
+      kubo.connect(provider);
+      // The last section has a length, a CID and the data.
+      byte[] incomplete = Arrays.copyOf(car, car.length - 1 - 36 - 33);
+      assertRejected(
+          400, "missing_block=" + child, "format=car", new Multipart().file("a", incomplete));
+      assertFalse(kubo.hasBlock(child));
+    }
+  }
+
+  /// Installs a denylist, which is asked between the steps of an upload.
+  private void deny(Predicate<String> denied) {
+    cluster.service.filter(
+        new ContentFilter() {
+          @Override
+          public @Nullable Problem rejection(Cid cid) {
+            return rejection("/ipfs/" + cid);
+          }
+
+          @Override
+          public @Nullable Problem rejection(String path) {
+            return denied.test(path)
+                ? Problem.of(Problem.Kind.INVALID, "cid_denied", "denied")
+                : null;
+          }
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void addCar_losingABlockBeforeThePin_storesItAgain(boolean afterMeasuring) throws IOException {
+    String child = kubo.add(random(34), "--cid-version=1");
+    String root = kubo.add(random(34), "-w", "--stdin-name=a", "--cid-version=1");
+    AtomicInteger checks = new AtomicInteger();
+    deny(
+        path -> {
+          // The first check of each block precedes the import.
+          if (path.endsWith(afterMeasuring ? child : root) && checks.incrementAndGet() == 2) {
+            assertDoesNotThrow(
+                () -> afterMeasuring ? kubo.run("block", "rm", child) : kubo.run("repo", "gc"));
+          }
+          return false;
+        });
+    added("format=car", new Multipart().file("a", car(root)));
+    assertTrue(checks.get() > 2);
+    assertEquals(List.of(root), kubo.pins());
+    assertTrue(kubo.hasBlock(child));
+  }
+
+  // ---- admission
+
+  private void assertRejected(int status, String text, String query, Multipart body)
+      throws IOException {
+    List<String> before = cluster.pinned();
+    MemoryTransport response = cluster.add(query, body);
+    assertEquals(status, response.status(), response::body);
+    assertTrue(response.body().contains(text), response::body);
+    cluster.cleanUpUploads();
+    assertEquals(before, cluster.pinned());
+    assertEquals(before, kubo.pins());
+    assertEquals(0, cluster.spool.usedBytes());
+  }
+
+  @Test
+  void add_withADeniedFileBelowTheRoot_isRejected() throws IOException {
+    String denied = kubo.add(random(35));
+    byte[] car = car(kubo.add(random(35), "-w", "--stdin-name=a"));
+    deny(path -> path.endsWith(denied));
+    assertRejected(
+        400, "denied", "wrap-with-directory=true", Multipart.of("good").file("a", random(35)));
+    assertRejected(400, "denied", "format=car", new Multipart().file("whole", car));
+    // The daemon still has the blocks, so a bare header is a complete upload.
+    assertRejected(
+        400,
+        "denied",
+        "format=car",
+        new Multipart().file("header", Arrays.copyOf(car, car[0] + 1)));
+  }
+
+  @Test
+  void add_ofMoreFilesThanThePinQuota_pinsNone() throws IOException {
+    cluster.owners.create("cluster", new Quota(2, 0));
+    assertRejected(403, "quota", "", Multipart.of("1", "2", "3", "4"));
+  }
+
+  @Test
+  void add_underAByteQuota_countsTheDagBeforeTheResponse() throws IOException {
+    Owner owner = cluster.owners.ensure("cluster");
+    cluster.services.byteQuotas().set(owner, 500_000);
+    String root =
+        texts(added("cid-version=1", new Multipart().file("a", random(300_000))), "cid").getLast();
+    assertEquals(
+        200_000L - kubo.pipe(new byte[0], "block", "get", root).length,
+        cluster.services.byteQuotas().remaining(owner));
+    assertRejected(403, "byte quota", "", new Multipart().file("b", random(300_001)));
+    byte[] car = car(kubo.add(random(300_002)));
+    assertRejected(
+        403,
+        "byte quota",
+        "format=car",
+        new Multipart().file("header", Arrays.copyOf(car, car[0] + 1)));
+  }
+
+  @Test
+  void add_ofPinnedContent_changesOnlyTheGivenSettings() {
+    Cid cid =
+        Cid.parse(
+            texts(added("name=first&replication=1&meta-a=b", Multipart.of("again")), "cid")
+                .getLast());
+    PinSpec before = Objects.requireNonNull(cluster.store.pin(cid)).spec();
+    added("name=second", Multipart.of("again"));
+    assertEquals(
+        before.toBuilder().name("second").build(),
+        Objects.requireNonNull(cluster.store.pin(cid)).spec());
+  }
+
+  @Test
+  void add_pastASizeLimit_isRejected() throws IOException {
+    assertRejected(400, "file name", "", new Multipart().file("n".repeat(60_000), random(1)));
+    assertRejected(400, "headers", "", new Multipart().file("n".repeat(100_000), random(1)));
+    assertRejected(400, "ipfs.spool-bytes", "", new Multipart().file("a", new byte[7 << 20]));
+    Multipart names = new Multipart();
+    for (int i = 0; i < 140; i++) {
+      names.file(i + "n".repeat(8_000), random(1));
+    }
+    assertRejected(400, "names of all roots", "no-pin=true", names);
+  }
+
   // ---- errors
 
   private static void assertClientMistake(MemoryTransport response) {
@@ -266,10 +410,11 @@ class UploadHandlerTest extends KuboFixture {
   }
 
   @Test
-  void failureAfterTheFirstLineIsReportedInTheTrailer() {
+  void add_failingAfterTheFirstFile_reportsTheErrorInTheStatus() {
     MemoryTransport response =
         cluster.send(new Multipart().file("a/1", random(1)).unfinished("/add").finish());
-    assertTrue(String.valueOf(response.trailer()).contains("multipart"), response::trailer);
+    assertClientMistake(response);
+    assertTrue(response.body().contains("multipart"), response::body);
     assertEquals(List.of(), cluster.pinned());
   }
 

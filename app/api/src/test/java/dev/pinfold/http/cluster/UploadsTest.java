@@ -9,8 +9,10 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.service.Quota;
 import dev.pinfold.systems.Kubo;
+import dev.pinfold.systems.Poll;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -153,35 +155,30 @@ class UploadsTest extends KuboFixture {
   void truncatedUploadLeavesNoPin() throws IOException {
     MemoryTransport request = Multipart.of(CONTENT, "truncated").unfinished("/add").finish();
     assertEquals(400, cluster.send(request).status());
-    assertTrue(kubo.isPinned(cid.toString()));
+    assertEquals(List.of(), kubo.pins());
     assertNothingLeft(cluster.uploads());
   }
 
-  /// Begins an upload, and returns when the daemon has pinned its first file.
-  private Thread begin(MemoryTransport request) throws Exception {
-    Thread upload = Thread.ofPlatform().start(() -> cluster.send(request));
-    while (!kubo.run("pin", "ls", "--names", "--type=recursive").contains("pinfold-upload-")) {
-      Thread.sleep(20);
-    }
-    return upload;
-  }
-
   @Test
-  void clientThatDisconnectsLeavesNoPin() throws Exception {
-    MemoryTransport request = Multipart.of(CONTENT, "x".repeat(100_000)).unfinished("/add");
-    Thread upload = begin(request);
-    for (int i = 0; i < 3; i++) {
-      assertHeldAfterRound(cluster.uploads());
-    }
+  void upload_thatStallsAndDisconnects_delaysNobodyAndLeavesNothing() throws Exception {
+    MemoryTransport request = Multipart.of(CONTENT, "x".repeat(200_000)).unfinished("/add");
+    Thread upload = Thread.ofPlatform().start(() -> cluster.send(request));
+    Poll.every(50, Duration.ofMinutes(1))
+        .until("the upload is in the spool", () -> cluster.spool.usedBytes() > 0);
+    kubo.run("repo", "gc");
+    upload("");
+    cluster.ask("DELETE", "/pins/" + cid);
+    assertTrue(upload.isAlive());
     request.breakOff();
     upload.join();
+    assertEquals(0, cluster.spool.usedBytes());
     assertNothingLeft(cluster.uploads());
   }
 
   @Test
   void pinsOfACrashedServerAreFoundByName() throws IOException {
     // The upload is never closed, and the server never sees the daemon's response.
-    String name = cluster.uploads().begin().newPinName();
+    String name = cluster.uploads().begin().pinName();
     kubo.pipe(CONTENT.getBytes(UTF_8), "add", "--pin-name=" + name);
     String byHand = kubo.add("pinned by hand".getBytes(UTF_8));
     kubo.run("pin", "add", "--name=mine", byHand);

@@ -124,16 +124,62 @@ class ContentCommandsTest extends KuboFixture {
   }
 
   @Test
-  void completeRootsOfCarFilesArePinned() throws IOException {
+  void importCars_withAnIncompleteRoot_pinsNone() throws IOException {
     String complete = kubo.add("complete".getBytes(UTF_8));
     byte[] car = kubo.pipe(new byte[0], "dag", "export", kubo.add("partial".getBytes(UTF_8)));
-    Multipart body =
-        new Multipart()
-            .file("1", kubo.pipe(new byte[0], "dag", "export", complete))
-            .file("2", Arrays.copyOf(car, car[0] + 1));
+    byte[] whole = kubo.pipe(new byte[0], "dag", "export", complete);
+    Multipart body = new Multipart().file("1", whole).file("2", Arrays.copyOf(car, car[0] + 1));
     kubo.run("repo", "gc");
-    assertEquals(3, TestCluster.lines(proxy.upload("dag/import?stats=true", body)).size());
+    assertTrue(proxy.upload("dag/import", body).body().contains("missing_block"));
+    assertPinned();
+
+    MemoryTransport response =
+        proxy.upload("dag/import?stats=true", new Multipart().file("1", whole));
     assertPinned(complete);
+    assertEquals(
+        new String(kubo.pipe(whole, "dag", "import", "--stats", "--enc=json"), UTF_8),
+        response.body());
+  }
+
+  @Test
+  void putNode_withALinkToAMissingBlock_namesTheBlock() throws IOException {
+    Cid missing = TestCluster.cid("missing");
+    MemoryTransport response =
+        proxy.upload("dag/put?pin=true", Multipart.of("[{\"/\":\"" + missing + "\"}]"));
+    assertTrue(response.body().contains("missing_block=" + missing), response::body);
+    assertPinned();
+  }
+
+  @Test
+  void commands_ofAnOwnerWithAByteQuota_neitherFetchNorExceedIt() throws IOException {
+    proxy.cluster.services.byteQuotas().set(proxy.owners.ensure("cluster"), 100);
+    Cid missing = TestCluster.cid("missing");
+    for (String command :
+        List.of(
+            "cat",
+            "get",
+            "ls",
+            "refs",
+            "block/get",
+            "block/stat",
+            "dag/get",
+            "dag/stat",
+            "dag/export")) {
+      String body = proxy.ask(command + "?offline=false&arg=" + missing).body();
+      assertTrue(body.contains("could not find"), command + ": " + body);
+    }
+
+    for (String command : List.of("files/cp", "object/patch/add-link", "add?to-files=/a")) {
+      proxy.failure(403, command);
+    }
+    String large = "x".repeat(101);
+    for (String command : List.of("block/put", "add?pin=false&cid-version=1")) {
+      assertTrue(proxy.upload(command, Multipart.of(large)).body().contains("byte quota"));
+      assertEquals(200, proxy.upload(command, Multipart.of("small")).status());
+    }
+    assertFalse(kubo.hasBlock(TestCluster.cid(large).toString()));
+    assertEquals("small", proxy.told("cat?arg=" + TestCluster.cid("small")));
+    assertPinned();
   }
 
   @Test
@@ -150,7 +196,7 @@ class ContentCommandsTest extends KuboFixture {
     proxy.owners.create("cluster", new Quota(1, 0));
     proxy.upload("block/put?pin=true", Multipart.of("one"));
     MemoryTransport response = proxy.upload("block/put?pin=true", Multipart.of("two", "three"));
-    assertFalse(String.valueOf(response.trailer()).isEmpty());
+    assertTrue(response.body().contains("quota"), response::body);
     assertPinned(TestCluster.cid("one").toString());
   }
 

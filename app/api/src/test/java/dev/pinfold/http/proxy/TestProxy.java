@@ -56,7 +56,7 @@ final class TestProxy implements AutoCloseable {
                 new ServerIdentity("id", "name", List.of()),
                 cluster.daemon),
             daemon,
-            TestCluster::cid,
+            (_, path) -> TestCluster.cid(path),
             authorizing);
     api =
         Api.named("ipfs-proxy")

@@ -7,6 +7,7 @@ import dev.pinfold.node.config.value.SecretFiles;
 import dev.pinfold.node.config.value.UnsuitableValueException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of the IPFS daemon that the APIs call directly.
@@ -16,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 /// @param localPeer the ID or name of the peer that `local=true` refers to; null for the peer of
 ///     that daemon
 /// @param gatewayUrl the base URL of links to uploaded content; null if not configured
+/// @param spoolBytes the disk budget for uploads in progress; 0 if not configured
 public record IpfsConfig(
     @Nullable URI addApi,
     @Nullable Secret addAuthorization,
     @Nullable String localPeer,
-    @Nullable URI gatewayUrl) {
+    @Nullable URI gatewayUrl,
+    long spoolBytes) {
 
   /// Returns the value of the `Authorization` header for the daemon, or null if none is needed.
   public @Nullable String authorizationHeader() {
@@ -32,7 +35,8 @@ public record IpfsConfig(
         reader.get(Settings.IPFS_ADD_API),
         reader.load(Settings.IPFS_ADD_AUTHORIZATION_FILE, IpfsConfig::authorization),
         reader.get(Settings.IPFS_LOCAL_PEER),
-        reader.get(Settings.IPFS_GATEWAY_URL));
+        reader.get(Settings.IPFS_GATEWAY_URL),
+        Objects.requireNonNullElse(reader.get(Settings.IPFS_SPOOL_BYTES), 0L));
   }
 
   private static Secret authorization(Path file) {

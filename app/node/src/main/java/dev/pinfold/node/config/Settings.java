@@ -395,6 +395,13 @@ final class Settings {
           "null",
           "Base URL of an IPFS gateway, such as https://ipfs.example.org, for links to uploaded"
               + " content. The server never contacts it.");
+  static final Setting<@Nullable Long> IPFS_SPOOL_BYTES =
+      KEYS.define(
+          "ipfs.spool-bytes",
+          ValueTypes.optional(ValueTypes.size(1L << 20, 1L << 50)),
+          "null",
+          "Disk budget for uploads in progress, in the data directory. One owner can use three"
+              + " quarters of it. The budget is at most half of the free disk space, also with null.");
   static final Setting<@Nullable Path> IPFS_ADD_AUTHORIZATION_FILE =
       KEYS.define(
           "ipfs.add-authorization-file",

@@ -4,6 +4,7 @@ import dev.pinfold.http.Router;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.cluster.IpfsDaemon;
 import dev.pinfold.http.cluster.Uploads;
+import dev.pinfold.http.form.Spool;
 import dev.pinfold.node.config.ClusterConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.documents.DocumentStore;
@@ -11,6 +12,7 @@ import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.metrics.HealthMetrics;
 import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.metrics.SpoolMetrics;
 import dev.pinfold.node.metrics.UsageMetrics;
 import dev.pinfold.node.part.Components;
 import dev.pinfold.node.part.Part;
@@ -122,7 +124,9 @@ public record Leader(
     Jobs jobs = new Jobs(services);
     closing.add("jobs", jobs::close);
     jobs.start();
-    Uploads uploads = startUploads(config, services, closing);
+    Spool spool = new Spool(scratch.apply("uploads"), config.ipfs().spoolBytes());
+    closing.add("metrics", metrics.offer(new SpoolMetrics(spool)));
+    Uploads uploads = startUploads(config, services, spool, closing);
 
     // 5. The APIs. The caller connects them to listeners or to the relay.
     RoleApis apis = RoleApis.build(process, store, readiness, jobs, uploads, running, closing);
@@ -133,7 +137,7 @@ public record Leader(
 
   /// Starts the upload tracker. Returns null if no IPFS daemon is configured.
   private static @Nullable Uploads startUploads(
-      NodeConfig config, Services services, Closing closing) {
+      NodeConfig config, Services services, Spool spool, Closing closing) {
     URI api = config.ipfs().addApi();
     if (api == null) {
       return null;
@@ -148,6 +152,7 @@ public record Leader(
             services.peers(),
             services.registry(),
             daemon,
+            spool,
             services.clock());
     closing.add("uploads", uploads::close);
     uploads.start();

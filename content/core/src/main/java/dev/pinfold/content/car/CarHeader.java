@@ -4,21 +4,14 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// Reads the roots from the header of a CAR file of version 1 or 2.
+/// Reads the roots from the header of a CAR file of version 1.
 final class CarHeader {
-
-  private static final ByteBuffer V2_PRAGMA =
-      ByteBuffer.wrap(HexFormat.of().parseHex("0aa16776657273696f6e02")).asReadOnlyBuffer();
-
-  /// Version 2 stores the offset of its version 1 payload after the pragma and 16 bytes of flags.
-  private static final int V2_OFFSET_AT = 27;
 
   // CBOR major types.
   private static final int BYTES = 2;
@@ -29,28 +22,20 @@ final class CarHeader {
 
   private CarHeader() {}
 
-  /// Returns the roots, or an empty list if the bytes do not begin with a complete header. The
-  /// daemon validates the file and reports what is wrong with it.
-  static List<Cid> roots(ByteBuffer file) {
+  /// Returns the roots, or null if the header is invalid.
+  static @Nullable List<Cid> roots(ByteBuffer file) {
     try {
       return read(file.slice());
     } catch (BufferUnderflowException
         | IndexOutOfBoundsException
         | IllegalArgumentException
-        | ArithmeticException
         | ProblemException _) {
-      return List.of();
+      return null;
     }
   }
 
   private static List<Cid> read(ByteBuffer file) {
-    if (file.slice(0, V2_PRAGMA.limit()).equals(V2_PRAGMA)) {
-      long offset = file.duplicate().order(ByteOrder.LITTLE_ENDIAN).getLong(V2_OFFSET_AT);
-      file.position(Math.toIntExact(offset));
-    }
-    while (file.get() < 0) {
-      // Skip the header's length, which is a varint.
-    }
+
     for (int fields = argument(file, MAP); fields > 0; fields--) {
       if (new String(string(file, TEXT), StandardCharsets.UTF_8).equals("roots")) {
         List<Cid> roots = new ArrayList<>();

@@ -149,11 +149,13 @@ final class Connection {
       return;
     }
     disarm();
-    if (deadline.passed()) {
+    if (deadline.isCancelled()) {
+      abort(new InterruptedIOException("the call was cancelled"));
+    } else if (deadline.passed()) {
       abort(new SocketTimeoutException("timed out waiting for a response"));
     } else {
       alarm =
-          Timer.THREAD.schedule(() -> arm(false), deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+          Timer.THREAD.schedule(() -> arm(false), deadline.nextCheckNanos(), TimeUnit.NANOSECONDS);
     }
   }
 

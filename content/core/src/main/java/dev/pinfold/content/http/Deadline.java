@@ -2,6 +2,7 @@ package dev.pinfold.content.http;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// A deadline that can be reset. It uses the JVM's monotonic clock, so a change of the wall clock
 /// cannot cancel a call. Thread-safe.
@@ -10,12 +11,24 @@ public final class Deadline {
   /// A deadline that never passes.
   public static final Deadline NONE = new Deadline(Long.MAX_VALUE / 2, true, () -> true);
 
+  private static final long POLL_NANOS = Duration.ofMillis(250).toNanos();
+
   private final long spanNanos;
   private final boolean perWait;
   private final BooleanSupplier keepWaiting;
+  private final @Nullable BooleanSupplier wanted;
   private volatile long atNanos;
 
   private Deadline(long spanNanos, boolean perWait, BooleanSupplier keepWaiting) {
+    this(spanNanos, perWait, keepWaiting, null);
+  }
+
+  private Deadline(
+      long spanNanos,
+      boolean perWait,
+      BooleanSupplier keepWaiting,
+      @Nullable BooleanSupplier wanted) {
+    this.wanted = wanted;
     this.spanNanos = spanNanos;
     this.perWait = perWait;
     this.keepWaiting = keepWaiting;
@@ -25,6 +38,12 @@ public final class Deadline {
   /// Returns a deadline for a whole call.
   public static Deadline in(Duration span) {
     return new Deadline(span.toNanos(), false, () -> false);
+  }
+
+  /// Returns a deadline for a call that is also cancelled once `wanted` is false. A timer thread
+  /// evaluates `wanted`, so it must not block.
+  public static Deadline in(Duration span, BooleanSupplier wanted) {
+    return new Deadline(span.toNanos(), false, () -> false, wanted);
   }
 
   /// Returns an idle timeout, which restarts whenever data is sent or received.
@@ -60,6 +79,15 @@ public final class Deadline {
   /// Returns the shorter of `timeout` and the time until this deadline is sure to pass.
   Duration boundedBy(Duration timeout) {
     return perWait ? timeout : Duration.ofNanos(Math.min(timeout.toNanos(), remainingNanos()));
+  }
+
+  boolean isCancelled() {
+    return wanted != null && !wanted.getAsBoolean();
+  }
+
+  /// Returns the time until a waiting call must check this deadline again.
+  long nextCheckNanos() {
+    return wanted == null ? remainingNanos() : Math.min(POLL_NANOS, remainingNanos());
   }
 
   /// Records that a connection is active.

@@ -4,10 +4,14 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.LogText;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Cid;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The codes of the problems that [KuboClient] throws.
 public final class DaemonProblem {
@@ -17,6 +21,8 @@ public final class DaemonProblem {
       "put an AuthSecret from the daemon's API.Authorizations in a file, and pass that file with"
           + " --ipfs-authorization-file (agent) or ipfs.add-authorization-file (server); its"
           + " AllowedPaths must include /api/v0";
+
+  private static final Pattern MISSING_BLOCK = Pattern.compile("could not find (\\w{8,})");
 
   private DaemonProblem() {}
 
@@ -45,6 +51,18 @@ public final class DaemonProblem {
   public static boolean isBlocked(ProblemException failure) {
     return String.valueOf(failure.problem().details().get("said"))
         .contains("is blocked and cannot be provided");
+  }
+
+  /// Returns the block that an offline call did not find, or null if the failure names none.
+  public static @Nullable Cid missingBlock(ProblemException failure) {
+    Matcher found = MISSING_BLOCK.matcher(KuboRpc.withoutQuotations(text(failure)));
+    return found.find() ? Cid.parse(found.group(1)) : null;
+  }
+
+  /// Returns whether `dag/stat` failed because all blocks are empty. Kubo then cannot encode its
+  /// deduplication ratio, which is 0/0.
+  static boolean measuredZeroBytes(ProblemException failure) {
+    return text(failure).equals("json: unsupported value: NaN");
   }
 
   /// Returns whether a failure has the given code.

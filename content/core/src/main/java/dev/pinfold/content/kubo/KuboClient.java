@@ -14,10 +14,12 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
@@ -289,7 +291,12 @@ public final class KuboClient implements AutoCloseable {
 
   /// Returns the commands for uploads and paths. They share this client's connections.
   public KuboContent content() {
-    return new KuboContent(rpc, timeouts);
+    return content(() -> true);
+  }
+
+  /// Returns the commands for uploads and paths, whose calls are cancelled once `wanted` is false.
+  public KuboContent content(BooleanSupplier wanted) {
+    return new KuboContent(rpc, timeouts, wanted);
   }
 
   /// Returns the commands for the pins with one name. They share this client's connections.
@@ -331,7 +338,15 @@ public final class KuboClient implements AutoCloseable {
   public List<Long> dagSizes(List<String> cids) {
     RpcCall call = RpcCall.of("dag/stat").with("offline", "true").with("progress", "false");
     Deadline deadline = Deadline.in(cids.size() == 1 ? timeouts.pin() : timeouts.quick());
-    JsonNode answer = rpc.object(call.args(cids), deadline);
+    JsonNode answer;
+    try {
+      answer = rpc.object(call.args(cids), deadline);
+    } catch (ProblemException e) {
+      if (DaemonProblem.measuredZeroBytes(e)) {
+        return Collections.nCopies(cids.size(), 0L);
+      }
+      throw e;
+    }
     // Kubo before 0.21 measures one DAG, and returns its statistics at the top level.
     List<JsonNode> stats =
         answer.has("DagStats") ? answer.path("DagStats").valueStream().toList() : List.of(answer);

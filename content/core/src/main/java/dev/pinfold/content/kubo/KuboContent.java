@@ -13,7 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 
 /// The Kubo commands that a server needs for uploads and for path resolution. Thread-safe; an
@@ -24,6 +26,12 @@ import java.util.regex.Pattern;
 public final class KuboContent {
 
   private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(5);
+
+  /// The number of unchanged progress reports, at two a second, after which a pin has stalled.
+  private static final int STALL_REPORTS = 2;
+
+  /// A CID whose digest is all zeros, so that no block has it.
+  private static final String ABSENT_CID = "bafkrei" + "a".repeat(52);
 
   /// Kubo reports bad input and its own failures alike, with status 500. Bad input has countless
   /// messages. Its own failures come from the disk, the datastore, the network or a shutdown.
@@ -39,29 +47,28 @@ public final class KuboContent {
 
   private final KuboRpc rpc;
   private final KuboTimeouts timeouts;
+  private final BooleanSupplier wanted;
 
-  KuboContent(KuboRpc rpc, KuboTimeouts timeouts) {
+  KuboContent(KuboRpc rpc, KuboTimeouts timeouts, BooleanSupplier wanted) {
     this.rpc = rpc;
     this.timeouts = timeouts;
+    this.wanted = wanted;
   }
 
-  /// Adds the files of a multipart body. The call can still fail after it has delivered lines.
+  private Deadline deadline() {
+    return Deadline.in(timeouts.call(), wanted);
+  }
+
+  /// Stores the files of a multipart body. The call can still fail after it has delivered lines.
   ///
-  /// @param query the encoded options of `add`
+  /// @param command `add`, `dag/import`, `dag/put` or `block/put`
+  /// @param query the encoded options
   /// @param contentType the body's content type, including the boundary
   /// @param lines receives each JSON object of the response as it arrives
-  public void add(String query, String contentType, InputStream body, Consumer<byte[]> lines) {
-    upload(RpcCall.once("add").query(query), contentType, body, lines);
-  }
-
-  /// Imports the CAR files of a multipart body. The parameters are the same as for [#add].
-  public void dagImport(
-      String query, String contentType, InputStream body, Consumer<byte[]> lines) {
-    upload(RpcCall.once("dag/import").query(query), contentType, body, lines);
-  }
-
-  private void upload(RpcCall call, String contentType, InputStream body, Consumer<byte[]> lines) {
-    Deadline deadline = Deadline.in(timeouts.call());
+  public void store(
+      String command, String query, String contentType, InputStream body, Consumer<byte[]> lines) {
+    RpcCall call = RpcCall.once(command).query(query);
+    Deadline deadline = deadline();
     UploadBody upload = new UploadBody(body, deadline);
     try (upload) {
       rpc.lines(
@@ -94,7 +101,7 @@ public final class KuboContent {
       rpc.lines(
           stores ? call.with("only-hash", "true") : call,
           new KuboRpc.Upload(contentType, new ByteArrayInputStream(head)),
-          Deadline.in(timeouts.quick()),
+          Deadline.in(timeouts.quick(), wanted),
           _ -> {});
     } catch (ProblemException e) {
       if (DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED) && !DaemonProblem.text(e).contains("EOF")) {
@@ -110,10 +117,7 @@ public final class KuboContent {
   public String resolve(String path) {
     JsonNode response;
     try {
-      response =
-          rpc.object(
-              RpcCall.of("resolve").arg(path).with("recursive", "true"),
-              Deadline.in(timeouts.call()));
+      response = rpc.object(RpcCall.of("resolve").arg(path).with("recursive", "true"), deadline());
     } catch (ProblemException e) {
       throw classified(e);
     }
@@ -149,16 +153,111 @@ public final class KuboContent {
 
   /// Returns whether an error message of Kubo describes a fault of the daemon or its host, as
   /// opposed to bad input.
-  public static boolean isDaemonFault(String message) {
+  private static boolean isDaemonFault(String message) {
     // Kubo echoes an unknown chunker without quoting it.
     return !message.startsWith("unrecognized ")
         && DAEMON_FAULT.matcher(KuboRpc.withoutQuotations(message)).find();
   }
 
-  /// Pins a DAG recursively from local blocks. Fails at once if a block is missing.
+  /// Returns the total size of the distinct blocks of a local DAG. Fails at once if a block is
+  /// missing; see [DaemonProblem#missingBlock].
+  ///
+  /// @param progress receives the size so far, and may throw to cancel the call
+  public long measure(String cid, LongConsumer progress) {
+    long[] size = {0};
+    try {
+      // Without progress reports, Kubo would continue after the call is cancelled.
+      offline(
+          RpcCall.of("dag/stat").with("progress", "true").arg(cid),
+          line -> {
+            size[0] = line.path("DagStats").path(0).path("Size").asLong();
+            progress.accept(size[0]);
+          });
+    } catch (ProblemException e) {
+      if (!DaemonProblem.measuredZeroBytes(e)) {
+        throw classified(e);
+      }
+    }
+    return size[0];
+  }
+
+  /// Streams the CIDs of all blocks below a local root. Fails like [#measure] if one is missing.
+  public void descendants(String cid, Consumer<String> blocks) {
+    RpcCall call = RpcCall.of("refs").with("recursive", "true").with("unique", "true").arg(cid);
+    offline(
+        call,
+        line -> {
+          String error = line.path("Err").asText();
+          if (!error.isEmpty()) {
+            // The error of `refs` does not name the block.
+            measure(cid, _ -> {});
+            throw KuboClient.failure(call, "The IPFS daemon cannot read all blocks.", error);
+          }
+          blocks.accept(line.path("Ref").asText());
+        });
+  }
+
+  private void offline(RpcCall call, Consumer<JsonNode> lines) {
+    Deadline deadline = deadline();
+    rpc.lines(
+        call.with("offline", "true"),
+        deadline,
+        line -> {
+          lines.accept(line);
+          deadline.extend();
+        });
+  }
+
+  /// Pins a DAG that was [measured][#measure]. Fails like that method if a block has disappeared.
+  ///
+  /// Kubo applies `offline` only to the root, and holds its pin lock while it searches the network
+  /// for other blocks. A stalled pin therefore checks the DAG. One check is enough, because the
+  /// lock excludes garbage collection.
   public void pinLocal(String cid) {
-    rpc.object(
-        RpcCall.once("pin/add").arg(cid).with("offline", "true"), Deadline.in(timeouts.call()));
+    RpcCall call =
+        RpcCall.once("pin/add")
+            .arg(cid)
+            .with("offline", "true")
+            .with("progress", "true")
+            .with("timeout", timeouts.pin().toSeconds() + "s");
+    Deadline deadline = deadline();
+    var state =
+        new Object() {
+          long nodes;
+          int unchanged;
+          boolean pinned;
+        };
+    rpc.lines(
+        call,
+        deadline,
+        line -> {
+          long nodes = line.path("Progress").asLong();
+          if (line.has("Pins")) {
+            state.pinned = true;
+          } else if (nodes > state.nodes) {
+            state.nodes = nodes;
+            deadline.extend();
+          } else if (nodes > 0 && ++state.unchanged == STALL_REPORTS) {
+            measure(cid, _ -> {});
+            deadline.extend();
+          }
+        });
+    if (!state.pinned) {
+      throw KuboClient.failure(
+          call, "The IPFS daemon did not confirm the pin.", "the response ended without a pin");
+    }
+  }
+
+  /// Waits for the end of a running garbage collection, with an unpin that needs the pin lock and
+  /// changes nothing.
+  public void awaitCollection() {
+    try {
+      rpc.object(RpcCall.of("pin/rm").with("offline", "true").arg(ABSENT_CID), deadline());
+    } catch (ProblemException e) {
+      if (!DaemonProblem.is(e, ErrorCodes.NOT_PINNED)) {
+        throw e;
+      }
+    }
   }
 
   /// Lists the recursive pins whose names start with a prefix. The daemon scans all of its pins.

@@ -11,6 +11,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.systems.Kubo;
+import dev.pinfold.systems.Poll;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,6 +21,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,7 +55,7 @@ final class KuboContentTest {
 
   private void add(Kubo daemon, KuboTimeouts timeouts, String query, InputStream body) {
     try (KuboClient client = new KuboClient(daemon.api(), timeouts)) {
-      client.content().add(query, TYPE, body, line -> lines.add(new String(line, UTF_8)));
+      client.content().store("add", query, TYPE, body, line -> lines.add(new String(line, UTF_8)));
     }
   }
 
@@ -187,6 +190,36 @@ final class KuboContentTest {
                 () -> client.content().resolve("/ipfs/" + folder + "/" + missing));
         assertEquals(Kind.INVALID, failure.problem().kind(), missing);
       }
+    }
+  }
+
+  @Test
+  void size_ofTheEmptyBlock_isZero() throws IOException {
+    String empty = kubo.add(new byte[0], "--cid-version=1");
+    try (KuboClient client = new KuboClient(kubo.api(), KuboTimeouts.DEFAULT)) {
+      assertEquals(0, client.content().measure(empty, _ -> {}));
+      assertEquals(0, client.pinSize(empty, true));
+    }
+  }
+
+  @Test
+  void resolve_whenNoLongerWanted_endsAtTheDaemon() throws Exception {
+    String missing = kubo.add("nowhere".getBytes(UTF_8), "--only-hash");
+    AtomicBoolean wanted = new AtomicBoolean(true);
+    try (KuboClient client = new KuboClient(kubo.api(), KuboTimeouts.DEFAULT)) {
+      FutureTask<ProblemException> call =
+          new FutureTask<>(
+              () ->
+                  assertThrows(
+                      ProblemException.class,
+                      () -> client.content(wanted::get).resolve("/ipfs/" + missing + "/a")));
+      Thread.ofPlatform().start(call);
+      Poll.every(50, Duration.ofMinutes(1))
+          .until("the daemon searches", () -> kubo.run("bitswap", "wantlist").contains(missing));
+      wanted.set(false);
+      assertEquals(ErrorCodes.DAEMON_CALL_CANCELLED, call.get().problem().code());
+      Poll.every(50, Duration.ofMinutes(1))
+          .until("the search ends", () -> kubo.run("bitswap", "wantlist").isEmpty());
     }
   }
 

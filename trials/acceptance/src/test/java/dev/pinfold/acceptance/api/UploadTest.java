@@ -7,9 +7,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.Cids;
 import dev.pinfold.acceptance.fixtures.IpfsHost;
+import dev.pinfold.acceptance.fixtures.PinfoldCommand;
+import dev.pinfold.acceptance.fixtures.Programs;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
 import dev.pinfold.agent.InstantPeer;
 import dev.pinfold.agent.protocol.HttpCoordinator;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -64,7 +67,34 @@ class UploadTest {
             host::held,
             held -> held.stream().noneMatch(cids::contains));
       }
+      assertNamesAndSettingsAreKept(host, server);
     }
+  }
+
+  /// A browser's form and `pinfold add` yield the CID of `ipfs add`, and leave the request
+  /// unchanged.
+  private void assertNamesAndSettingsAreKept(IpfsHost host, ServerProcess server) throws Exception {
+    String name = "C++ a%20b.txt";
+    String file = Files.writeString(directory.resolve(name), "notes").toString();
+    String cid = host.daemon().run("add", "-Q", "-n", "-w", "--cid-version=1", file).strip();
+    String path = "/v1/owners/cluster/pins/" + cid;
+    server.admin().send("PUT", path, "{\"name\":\"report\",\"tags\":[\"public\"]}");
+
+    String form = IpfsHost.form("notes").replace("filename=\"file", "filename=\"" + name);
+    assertEquals(
+        cid,
+        IpfsHost.formTo(server.admin())
+            .send("POST", "/v1/uploads?wrap=true", form)
+            .expect(201)
+            .json()
+            .at("/roots/0/cid")
+            .asText());
+    Programs.Ended added =
+        PinfoldCommand.run("add", "--wrap", file, "--admin", server.admin().base().toString());
+    assertTrue(added.output().startsWith(cid), added::toString);
+    JsonNode request = server.admin().get(path).expect(200).json();
+    assertEquals("report", request.path("name").asText());
+    assertEquals("public", request.at("/tags/0").asText());
   }
 
   /// Several files, as a form sends them.

@@ -4,8 +4,8 @@ import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.admin.support.Scope;
 import dev.pinfold.http.cluster.UploadHandler;
+import dev.pinfold.http.form.FormConverter.Dialect;
 import dev.pinfold.http.json.Json;
-import dev.pinfold.model.PinSpec;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import java.net.URI;
@@ -38,19 +38,20 @@ public record UploadsResource(
 
   public void upload(Exchange exchange) {
     Parameters parameters =
-        Parameters.of(exchange, "owner", "name", "format", "wrap", "cid-version", "length");
+        Parameters.of(
+            exchange, "owner", "name", "format", "wrap", "cid-version", "length", "file-names");
     String format = Objects.requireNonNullElse(parameters.text("format"), "unixfs");
     if (!format.equals("unixfs") && !format.equals("car")) {
       throw Parameters.invalid("format", format, "unixfs or car");
     }
-    PinSpec spec =
-        new PinSpec.Builder().name(Objects.requireNonNullElse(parameters.text("name"), "")).build();
+
     UploadHandler.Content content =
         new UploadHandler.Content(
             format.equals("car"),
             parameters.flag("wrap"),
             (int) parameters.number("cid-version", 1, 0, 1),
-            parameters.number("length", 0, 0, Long.MAX_VALUE));
+            parameters.number("length", 0, 0, Long.MAX_VALUE),
+            dialect(exchange, parameters));
     int owner = owner(exchange, parameters.text("owner")).number();
     List<UploadHandler.Root> roots =
         uploads.upload(
@@ -61,7 +62,7 @@ public record UploadsResource(
               return owners.require(owner);
             },
             content,
-            spec);
+            Objects.requireNonNullElse(parameters.text("name"), ""));
     String base = gatewayUrl();
     exchange.answer(
         201,
@@ -78,6 +79,22 @@ public record UploadsResource(
               }
               json.endArray().endObject();
             }));
+  }
+
+  private static Dialect dialect(Exchange exchange, Parameters parameters) {
+    // `pinfold add` encodes names, and cannot say so because earlier servers reject the parameter.
+    // Its length and boundary identify it, even behind a proxy that replaces the User-Agent.
+    boolean cli =
+        parameters.text("length") != null
+            && String.valueOf(exchange.header("Content-Type"))
+                .matches(".*boundary=\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+    String names =
+        Objects.requireNonNullElse(parameters.text("file-names"), cli ? "encoded" : "literal");
+    return switch (names) {
+      case "literal" -> Dialect.BROWSER;
+      case "encoded" -> Dialect.ENCODED;
+      default -> throw Parameters.invalid("file-names", names, "literal or encoded");
+    };
   }
 
   private Owner owner(Exchange exchange, @Nullable String name) {

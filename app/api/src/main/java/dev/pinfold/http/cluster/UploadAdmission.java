@@ -1,0 +1,145 @@
+package dev.pinfold.http.cluster;
+
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboContent;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.Wish;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether content on the receiving daemon becomes an owner's pins. The uploads of all
+/// routes pass through this class. Not thread-safe.
+public final class UploadAdmission implements AutoCloseable {
+
+  private final Uploads uploads;
+  private final Supplier<Owner> owner;
+  private final BooleanSupplier wanted;
+  private final UploadQuotas.Reservation reservation;
+  private final Uploads.Upload upload;
+  private final Map<Cid, Long> sizes = new HashMap<>();
+
+  /// Admits an upload. The caller must close the result.
+  ///
+  /// @param owner a supplier, because the owner's quota and status can change during the upload
+  /// @param wanted false cancels the calls to the daemon
+  /// @throws ProblemException `quota_exceeded`, or another reason why the owner may not pin
+  public UploadAdmission(Uploads uploads, Supplier<Owner> owner, BooleanSupplier wanted) {
+    Owner current = owner.get();
+    uploads.service().checkMayAdd(current);
+    this.uploads = uploads;
+    this.owner = owner;
+    this.wanted = wanted;
+    this.reservation = uploads.quotas().admit(current);
+    this.upload = uploads.begin();
+  }
+
+  Uploads.Upload temporaryPins() {
+    return upload;
+  }
+
+  /// Reserves quota for the content that is known so far.
+  void reserve(long totalBytes) {
+    reservation.growTo(totalBytes);
+  }
+
+  /// Rejects a file or block that is on the denylist.
+  void checkAllowed(String cid) {
+    uploads.service().checkPath("/ipfs/" + cid);
+  }
+
+  /// Checks offline that the roots are complete, allowed and within the quota. Then pins them on
+  /// the daemon.
+  ///
+  /// @param everyBlock whether to check all blocks against the denylist, and not only the roots
+  /// @throws ProblemException `dag_incomplete`, `cid_denied`, `quota_exceeded`
+  public void protect(List<Cid> roots, boolean everyBlock) {
+    KuboContent daemon = uploads.daemon().content(wanted);
+    try {
+      long total = 0;
+      for (Cid root : roots) {
+        checkAllowed(root.toString());
+        long before = total;
+        long size = daemon.measure(root.toString(), bytes -> reserve(before + bytes));
+        sizes.put(root, size);
+        total += size;
+        if (everyBlock && root.codec() != Cid.RAW) {
+          daemon.descendants(root.toString(), this::checkAllowed);
+        }
+      }
+      upload.pin(roots, wanted);
+    } catch (ProblemException e) {
+      Cid missing = DaemonProblem.missingBlock(e);
+      if (missing == null) {
+        throw e;
+      }
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  ErrorCodes.DAG_INCOMPLETE,
+                  "The upload lacks a block. Upload all blocks of each root in one request.")
+              .with("missing_block", missing.toString()),
+          e);
+    }
+  }
+
+  /// Requests pins for all [protected][#protect] roots, or for none.
+  ///
+  /// @param settings maps the settings of the owner's existing request, or the defaults, to the new
+  ///     settings
+  /// @return the allocated peers of each root
+  public Map<Cid, List<String>> request(List<Cid> roots, UnaryOperator<PinSpec> settings) {
+    Owner current = owner.get();
+    List<@Nullable Pin> pins = PinBatches.abridged(uploads.store(), roots);
+    List<PinService.Measured> measured = new ArrayList<>();
+    for (int i = 0; i < roots.size(); i++) {
+      Wish wish = PinOptions.wish(roots.get(i), settings.apply(existing(current, pins.get(i))));
+      measured.add(new PinService.Measured(wish, Objects.requireNonNull(sizes.get(wish.cid()))));
+    }
+    Map<Cid, List<String>> allocations = new HashMap<>();
+    for (Outcome.Done done : upload.want(current, measured)) {
+      Pin pin = Objects.requireNonNull(done.pin(), "pin");
+      allocations.put(
+          pin.cid(),
+          pin.placements().entrySet().stream()
+              .filter(placement -> placement.getValue().status().intent() == PinIntent.HELD)
+              .map(Map.Entry::getKey)
+              .toList());
+    }
+    return allocations;
+  }
+
+  private PinSpec existing(Owner current, @Nullable Pin pin) {
+    return Stream.ofNullable(pin)
+        .flatMap(found -> found.requests().stream())
+        .filter(ref -> ref.keyed() && ref.owner() == current.number())
+        .flatMap(ref -> Stream.ofNullable(uploads.store().request(ref.id())))
+        .map(PinRequest::spec)
+        .findFirst()
+        .orElse(PinSpec.DEFAULT);
+  }
+
+  @Override
+  public void close() {
+    reservation.close();
+    upload.close();
+  }
+}

@@ -1,0 +1,333 @@
+package dev.pinfold.http.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.base.Disk;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.car.CarReader;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.cluster.UploadCommand.Format;
+import dev.pinfold.http.error.Failure;
+import dev.pinfold.http.form.CountingStream;
+import dev.pinfold.http.form.FormConverter;
+import dev.pinfold.http.form.FormConverter.Dialect;
+import dev.pinfold.http.form.SpoolFile;
+import dev.pinfold.http.form.UploadLimit;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.service.Owner;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One upload, from the request body to the pin requests.
+///
+/// The form and the daemon's response are both spooled, so the daemon never waits for the client
+/// while it holds its pin lock. Only `add` pins as it stores, because its DAGs are always complete.
+/// Other content is stored unpinned, and is stored again if a garbage collection removes it before
+/// it is pinned. Not thread-safe.
+final class UploadRun implements AutoCloseable {
+
+  private static final int ATTEMPTS = 3;
+  private static final int ROOT_NAME_CHARS_MAX = 1 << 20;
+
+  // The memory for the buffers of an upload, and for a root without its name.
+  private static final int BUFFER_BYTES = 384 << 10;
+  private static final int ROOT_BYTES = 1 << 10;
+
+  // The daemon's time limit is the sum of a constant and of allowances for bytes and files.
+  private static final long TIMEOUT_SECONDS = 600;
+  private static final long BYTES_PER_SECOND_MIN = 256 << 10;
+  private static final long FILES_PER_SECOND_MIN = 10;
+
+  private final Uploads uploads;
+  private final Exchange exchange;
+  private final Supplier<Owner> owner;
+  private final int ownerNumber;
+  private final UploadCommand command;
+  private final FormConverter converter;
+  private final SpoolFile form;
+
+  /// The [keys][#key] of the blocks that the upload is known to contain.
+  private final SpoolFile blocks;
+
+  private final List<Added> roots = new ArrayList<>();
+  private final Set<Cid> rootCids = new LinkedHashSet<>();
+  private SpoolFile response;
+  private Map<Cid, List<String>> allocations = Map.of();
+  private @Nullable String firstName;
+  private long contentBytes;
+  private long rootNameChars;
+
+  UploadRun(
+      Uploads uploads,
+      Exchange exchange,
+      Supplier<Owner> owner,
+      UploadCommand command,
+      Dialect dialect) {
+    exchange.hold(
+        BUFFER_BYTES + (command.format() == Format.CARS ? CarReader.HEADER_BYTES_MAX : 0L));
+    this.uploads = uploads;
+    this.exchange = exchange;
+    this.owner = owner;
+    this.ownerNumber = owner.get().number();
+    this.command = command;
+    this.converter = new FormConverter(dialect);
+    this.form = uploads.spool().newFile(ownerNumber);
+    this.blocks = uploads.spool().newFile(ownerNumber);
+    this.response = uploads.spool().newFile(ownerNumber);
+  }
+
+  /// Receives, stores and pins the content.
+  ///
+  /// @param announced the length of a body without `Content-Length`; 0 if unknown
+  /// @param settings see [UploadAdmission#request]
+  void run(long announced, UnaryOperator<PinSpec> settings) {
+    try (form;
+        blocks;
+        UploadAdmission admission = new UploadAdmission(uploads, owner, this::isWanted)) {
+      receive(admission, announced);
+      owner.get().checkMayWrite();
+      store(admission);
+      readResponse(admission);
+      if (command.pinned()) {
+        protect(admission);
+        allocations = admission.request(List.copyOf(rootCids), settings);
+      }
+    }
+  }
+
+  List<Added> roots() {
+    return roots;
+  }
+
+  /// Returns the items of the daemon's response that are not roots.
+  Stream<Added> otherItems() {
+    return response.lines().map(command::read).filter(item -> !command.isRoot(item));
+  }
+
+  /// Returns the allocated peers of a root.
+  List<String> allocations(Added root) {
+    return allocations.getOrDefault(root.cid(), List.of());
+  }
+
+  /// Returns the name of the first file or directory, or null before it has arrived.
+  @Nullable String firstName() {
+    return firstName;
+  }
+
+  private boolean isWanted() {
+    return !exchange.clientGone();
+  }
+
+  // ---- from the client to the spool
+
+  private void receive(UploadAdmission admission, long announced) {
+    String header = Objects.requireNonNullElse(exchange.header("Content-Length"), "");
+    long length = header.matches("\\d{1,18}") ? Long.parseLong(header) : announced;
+    if (command.format() != Format.CARS) {
+      admission.reserve(length - FormConverter.OVERHEAD_BYTES_MAX);
+    }
+    uploads.spool().check(ownerNumber, length);
+    try {
+      converter.convert(
+          exchange.body(),
+          Objects.requireNonNullElse(exchange.header("Content-Type"), ""),
+          (name, content, out) -> copy(admission, name, content, out),
+          form);
+    } catch (IOException e) {
+      throw Disk.failure(e, "write to the upload spool");
+    }
+    if (command.format() == Format.CARS && command.pinned() && roots.isEmpty()) {
+      throw Failure.of(
+              400, ErrorCodes.NO_ROOTS, "the CAR file has no root, so there is nothing to pin")
+          .raise();
+    }
+  }
+
+  private void copy(UploadAdmission admission, String name, InputStream content, OutputStream out)
+      throws IOException {
+    firstName = Objects.requireNonNullElse(firstName, name);
+    LongConsumer count =
+        bytes -> {
+          contentBytes += bytes;
+          admission.reserve(contentBytes);
+        };
+    if (command.format() != Format.CARS) {
+      new CountingStream(content, count).transferTo(out);
+      return;
+    }
+    CarReader.copy(
+        content,
+        out,
+        new CarReader.Listener() {
+          @Override
+          public void root(Cid cid) {
+            if (!rootCids.contains(cid)) {
+              addRoot(Added.ofCarRoot(name, cid));
+            }
+          }
+
+          @Override
+          public void block(Cid cid, long bytes) {
+            admission.checkAllowed(cid.toString());
+            count.accept(bytes);
+            blocks.writeLine(key(cid));
+          }
+        });
+  }
+
+  private void addRoot(Added root) {
+    checkRootCount(roots.size() + 1);
+    rootNameChars += root.name().length();
+    if (rootNameChars > ROOT_NAME_CHARS_MAX) {
+      throw UploadLimit.exceeded("characters in the names of all roots", ROOT_NAME_CHARS_MAX);
+    }
+    exchange.hold(ROOT_BYTES + 4L * (root.name().length() + root.line().length()));
+    roots.add(root);
+    rootCids.add(Objects.requireNonNull(root.cid()));
+  }
+
+  private static void checkRootCount(int count) {
+    if (count > PinStore.BATCH_MAX) {
+      throw Failure.of(
+              400,
+              ErrorCodes.TOO_MANY_ROOTS,
+              "an upload can have at most "
+                  + PinStore.BATCH_MAX
+                  + " roots: split it, or put the files into a directory (wrap-with-directory)")
+          .raise();
+    }
+  }
+
+  /// Identifies a block by its multihash, as the daemon does.
+  private static String key(Cid cid) {
+    return Cid.v1(Cid.RAW, cid.multihash()).toString();
+  }
+
+  // ---- from the spool to the daemon
+
+  private void store(UploadAdmission admission) {
+    Uploads.Upload pins = admission.temporaryPins();
+    boolean pinning = command.pinned() && command.format() == Format.FILES;
+    String unpinned = command.format() == Format.CARS ? "pin-roots=false" : "pin=false";
+    long seconds =
+        TIMEOUT_SECONDS
+            + form.size() / BYTES_PER_SECOND_MIN
+            + converter.files() / FILES_PER_SECOND_MIN;
+    String query =
+        (command.query().isEmpty() ? "" : command.query() + "&")
+            + (pinning ? "pin=true&pin-name=" + pins.pinName() : unpinned)
+            + "&timeout="
+            + seconds
+            + "s";
+    int[] rootCount = {0};
+    try {
+      uploads
+          .daemon()
+          .content(this::isWanted)
+          .store(
+              command.format().command,
+              query,
+              converter.contentType(),
+              form.read(),
+              line -> {
+                Added item = command.read(new String(line, UTF_8));
+                if (command.isRoot(item)) {
+                  if (pinning) {
+                    pins.received(Objects.requireNonNull(item.cid()));
+                  }
+                  checkRootCount(++rootCount[0]);
+                }
+                response.writeLine(item.line());
+              });
+    } catch (ProblemException e) {
+      if (DaemonProblem.is(e, ErrorCodes.DAEMON_LACKS_COMMAND) && command.format() == Format.CARS) {
+        throw Failure.of(
+                501,
+                ErrorCodes.CAR_NOT_SUPPORTED,
+                "the IPFS daemon does not support CAR files: import them on another daemon with"
+                    + " \"ipfs dag import\", and pin their roots")
+            .raise();
+      }
+      // The daemon sends its error message after all other lines.
+      if (DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED) && !command.reencoded()) {
+        pins.allRootsKnown();
+      }
+      throw e;
+    }
+    if (!command.reencoded()) {
+      pins.allRootsKnown();
+    }
+  }
+
+  private void readResponse(UploadAdmission admission) {
+    response
+        .lines()
+        .map(command::read)
+        .forEach(
+            item -> {
+              Cid cid = item.cid();
+              if (cid != null) {
+                admission.checkAllowed(cid.toString());
+                if (command.isRoot(item)) {
+                  addRoot(item);
+                  blocks.writeLine(key(cid));
+                }
+              }
+            });
+  }
+
+  private void protect(UploadAdmission admission) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        // The response of `add` has already listed every file and directory.
+        admission.protect(List.copyOf(rootCids), command.format() != Format.FILES);
+        return;
+      } catch (ProblemException e) {
+        if (!wasCollected(e.problem())) {
+          throw e;
+        }
+        if (attempt == ATTEMPTS) {
+          throw new ProblemException(
+              Problem.of(
+                  Problem.Kind.UNAVAILABLE,
+                  ErrorCodes.UPLOAD_COLLECTED,
+                  "Garbage collection removed the upload before it was pinned. Retry later."),
+              e);
+        }
+      }
+      uploads.daemon().content(this::isWanted).awaitCollection();
+      response.close();
+      response = uploads.spool().newFile(ownerNumber);
+      store(admission);
+    }
+  }
+
+  /// Returns whether the daemon lacks a block that the client has sent.
+  private boolean wasCollected(Problem problem) {
+    return problem.details().get("missing_block") instanceof String missing
+        && (command.format() == Format.FILES
+            || blocks.lines().anyMatch(key(Cid.parse(missing))::equals));
+  }
+
+  @Override
+  public void close() {
+    response.close();
+  }
+}

@@ -1,0 +1,119 @@
+package dev.pinfold.http.form;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.UUID;
+
+/// Copies the files of a client's form into a form that Kubo reads as the client intended. One
+/// object converts one form.
+public final class FormConverter {
+
+  /// The limit on the bytes of a form that are not file content: headers, boundaries, text fields
+  /// and the indexes of CAR files.
+  public static final long OVERHEAD_BYTES_MAX = 256 << 20;
+
+  private static final int NAME_BYTES_MAX = 8 << 10;
+
+  /// The interpretation of a form.
+  public enum Dialect {
+    /// File names are literal, unless a part shows that a client of Kubo wrote the form. Text
+    /// fields
+    /// are ignored.
+    BROWSER,
+    /// File names are URL-encoded. Text fields are ignored.
+    ENCODED,
+    /// File names are URL-encoded, and every part is a file.
+    KUBO
+  }
+
+  /// Copies the content of one file. It must close neither stream.
+  public interface Copier {
+    void copy(String name, InputStream content, OutputStream out) throws IOException;
+  }
+
+  private final String boundary = UUID.randomUUID().toString();
+  private final Dialect dialect;
+  private boolean encoded;
+  private long overhead;
+  private int files;
+
+  public FormConverter(Dialect dialect) {
+    this.dialect = dialect;
+    this.encoded = dialect != Dialect.BROWSER;
+  }
+
+  /// Returns the content type of the converted form.
+  public String contentType() {
+    return "multipart/form-data; boundary=" + boundary;
+  }
+
+  /// Returns the number of files and directories converted so far.
+  public int files() {
+    return files;
+  }
+
+  /// Reads a body to its end, and writes the converted form.
+  ///
+  /// @throws ProblemException `malformed_body`, `upload_too_large`
+  public void convert(InputStream body, String contentType, Copier copier, OutputStream out)
+      throws IOException {
+    MultipartReader reader =
+        new MultipartReader(new CountingStream(body, this::addOverhead), contentType);
+    for (PartHeaders part = reader.next(); part != null; part = reader.next()) {
+      if (dialect == Dialect.KUBO || !part.isTextField()) {
+        convertFile(part, reader, copier, out);
+      }
+    }
+    if (files == 0) {
+      throw MultipartReader.malformed("the form contains no file");
+    }
+    out.write(("--" + boundary + "--\r\n").getBytes(ISO_8859_1));
+  }
+
+  private void convertFile(
+      PartHeaders part, MultipartReader reader, Copier copier, OutputStream out)
+      throws IOException {
+    encoded |= part.isFromKuboClient();
+    String name = part.fileName(encoded);
+    if (name.length() > NAME_BYTES_MAX) {
+      throw UploadLimit.exceeded("bytes in a file name", NAME_BYTES_MAX);
+    }
+    if (!encoded && name.isEmpty() && !reader.hasContent()) {
+      // A browser sends such a part for a file input in which nothing is selected.
+      return;
+    }
+    files++;
+    StringBuilder head = new StringBuilder("--" + boundary + "\r\n");
+    (encoded ? part : PartHeaders.ofFile(name))
+        .lines()
+        .forEach(line -> head.append(line).append("\r\n"));
+    out.write(head.append("\r\n").toString().getBytes(ISO_8859_1));
+    InputStream content = new CountingStream(reader, count -> overhead -= count);
+    copier.copy(
+        new String(name.getBytes(ISO_8859_1), UTF_8),
+        part.isSymlink() ? linkTarget(content) : content,
+        out);
+    out.write("\r\n".getBytes(ISO_8859_1));
+  }
+
+  /// Limits the target of a symbolic link, which Kubo reads into memory.
+  private static InputStream linkTarget(InputStream content) throws IOException {
+    byte[] target = content.readNBytes(NAME_BYTES_MAX + 1);
+    if (target.length > NAME_BYTES_MAX) {
+      throw UploadLimit.exceeded("bytes in the target of a symbolic link", NAME_BYTES_MAX);
+    }
+    return new ByteArrayInputStream(target);
+  }
+
+  private void addOverhead(long bytes) {
+    overhead += bytes;
+    if (overhead > OVERHEAD_BYTES_MAX) {
+      throw UploadLimit.exceeded("bytes that are not file content", OVERHEAD_BYTES_MAX);
+    }
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.http.form;
+
+import org.jspecify.annotations.NullMarked;
