@@ -135,7 +135,8 @@ final class Acknowledger {
                       0,
                       Priority.NORMAL,
                       WorkItem.UNLIMITED,
-                      true));
+                      true,
+                      false));
         }
       }
     }
