@@ -162,8 +162,7 @@ final class Worker {
   }
 
   /// Converts a recursive pin into a direct one. Kubo needs two calls for that, so the block is
-  /// kept in
-  /// memory in case a garbage collection runs between them.
+  /// kept in memory in case a garbage collection runs between them.
   private void narrow(String cid) {
     if (!daemon.holds(cid, true)) {
       return;

@@ -1462,6 +1462,9 @@ paths:
                   $ref: "#/components/schemas/Cid"
                 held:
                   type: boolean
+                root_bytes:
+                  type: integer
+                  description: The size of the root block, after a requested check.
       responses:
         "200":
           description: One line per input line, in order.
@@ -4068,7 +4071,10 @@ components:
           description: A CID that shares blocks with this one.
         bytes_max:
           type: integer
-          description: The size above which the fetch must stop. Omitted if no byte quota applies.
+          description: The size above which the fetch must stop. Omitted if the size is known or no owner has a byte quota.
+        narrow:
+          type: boolean
+          description: Whether to convert a recursive pin of the CID into a direct one.
         check:
           type: boolean
           description: Whether to hash all blocks before the pin is acknowledged.

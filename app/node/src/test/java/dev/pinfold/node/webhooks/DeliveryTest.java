@@ -36,6 +36,7 @@ import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
+import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.Owner;
@@ -287,6 +288,25 @@ class DeliveryTest {
             "pin.expired", second + "}",
             "quota.exceeded", "{'owner':'alice','resource':'pins','used':1,'allowed':1}"),
         data);
+  }
+
+  @Test
+  void aFailureIsAnnouncedOnceWhenFurtherPeersFailAndAnotherOwnerPins() throws Exception {
+    start(SOON);
+    want(alice, 1, 3, "a", "b", "c");
+    want(alice, 2, 1, "a", "b", "c");
+    for (String peer : List.of("a", "b", "c")) {
+      report(1, peer, Observation.FAILED);
+      long epoch = store.pin(cid(2)).placements().get(peer).epoch();
+      store
+          .apply(
+              new Command.Acknowledge(
+                  cid(2), peer, epoch, Observation.FAILED, OverQuota.error(9), 0))
+          .orThrow();
+      collected();
+    }
+    pin(services.owners().create("other", Quota.UNLIMITED), 2);
+    assertEquals(List.of("pin.failed", "pin.failed"), collected());
   }
 
   @Test

@@ -84,8 +84,7 @@ final class PinEvents {
   }
 
   /// Returns the failures on a byte quota. Their key names the attempt, so it stays the same when
-  /// further
-  /// peers report the excess, and when the failure moves from the pin to the request.
+  /// further peers report the excess, and when the failure moves from the pin to the request.
   private static List<Event> quotaFailures(Pin pin, List<PinEvent> history, Instant from) {
     boolean whole = OverQuota.hasFailed(pin);
     List<Event> events = new ArrayList<>();

@@ -12,9 +12,9 @@ import dev.pinfold.pins.records.RecordKind;
 import java.time.Clock;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -34,6 +34,7 @@ public final class ByteLimits {
 
   private static final int LOCKS = 256;
   private static final int READS_MAX = 5;
+  private static final int REQUESTING = -1;
 
   /// An owner's byte quota.
   ///
@@ -51,8 +52,9 @@ public final class ByteLimits {
   private final Cache<String, Boolean> inUse = RecordCache.create();
   private final Lock[] locks = new Lock[LOCKS];
 
-  /// The CIDs whose requests or size are being checked. Synchronize on the set.
-  private final Set<Cid> deciding = new HashSet<>();
+  /// The number of reports that are being checked on each CID, or [#REQUESTING]. Synchronize on the
+  /// map.
+  private final Map<Cid, Integer> deciding = new HashMap<>();
 
   public ByteLimits(Registry registry, PinStore store, Clock clock) {
     this.registry = registry;
@@ -87,7 +89,7 @@ public final class ByteLimits {
   }
 
   /// Returns whether any owner has a limit.
-  public boolean areInUse() {
+  boolean areInUse() {
     return inUse.get("", _ -> !RecordKind.BYTE_QUOTAS.list(registry, "", 1).isEmpty());
   }
 
@@ -104,8 +106,7 @@ public final class ByteLimits {
   }
 
   /// Returns the bytes that a replacement may add, or [#UNLIMITED]. Both versions together can
-  /// exceed
-  /// the quota, but by no more than the quota itself.
+  /// exceed the quota, but by no more than the quota itself.
   ///
   /// @param credit reads the bytes that the owner frees afterwards
   public long remaining(int owner, LongSupplier credit) {
@@ -125,14 +126,24 @@ public final class ByteLimits {
     }
   }
 
-  /// Runs an action while no other action on this server checks these CIDs, so that no request
-  /// joins
-  /// a pin between the check of its size and the write. Call it before [#exclusively]; it is not
-  /// reentrant.
-  public <T> T deciding(Collection<Cid> cids, Supplier<T> action) {
+  /// Adds requests while this server checks nothing else on their CIDs, so that none joins a pin
+  /// between the check of its size and the write. Not reentrant; call it before [#exclusively].
+  public <T> T requesting(Collection<Cid> cids, Supplier<T> action) {
+    return holding(Set.copyOf(cids), REQUESTING, action);
+  }
+
+  /// Applies reports while nothing is [#requesting] their CIDs. Reports do not exclude each other,
+  /// so that a store can combine them.
+  <T> T reporting(Collection<Cid> cids, Supplier<T> action) {
+    return holding(Set.copyOf(cids), 1, action);
+  }
+
+  private <T> T holding(Set<Cid> cids, int count, Supplier<T> action) {
     boolean interrupted = false;
     synchronized (deciding) {
-      while (!Collections.disjoint(deciding, cids)) {
+      while (cids.stream()
+          .map(deciding::get)
+          .anyMatch(held -> held != null && (held == REQUESTING || count == REQUESTING))) {
         try {
           deciding.wait();
         } catch (InterruptedException _) {
@@ -140,13 +151,15 @@ public final class ByteLimits {
           interrupted = true;
         }
       }
-      deciding.addAll(cids);
+      cids.forEach(cid -> deciding.merge(cid, count, Integer::sum));
     }
     try {
       return action.get();
     } finally {
       synchronized (deciding) {
-        cids.forEach(deciding::remove);
+        cids.forEach(
+            cid ->
+                deciding.computeIfPresent(cid, (_, held) -> held == count ? null : held - count));
         deciding.notifyAll();
       }
       if (interrupted) {

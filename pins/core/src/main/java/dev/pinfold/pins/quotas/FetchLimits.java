@@ -155,7 +155,7 @@ public final class FetchLimits {
     List<Cid> cids = reports.stream().filter(FetchLimits::endsFetch).map(Acknowledge::cid).toList();
     Batch batch = new Batch();
     List<Outcome> outcomes =
-        quotas.deciding(
+        quotas.reporting(
             cids,
             () -> {
               Set<Integer> owners = new HashSet<>();

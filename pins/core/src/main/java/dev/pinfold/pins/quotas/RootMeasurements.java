@@ -18,8 +18,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /// Obtains the size of the root block for direct requests that have joined a recursive pin. An
-/// agent
-/// reports it with the result of a requested check.
+/// agent reports it with the result of a requested check.
 ///
 /// Thread-safe.
 public final class RootMeasurements {

@@ -55,8 +55,7 @@ public final class SizeDisputes {
   private static final Duration SECOND_REPORT_TIMEOUT = Duration.ofHours(1);
 
   /// How long an unconfirmed excess can delay the other owners of a pin. It is shorter than a
-  /// lease,
-  /// after which the peer repeats its report.
+  /// lease, after which the peer repeats its report.
   private static final Duration SHARED_DELAY_MAX = Duration.ofMinutes(4);
 
   private record Summary(Set<String> suspects, Set<String> toMeasure) {}

@@ -121,8 +121,7 @@ public final class Retentions {
   }
 
   /// Copies the retentions of requests to the owner who is about to receive them, so that this
-  /// owner's
-  /// replacements find them at once. The originals are released after the hand-over.
+  /// owner's replacements find them at once. The originals are released after the hand-over.
   ///
   /// @return the outcome of a write that failed, or null on success
   public @Nullable Outcome handOver(List<PinRequest> successors, int heir) {
@@ -152,9 +151,9 @@ public final class Retentions {
   ///
   /// @param successor the request for which roots are retained
   /// @param isReplaced whether that request is about to be replaced itself, which also frees its
-  /// root
+  ///     root
   /// @param isCounted selects the pins of the owner's other successors whose roots to include; null
-  /// for none
+  ///     for none
   public long credit(
       Cid cid, RequestId successor, boolean isReplaced, @Nullable Predicate<Pin> isCounted) {
     int owner = successor.payer();

@@ -26,10 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The rules for direct requests that share a pin with recursive ones.
 ///
-/// The size of such a pin is that of the whole DAG, so an internal request records the
-/// [size of the root block][RequestId#ofBlockSize]. When the last recursive request leaves, the pin
-/// is *narrowed*: its peers convert their pins and measure them again. The record stays until all
-/// of
+/// The size of such a pin is that of the whole DAG, so an internal request records the [size of the
+/// root block][RequestId#ofBlockSize]. When the last recursive request leaves, the pin is
+/// *narrowed*: its peers convert their pins and measure them again. The record stays until all of
 /// them have done so.
 public final class DirectRules {
 

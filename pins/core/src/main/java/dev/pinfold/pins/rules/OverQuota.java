@@ -89,8 +89,7 @@ public final class OverQuota {
   }
 
   /// Rejects the requests of a pin that has [failed][#hasFailed(Pin)], so that they stay failed
-  /// when
-  /// its placements are replaced.
+  /// when its placements are replaced.
   static Pin rejectFailed(Pin pin, Instant now, List<PinEvent> events) {
     PinMode mode = pin.mode();
     return reject(pin, ref -> ref.mode() == mode, REJECTED, now, events);

@@ -146,7 +146,7 @@ public final class ByteQuotas {
     Map<Integer, Long> excess = new HashMap<>();
     Iterator<Outcome> applied =
         limits
-            .deciding(
+            .requesting(
                 cids,
                 () -> {
                   List<@Nullable Pin> pins = PinBatches.abridged(store, cids);
@@ -235,7 +235,7 @@ public final class ByteQuotas {
   /// @throws ProblemException `quota_exceeded`
   <T> T admitAll(Owner owner, List<PinService.Measured> roots, Supplier<T> create) {
     List<Cid> cids = roots.stream().map(root -> root.wish().cid()).toList();
-    return limits.deciding(
+    return limits.requesting(
         cids,
         () -> {
           SizeCheck check = new SizeCheck(limits, retentions);

@@ -74,8 +74,8 @@ public final class Departures {
   }
 
   /// Registers an idempotent action that deletes an owner's records. It runs when a removal begins,
-  /// and again
-  /// before the owner is deleted, for the records that other servers have written meanwhile.
+  /// and again before the owner is deleted, for the records that other servers have written
+  /// meanwhile.
   public void onRemoval(Consumer<Owner> cleanup) {
     cleanups.add(cleanup);
   }

@@ -240,8 +240,7 @@ public final class PinService {
   public record Measured(Wish wish, long bytes) {}
 
   /// Creates or changes all requests or none. When it returns, their sizes count, and no quota can
-  /// fail
-  /// them. Each CID is a separate write, so a crash or an unavailable store can leave some
+  /// fail them. Each CID is a separate write, so a crash or an unavailable store can leave some
   /// requests.
   ///
   /// @return a result for each root, in order
