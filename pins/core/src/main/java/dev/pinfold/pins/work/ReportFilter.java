@@ -82,8 +82,8 @@ public record ReportFilter(
         .keySet();
   }
 
-  /// An awaited size stays required until the placement fails, which allocates a substitute. If
-  /// there is none, the next report is accepted, because the agent scrubs only pinned placements.
+  /// An awaited size stays required until the placement fails, which allocates a substitute.
+  /// Without a substitute, the next report is accepted: the agent scrubs only pinned placements.
   private static boolean needsSize(Pin pin, String peer) {
     Placement placement = pin.placements().get(peer);
     return replacesMeasuredReplica(pin)

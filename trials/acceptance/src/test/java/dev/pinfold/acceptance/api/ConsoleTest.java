@@ -4,6 +4,7 @@ import dev.pinfold.acceptance.fixtures.NodeScript;
 import dev.pinfold.acceptance.fixtures.NpmProject;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
 import dev.pinfold.systems.Kubo;
+import dev.pinfold.systems.Scale;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,9 +23,17 @@ class ConsoleTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"use.js", "access.js", "trouble.js", "looks.js", "million.js"})
+  @ValueSource(strings = {"use.js", "access.js", "trouble.js", "looks.js"})
   void itsChecksPass(String script) throws Exception {
     run(script);
+  }
+
+  @Test
+  @Tag("soak")
+  void importListAndRemove_manyPins_surviveARestart() throws Exception {
+    Files.writeString(
+        directory.resolve("pin-count"), Integer.toString(Scale.of(400_000, 1_000_000)));
+    run("million.js");
   }
 
   @Test
