@@ -165,8 +165,7 @@ public final class Uploads implements AutoCloseable {
     }
 
     /// Returns the name that the daemon must give to the pins of this upload. The first call
-    /// records
-    /// the name.
+    /// records the name.
     String pinName() {
       if (pinName != null) {
         return pinName;

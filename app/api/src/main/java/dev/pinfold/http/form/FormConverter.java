@@ -22,8 +22,7 @@ public final class FormConverter {
   /// The interpretation of a form.
   public enum Dialect {
     /// File names are literal, unless a part shows that a client of Kubo wrote the form. Text
-    /// fields
-    /// are ignored.
+    /// fields are ignored.
     BROWSER,
     /// File names are URL-encoded. Text fields are ignored.
     ENCODED,
