@@ -128,8 +128,10 @@ public final class UploadAdmission implements AutoCloseable {
   }
 
   private PinSpec existing(Owner current, @Nullable Pin pin) {
-    return Stream.ofNullable(pin)
-        .flatMap(found -> found.requests().stream())
+    if (pin == null) {
+      return PinSpec.DEFAULT;
+    }
+    return pin.requests().stream()
         .filter(ref -> ref.keyed() && ref.owner() == current.number())
         .flatMap(ref -> Stream.ofNullable(uploads.store().request(ref.id())))
         .map(PinRequest::spec)

@@ -8,6 +8,8 @@ import dev.pinfold.base.ProblemException;
 public final class UploadLimit {
   private UploadLimit() {}
 
+  /// Returns the problem `upload_too_large`.
+  ///
   /// @param limit the unit and the subject, such as "bytes in a file name"
   public static ProblemException exceeded(String limit, long allowed) {
     return new ProblemException(
