@@ -40,14 +40,14 @@ public final class Charges {
     return mode == pin.mode() || isSingleBlock(pin) ? pin.size() : 0;
   }
 
-  /// Returns whether a pin already keeps for an owner all that a request of this mode needs.
+  /// Returns whether an owner already requests all that a request of this mode needs.
   public static boolean covers(@Nullable Pin pin, int owner, PinMode mode) {
     return pin != null
         && pin.requests().stream()
             .anyMatch(
                 request ->
                     request.isActive()
-                        && request.id().payer() == owner
+                        && request.owner() == owner
                         && (request.mode() == mode || mode == PinMode.DIRECT));
   }
 

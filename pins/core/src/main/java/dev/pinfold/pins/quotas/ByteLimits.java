@@ -106,7 +106,7 @@ public final class ByteLimits {
   }
 
   /// Returns the bytes that a replacement may add, or [#UNLIMITED]. Both versions together can
-  /// exceed the quota, but by no more than the quota itself.
+  /// exceed the quota, but by no more than the quota itself. The result is negative beyond that.
   ///
   /// @param credit reads the bytes that the owner frees afterwards
   public long remaining(int owner, LongSupplier credit) {
@@ -120,7 +120,7 @@ public final class ByteLimits {
       // A root that is released in between would be in only one of the two values.
       long again = store.usage().of(owner).bytes();
       if (again == used || reads == READS_MAX) {
-        return Math.max(0, max - Math.max(used, again) + freed);
+        return max - Math.max(used, again) + freed;
       }
       used = again;
     }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Checks the first sizes of some pins against the quotas of their owners, and adds up the accepted
 /// sizes until they are stored. The caller holds the [locks][ByteLimits#exclusively] of the owners.
@@ -91,8 +92,8 @@ public final class SizeCheck {
     Set<Integer> fitting = new HashSet<>();
     for (RequestRef request : undecided) {
       int owner = request.id().payer();
-      if (!fitting.contains(owner)
-          && fits(pin.cid(), request.id(), false, bytes - charges.getOrDefault(owner, 0L))) {
+      long more = bytes - charges.getOrDefault(owner, 0L);
+      if (!fitting.contains(owner) && (more <= 0 || fits(pin.cid(), request.id(), null, more))) {
         fitting.add(owner);
       }
     }
@@ -102,16 +103,17 @@ public final class SizeCheck {
   /// Returns whether the owner of a request can add bytes for it. The cheaper conditions come
   /// first.
   ///
-  /// @param isReplaced whether the bytes are those of a request that is about to replace this one
-  public boolean fits(Cid cid, RequestId id, boolean isReplaced, long bytes) {
+  /// @param replacement the CID to which the bytes belong if it is about to replace the request
+  public boolean fits(Cid cid, RequestId id, @Nullable Cid replacement, long bytes) {
     int owner = id.payer();
     long pending = added.getOrDefault(owner, 0L);
-    return bytes <= remaining(owner) - pending
+    return Math.max(1, bytes) <= remaining(owner) - pending
         || bytes
-            <= limits.remaining(owner, () -> retentions.credit(cid, id, isReplaced, null)) - pending
+            <= limits.remaining(owner, () -> retentions.credit(cid, id, replacement, null))
+                - pending
         || bytes
             <= limits.remaining(
-                    owner, () -> retentions.credit(cid, id, isReplaced, this::isCounted))
+                    owner, () -> retentions.credit(cid, id, replacement, this::isCounted))
                 - pending;
   }
 

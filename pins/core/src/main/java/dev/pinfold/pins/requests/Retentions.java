@@ -150,14 +150,15 @@ public final class Retentions {
   /// nothing.
   ///
   /// @param successor the request for which roots are retained
-  /// @param isReplaced whether that request is about to be replaced itself, which also frees its
-  ///     root
+  /// @param replacement the CID that is about to replace that request, or null. The request's own
+  ///     root is then freed too, but not a retained root with this CID
   /// @param isCounted selects the pins of the owner's other successors whose roots to include; null
   ///     for none
   public long credit(
-      Cid cid, RequestId successor, boolean isReplaced, @Nullable Predicate<Pin> isCounted) {
+      Cid cid, RequestId successor, @Nullable Cid replacement, @Nullable Predicate<Pin> isCounted) {
     int owner = successor.payer();
-    Map<RequestId, Cid> leaving = new HashMap<>(isReplaced ? Map.of(successor, cid) : Map.of());
+    Map<RequestId, Cid> leaving =
+        new HashMap<>(replacement != null ? Map.of(successor, cid) : Map.of());
     if (!successor.isRetention()) {
       retentionsFor(cid, successor).forEach(each -> leaving.put(each.id(), each.cid()));
     }
@@ -174,6 +175,7 @@ public final class Retentions {
         }
       }
     }
+    leaving.values().removeIf(root -> root.equals(replacement));
     long credit = 0;
     for (Pin root : PinBatches.abridged(store, leaving.values().stream().distinct().toList())) {
       if (root != null

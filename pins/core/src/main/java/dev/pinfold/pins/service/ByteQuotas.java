@@ -192,7 +192,7 @@ public final class ByteQuotas {
       @Nullable PinRequest replaced,
       Map<Integer, Long> excess) {
     int number = owner.number();
-    long free = limits.remaining(number);
+    long free = balance(owner);
     List<Submission> fitting = new ArrayList<>(submissions.size());
     Map<Cid, Long> added = new HashMap<>();
     long pending = 0;
@@ -206,16 +206,17 @@ public final class ByteQuotas {
               Charges.expected(pin, mode)
                   - Charges.of(pin, number)
                   - added.getOrDefault(want.cid(), 0L));
-      // Content of unknown size needs at least one byte.
-      long needed = pending + Math.max(1, more);
+      // Content of unknown size needs at least one byte. A retained root needs none, but must not
+      // make the overlap of its replacement permanent.
+      long needed = pending + (Charges.expected(pin, mode) > 0 ? more : 1);
       if (Charges.covers(pin, number, mode) || (more == 0 && added.containsKey(want.cid()))) {
         fitting.add(submissions.get(i));
       } else if (needed <= free
           || (replaced != null
-              ? fitsAsReplacement(replaced.cid(), replaced.id(), true, needed)
+              ? fitsAsReplacement(replaced.cid(), replaced.id(), want.cid(), needed)
               : pin != null
                   && pin.hasRejected(want.id())
-                  && fitsAsReplacement(want.cid(), want.id(), false, needed))) {
+                  && fitsAsReplacement(want.cid(), want.id(), null, needed))) {
         pending += more;
         added.merge(want.cid(), more, Long::sum);
         fitting.add(submissions.get(i));
@@ -226,8 +227,14 @@ public final class ByteQuotas {
     return fitting;
   }
 
-  private boolean fitsAsReplacement(Cid cid, RequestId id, boolean isReplaced, long bytes) {
-    return new SizeCheck(limits, retentions).fits(cid, id, isReplaced, bytes);
+  /// Returns the remaining quota, which is negative while the owner exceeds it.
+  private long balance(Owner owner) {
+    long max = max(owner);
+    return max == 0 ? UNLIMITED : max - store.usage().of(owner.number()).bytes();
+  }
+
+  private boolean fitsAsReplacement(Cid cid, RequestId id, @Nullable Cid replacement, long bytes) {
+    return new SizeCheck(limits, retentions).fits(cid, id, replacement, bytes);
   }
 
   /// Runs `create` if all roots fit into the owner's limit, and stores their sizes.
@@ -266,10 +273,12 @@ public final class ByteQuotas {
               && !check.owners(pin).contains(owner.number());
       long stored = Charges.expected(pin, wish.spec().mode());
       long bytes = (stored > 0 ? stored : roots.get(i).bytes()) - Charges.of(pin, owner.number());
-      added.merge(wish.cid(), isAccepted ? 0 : Math.max(0, bytes), Math::max);
+      if (!isAccepted) {
+        added.merge(wish.cid(), Math.max(0, bytes), Math::max);
+      }
     }
     long more = added.values().stream().mapToLong(Long::longValue).sum();
-    if (more > remaining(owner)) {
+    if (!added.isEmpty() && more > balance(owner)) {
       throw new ProblemException(reject(owner, more));
     }
   }

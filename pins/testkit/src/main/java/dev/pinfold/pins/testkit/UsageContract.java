@@ -450,6 +450,22 @@ abstract class UsageContract extends ContractSection {
   }
 
   @Test
+  void retainedRootCannotBeRequestedBeyondTheQuotaButCanBeRolledBackTo() {
+    limit(alice, 100);
+    RequestId old = wanted(alice, A);
+    pinned(A, 100);
+    RequestId id = replace(old, B);
+    pinned(B, 100);
+    assertEquals("quota_exceeded", refused(want(alice, A)).code());
+    assertThrows(
+        ProblemException.class,
+        () -> services.pins().wantAll(alice, List.of(measured(A, ONE, 100))));
+    replace(id, A);
+    releaseRetentions();
+    assertEquals(new Usage(1, 100), usage(alice));
+  }
+
+  @Test
   void retentionOfAnEarlierReleaseCountsAfterOnePass() {
     RequestId old = wanted(alice, A);
     pinned(A, 100);

@@ -237,7 +237,7 @@ class ByteQuotaTest {
     String leaf = daemon.run("refs", root).lines().findFirst().orElseThrow();
     long expected = billed(admin) + daemon.pipe(new byte[0], "block", "get", root).length;
     String whole = settled(bob, root).path("requestid").asText();
-    admin.send("PUT", "/v1/owners/alice/pins/" + root, "{\"mode\":\"direct\"}").expect(201);
+    admin.send("PUT", "/v1/owners/alice/pins/" + root, "{\"mode\":\"direct\"}").expect(200);
     Await.until("the root block is billed", () -> billed(admin) == expected);
 
     bob.delete("/pins/" + whole).expect(202);
