@@ -175,7 +175,7 @@ public final class Retentions {
         }
       }
     }
-    leaving.values().removeIf(root -> root.equals(replacement));
+    leaving.values().removeIf(root -> Objects.equals(root, replacement));
     long credit = 0;
     for (Pin root : PinBatches.abridged(store, leaving.values().stream().distinct().toList())) {
       if (root != null
