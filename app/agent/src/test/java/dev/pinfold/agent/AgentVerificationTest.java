@@ -8,6 +8,7 @@ import dev.pinfold.agent.protocol.Drift;
 import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.agent.session.AgentOptions.Limits;
+import dev.pinfold.model.Cid;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.util.List;
@@ -130,7 +131,10 @@ final class AgentVerificationTest extends AgentFixture {
     Await.until("the checked pin is back", () -> pins().contains(lost.get(0)));
     Await.until("both results are reported", () -> server.drifts().size() >= 2);
     assertEquals(
-        Set.of(new Drift(held, true), new Drift(lost.get(0), false)), Set.copyOf(server.drifts()));
+        Set.of(
+            new Drift(held, true, daemon.blocks().read(Cid.parse(held)).length),
+            new Drift(lost.get(0), false)),
+        Set.copyOf(server.drifts()));
 
     server.check(Map.of(), true);
     Await.until("the other pin is back", () -> pins().contains(lost.get(1)));

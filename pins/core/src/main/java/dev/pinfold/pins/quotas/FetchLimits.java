@@ -50,7 +50,7 @@ public final class FetchLimits {
   /// An agent that repeats a report without a size after this time cannot measure the content.
   private static final Duration MEASURE_TIMEOUT = Duration.ofMinutes(1);
 
-  /// An agent that was told to unpin an excess has done so after this time.
+  /// The time within which an agent normally unpins an excess.
   private static final Duration UNPIN_TIMEOUT = Duration.ofMinutes(1);
 
   private static final Multihash EMPTY_BLOCK =
