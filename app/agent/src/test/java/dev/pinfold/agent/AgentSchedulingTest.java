@@ -66,7 +66,8 @@ final class AgentSchedulingTest extends AgentFixture {
             0,
             Priority.NORMAL,
             WorkItem.UNLIMITED,
-            true));
+            true,
+            false));
     await(checked, Status.PINNED);
   }
 
