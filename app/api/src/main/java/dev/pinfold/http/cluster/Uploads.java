@@ -11,6 +11,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
@@ -27,6 +28,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -141,6 +144,41 @@ public final class Uploads implements AutoCloseable {
   /// Returns the peers whose daemon receives uploads.
   List<String> localPeers() {
     return localPeers(daemon.id());
+  }
+
+  /// Returns up to `max` selected roots that may have a temporary pin on this server's daemon. It
+  /// calls
+  /// the daemon only if such a root is recorded.
+  public Set<Cid> temporaryPins(Predicate<Cid> selected, int max) {
+    Set<Cid> found = new LinkedHashSet<>();
+    String own = null;
+    SortedMap<String, byte[]> page = RecordKind.SERVER.list(registry, ROOT_KEY, PAGE);
+    for (; !page.isEmpty(); page = RecordKind.SERVER.list(registry, page.lastKey(), PAGE)) {
+      for (String key : page.keySet()) {
+        if (!key.startsWith(ROOT_KEY) || found.size() == max) {
+          return found;
+        }
+        Cid root = Cid.parse(key.substring(key.lastIndexOf(' ') + 1));
+        if (selected.test(root)) {
+          own = own == null ? ownRootKeys() : own;
+          if (key.startsWith(own)) {
+            found.add(root);
+          }
+        }
+      }
+    }
+    return found;
+  }
+
+  /// Returns the prefix of the daemon's root records. While its ID is unknown, any record may be
+  /// its own.
+  private String ownRootKeys() {
+    try {
+      return key(ROOT_KEY, daemon.id(), "");
+    } catch (ProblemException e) {
+      LOG.debug("cannot read the ID of the IPFS daemon", e);
+      return ROOT_KEY;
+    }
   }
 
   // ---- running uploads
@@ -373,14 +411,19 @@ public final class Uploads implements AutoCloseable {
         return false;
       }
       if (pin == null || pin.isReleased() || OverQuota.hasFailed(pin)) {
-        return decided.contains(root) || !isRecent(record);
+        return decided.contains(root) || !isRecent(record) || service.isDenied(root);
       }
       // Beyond the minimum, peers that are down or have failed can fetch from the others later.
       return !livePeers(pin, PlacementStatus.PINNED).isEmpty()
           && livePeers(pin, PlacementStatus.QUEUED, PlacementStatus.PINNING).isEmpty()
           && (isAllocatedHere(pin)
               || SurplusRule.safeCopies(pin, peers.confirmations(), clock.instant())
-                  >= Math.max(1, pin.replicationMin()));
+                  >= minimum(pin));
+    }
+
+    /// A request for all peers needs one copy, but does not lower the minimum of the others.
+    private static int minimum(Pin pin) {
+      return pin.requests().stream().mapToInt(RequestRef::replicationMin).reduce(1, Math::max);
     }
 
     private List<Peer> livePeers(Pin pin, PlacementStatus... statuses) {

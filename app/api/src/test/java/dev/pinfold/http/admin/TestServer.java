@@ -135,7 +135,7 @@ final class TestServer implements AutoCloseable {
                     null, "", Map.of(), services.work().restoreMark(), services.store(), audit)))
         // The tests of app/node call these routes. Here they are only declared.
         .and(WebhooksResource.ROUTES.bind(new WebhooksResource(null, owners, audit)))
-        .and(DenylistResource.ROUTES.bind(new DenylistResource(null, services, audit)))
+        .and(DenylistResource.ROUTES.bind(new DenylistResource(null, services, null, audit)))
         .and(
             ServerResource.ROUTES.bind(
                 new ServerResource(null, () -> "embedded", Path.of(""), null)))

@@ -42,7 +42,8 @@ public final class DenylistPart implements Part {
         reload.startAfter(POLL);
       }
       return new Running(
-          DenylistResource.ROUTES.bind(new DenylistResource(denylist, services, context.audit())),
+          DenylistResource.ROUTES.bind(
+              new DenylistResource(denylist, services, context.uploads(), context.audit())),
           () -> alerts(denylist),
           new DenylistMetrics(denylist));
     };

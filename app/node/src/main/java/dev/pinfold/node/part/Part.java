@@ -4,6 +4,7 @@ import dev.pinfold.http.Router;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.admin.support.Audit;
+import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.doctor.PartCheck;
 import dev.pinfold.node.documents.DocumentStore;
@@ -47,11 +48,13 @@ public interface Part extends PartCheck {
 
   /// The components that a part may use.
   /// @param documents null if the server has none
+  /// @param uploads null if the server has no IPFS daemon
   /// @param scratch maps a name to a private directory on the database's file system
   /// @param closing runs its steps after the last request and before the store closes
   record Context(
       Store store,
       @Nullable DocumentStore documents,
+      @Nullable Uploads uploads,
       Readiness readiness,
       Function<String, Path> scratch,
       Components components,

@@ -76,7 +76,7 @@ public record Leader(
     List<Part.Starter> starters = new ArrayList<>();
     parts.forEach(part -> starters.add(part.prepare(config, closing)));
 
-    // 2. The store, its services and the documents.
+    // 2. The store, its services, the documents and the uploads.
     Store store = Store.open(config, backends, metrics, process.clock(), closing);
     Services services = store.services();
     readiness.check("store", store::unready);
@@ -86,12 +86,13 @@ public record Leader(
     SettingsWatch.look(config.given(), config.member(), services.registry(), services.audit());
     ensureOwners(config, services);
     DocumentStore documents = openDocuments.get();
+    Uploads uploads = startUploads(config, services, spool, closing);
 
     // 3. The optional parts.
     List<Part.Running> running = new ArrayList<>();
     Components components = new Components();
     Part.Context context =
-        new Part.Context(store, documents, readiness, scratch, components, closing);
+        new Part.Context(store, documents, uploads, readiness, scratch, components, closing);
     closing.add("metrics", metrics.offer(components));
     running.add(new Part.Running(Router.EMPTY, components::alerts));
     running.add(new Part.Running(Router.EMPTY, store.alerts()));
@@ -126,7 +127,6 @@ public record Leader(
     jobs.start();
     Spool spool = new Spool(scratch.apply("uploads"), config.ipfs().spoolBytes());
     closing.add("metrics", metrics.offer(new SpoolMetrics(spool)));
-    Uploads uploads = startUploads(config, services, spool, closing);
 
     // 5. The APIs. The caller connects them to listeners or to the relay.
     RoleApis apis = RoleApis.build(process, store, readiness, jobs, uploads, running, closing);

@@ -15,6 +15,7 @@ import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
@@ -26,6 +27,7 @@ import dev.pinfold.pins.quotas.RootMeasurements;
 import dev.pinfold.pins.requests.RequestIds;
 import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.requests.SpecRules;
+import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.PinWriter;
 import java.security.SecureRandom;
@@ -148,7 +150,8 @@ public final class PinService {
     writer.filter(chosen::rejection);
   }
 
-  boolean isDenied(Cid cid) {
+  /// Returns whether the [filter][#filter] denies a CID.
+  public boolean isDenied(Cid cid) {
     ContentFilter current = filter;
     return current != null && current.denies(cid);
   }
@@ -714,11 +717,20 @@ public final class PinService {
 
   /// Retries the failed placements of pins independently, and the rejected requests that fit now.
   public List<Outcome> recover(List<Cid> cids, @Nullable String peer) {
-    return writer
-        .apply(cids.stream().map(cid -> Submission.of(new Command.Recover(cid, peer))).toList())
-        .stream()
-        .map(this::readmit)
-        .toList();
+    // Sweeps skip a pin that has failed on a quota, so its peers may be outdated.
+    List<Submission> assignments =
+        PinBatches.abridged(store, cids).stream()
+            .filter(Objects::nonNull)
+            .filter(OverQuota::hasFailed)
+            .map(pin -> Submission.of(new Command.Assign(pin.cid(), peers.allocator(), null, null)))
+            .toList();
+    List<Outcome> recovered =
+        writer.apply(
+            cids.stream().map(cid -> Submission.of(new Command.Recover(cid, peer))).toList());
+    if (!assignments.isEmpty()) {
+      writer.apply(assignments);
+    }
+    return recovered.stream().map(this::readmit).toList();
   }
 
   private Outcome readmit(Outcome recovered) {

@@ -13,27 +13,37 @@ import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.admin.support.Parameters;
+import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Services;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the denylist routes. Removal has two stateless steps: a dry run lists the denied pins
 /// page by page, and a second request removes exactly the CIDs that the operator confirms. The dry
 /// run lists a removed pin until all its peers have unpinned it.
-public record DenylistResource(Denylist denylist, Services services, Audit audit) {
+///
+/// @param uploads null if the server has no daemon for uploads
+public record DenylistResource(
+    Denylist denylist, Services services, @Nullable Uploads uploads, Audit audit) {
 
   public static final Routes<DenylistResource> ROUTES =
       new Routes<DenylistResource>()
@@ -43,6 +53,9 @@ public record DenylistResource(Denylist denylist, Services services, Audit audit
           .add("POST /v1/denylist/removals", ADMINISTER, ONCE, kib(128), api -> api::remove);
 
   public static final String PIN_REMOVED = "denied_pin_removed";
+
+  /// The name under which the daemon that receives uploads is listed among the peers.
+  private static final String UPLOAD_DAEMON = "ipfs.add-api";
 
   private static final int PAGE = 500;
   private static final int SCANNED_MAX = 20_000;
@@ -110,40 +123,56 @@ public record DenylistResource(Denylist denylist, Services services, Audit audit
   }
 
   private void lookUp(Cid cid, JsonWriter json) {
+    boolean uploaded = !temporaryPins(cid::equals).isEmpty();
     Pin pin = services.store().pin(cid);
     json.beginObject().beginArray("matches");
-    if (pin != null) {
-      printIfDenied(pin, json);
+    if (pin != null || uploaded) {
+      printIfDenied(pin == null ? unrequested(cid) : pin, uploaded, json);
     }
     json.endArray().number("scanned", pin == null ? 0 : 1).text("next", null).endObject();
   }
 
+  private Set<Cid> temporaryPins(Predicate<Cid> selected) {
+    return uploads == null ? Set.of() : uploads.temporaryPins(selected, MATCHES_MAX);
+  }
+
+  private static Pin unrequested(Cid cid) {
+    return Pin.bare(cid, PinSpec.DEFAULT, Instant.EPOCH);
+  }
+
   private void scan(@Nullable Cid after, JsonWriter json) {
     json.beginObject().beginArray("matches");
+    Set<Cid> uploaded = temporaryPins(cid -> denylist.find(cid) != null);
     int scanned = 0;
     int matches = 0;
     Cid last = after;
     do {
       List<Pin> page = PinBatches.page(services.store(), last, PAGE);
       for (Pin pin : page) {
-        matches += printIfDenied(pin, json) ? 1 : 0;
+        matches += printIfDenied(pin, uploaded.contains(pin.cid()), json) ? 1 : 0;
       }
       scanned += page.size();
       last = page.isEmpty() ? null : page.getLast().cid();
     } while (last != null && scanned < SCANNED_MAX && matches < MATCHES_MAX);
+    if (last == null) {
+      uploaded.stream()
+          .filter(cid -> services.store().pin(cid) == null)
+          .forEach(cid -> printIfDenied(unrequested(cid), true, json));
+    }
     json.endArray()
         .number("scanned", scanned)
         .text("next", last == null ? null : last.toString())
         .endObject();
   }
 
-  private boolean printIfDenied(Pin pin, JsonWriter json) {
+  /// @param uploaded whether the CID also has an upload's temporary pin
+  private boolean printIfDenied(Pin pin, boolean uploaded, JsonWriter json) {
     Denylist.Denial denial = denylist.find(pin.cid());
     if (denial == null) {
       return false;
     }
     print(denial, json.beginObject().text("cid", pin.cid().toString()))
-        .number("requests", pin.requests().size())
+        .number("requests", requests(pin).count())
         .texts("owners", owners(pin))
         .beginArray("peers");
     Outages outages = services.peers().outages();
@@ -155,6 +184,13 @@ public record DenylistResource(Denylist denylist, Services services, Audit audit
                     .text("status", placement.status().word())
                     .text("error", obstacle(peer, placement, outages))
                     .endObject());
+    if (uploaded) {
+      json.beginObject()
+          .text("peer", UPLOAD_DAEMON)
+          .text("status", PlacementStatus.PINNED.word())
+          .text("error", null)
+          .endObject();
+    }
     json.endArray().endObject();
     return true;
   }
@@ -173,9 +209,13 @@ public record DenylistResource(Denylist denylist, Services services, Audit audit
     return outages.reason(peer) == null ? null : "the peer is unavailable";
   }
 
+  private static Stream<RequestId> requests(Pin pin) {
+    return pin.requests().stream().map(RequestRef::id).filter(id -> !id.isBlockSize());
+  }
+
   private List<String> owners(Pin pin) {
-    return pin.requests().stream()
-        .map(RequestRef::owner)
+    return requests(pin)
+        .map(RequestId::payer)
         .distinct()
         .limit(OWNERS_SHOWN)
         .map(services.owners()::nameOf)
@@ -233,7 +273,7 @@ public record DenylistResource(Denylist denylist, Services services, Audit audit
                 denial.list(),
                 denial.line(),
                 denial.reason().isEmpty() ? "" : ", reason " + denial.reason(),
-                pin.requests().size(),
+                requests(pin).count(),
                 String.join(", ", owners)));
     return applied(services.pins().evict(pin));
   }
