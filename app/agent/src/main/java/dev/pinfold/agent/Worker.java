@@ -12,11 +12,9 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
-import dev.pinfold.content.blocks.BlockChecker;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.RpcCall;
-import dev.pinfold.model.Cid;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +47,7 @@ final class Worker {
   private final boolean mayUnpin;
   private final KuboClient daemon;
   private final LocalPins localPins;
+  private final PinNarrower narrower;
   private final OriginDialer dialer;
   private final WorkTable table;
   private final Outbox outbox;
@@ -75,6 +74,7 @@ final class Worker {
     this.mayUnpin = mayUnpin;
     this.daemon = daemon;
     this.localPins = new LocalPins(daemon);
+    this.narrower = new PinNarrower(daemon);
     this.dialer = dialer;
     this.table = table;
     this.outbox = outbox;
@@ -91,6 +91,11 @@ final class Worker {
     try {
       next = step(run);
       if (next == null) {
+        if (run.item.narrow() && mayUnpin) {
+          canaries.remove(run.item.cid());
+          narrower.narrow(run.item.cid());
+          damage.forget(run.item.cid());
+        }
         succeeded(run);
       }
     } catch (TooLargeException e) {
@@ -117,9 +122,7 @@ final class Worker {
   /// Returns the next stage, or null if the item is done.
   private @Nullable Stage step(Run run) {
     WorkItem item = run.item;
-    if (run.stage == Stage.LOCAL && item.narrow() && mayUnpin) {
-      narrow(item.cid());
-    }
+
     return switch (run.stage) {
       case LOCAL ->
           switch (localPins.pin(item.cid(), item.recursive())) {
@@ -155,27 +158,11 @@ final class Worker {
         }
         canaries.remove(item.cid());
         localPins.unpin(item);
+        narrower.removeGuard(item.cid());
         damage.forget(item.cid());
         yield null;
       }
     };
-  }
-
-  /// Converts a recursive pin into a direct one. Kubo needs two calls for that, so the block is
-  /// kept in memory in case a garbage collection runs between them.
-  private void narrow(String cid) {
-    if (!daemon.holds(cid, true)) {
-      return;
-    }
-    Cid root = Cid.parse(cid);
-    byte[] block =
-        BlockChecker.check(daemon.blocks(), root) == null ? daemon.blocks().read(root) : null;
-    canaries.remove(cid);
-    daemon.pinRm(cid);
-    damage.forget(cid);
-    if (localPins.pin(cid, false) != LocalPins.Result.PINNED && block != null) {
-      daemon.blocks().put(root.multihash(), block);
-    }
   }
 
   private void fetchWithinLimit(Run run) {

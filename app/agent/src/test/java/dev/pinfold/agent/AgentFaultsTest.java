@@ -3,11 +3,16 @@ package dev.pinfold.agent;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.agent.session.DaemonMonitor;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.KuboTimeouts;
+import dev.pinfold.model.Priority;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -34,6 +39,51 @@ final class AgentFaultsTest extends AgentFixture {
     awaitAllPinned();
     assertEquals(21, pins().size());
     assertEquals(0, agent.figures().counts().failed());
+  }
+
+  @Test
+  void interruptedNarrowingKeepsTheRootBlockThroughACollection() throws IOException {
+    String leaf = local();
+    String root = parentOf(leaf);
+    kubo.run("pin", "add", root);
+    proxy.script(
+        "pin/add",
+        exchange -> {
+          if (exchange.args().contains(root)) {
+            exchange.refuse("interrupted");
+          } else {
+            proxy.forward(exchange);
+          }
+        });
+    try (KuboClient faulty = new KuboClient(proxy.api(), KuboTimeouts.DEFAULT)) {
+      assertThrows(ProblemException.class, () -> new PinNarrower(faulty).narrow(root));
+    }
+
+    kubo.run("repo", "gc");
+    assertFalse(kubo.hasBlock(leaf));
+    assertTrue(kubo.hasBlock(root));
+
+    proxy.script("pin/add", proxy::forward);
+    server.want(narrowing(root));
+    agent();
+    await(root, Status.PINNED);
+    assertEquals(root + " direct", kubo.run("pin", "ls"));
+  }
+
+  private static WorkItem narrowing(String cid) {
+    return new WorkItem(
+        cid,
+        WorkItem.Action.PIN,
+        false,
+        1,
+        0,
+        List.of(),
+        null,
+        0,
+        Priority.NORMAL,
+        WorkItem.UNLIMITED,
+        false,
+        true);
   }
 
   @Test

@@ -253,6 +253,9 @@ public final class Verification {
         if (pins.unmarked(cid) && (busy.test(cid) || !adoptable.test(placement))) {
           pins.mark(cid, false);
           verified.invalidate(cid);
+        } else if (pins.unmarked(cid) && placement.status() == Placement.Status.FAILED) {
+          // The server ignores content over a quota while its unpin may still be in flight.
+          verified.invalidate(cid);
         }
       }
     }
