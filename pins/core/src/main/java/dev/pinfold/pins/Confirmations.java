@@ -73,20 +73,27 @@ public final class Confirmations {
   /// Returns whether a live peer has reported a replica after `decided` and since its last outage.
   /// The report that led to the decision does not count, because its blocks may not have been
   /// hashed.
-  public boolean isFresh(String peer, Placement placement, Instant decided) {
+  public boolean isFresh(String peer, Placement placement, Instant decided, Instant now) {
     Host host = hosts.get(peer);
     return host != null
         && placement.observed().isAfter(decided)
+        && !isAhead(placement.observed(), now)
         && !placement.observed().isBefore(host.since());
   }
 
   /// Returns whether a live peer has written a replica to disk, and was still up after `decided`.
   public boolean isDurable(String peer, Placement placement, Instant decided, Instant now) {
     Host host = hosts.get(peer);
-    // An acknowledgement in the future was recorded by a clock that was later set back.
     return host != null
+        && (host.legacy() || !isAhead(host.synced(), now))
         && host.synced().isAfter(decided)
-        && (host.synced().isAfter(placement.observed())
-            || placement.observed().isAfter(now.plus(Placement.AHEAD_MAX)));
+        && host.synced()
+            .isAfter(isAhead(placement.observed(), now) ? host.since() : placement.observed());
+  }
+
+  /// Returns whether a time was recorded by a clock that was later set back. That starts a new
+  /// confirmation, so such a time really lies before [Host#since].
+  private static boolean isAhead(Instant time, Instant now) {
+    return time.isAfter(now.plus(Placement.AHEAD_MAX));
   }
 }

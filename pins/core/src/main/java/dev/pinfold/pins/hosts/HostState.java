@@ -121,6 +121,17 @@ public record HostState(
         onDisk);
   }
 
+  /// Returns a state in which the agent has to confirm and sync again, because the store was
+  /// restored or the server's clock was set back.
+  public HostState unconfirmed(Instant now) {
+    if (generation == LEGACY) {
+      return this;
+    }
+    Instant time = now.truncatedTo(ChronoUnit.MILLIS);
+    Instant onDisk = synced.isAfter(time) ? time.minus(WRITEBACK) : synced;
+    return new HostState(session, generation, measures, daemon, time, counted, null, onDisk);
+  }
+
   /// Returns whether the agent uses protocol version 2: it measures pins, but hashes none on
   /// request.
   public boolean onlyMeasures() {

@@ -14,6 +14,7 @@ import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
@@ -23,8 +24,18 @@ import java.util.function.Predicate;
 /// Thread-safe.
 public final class RootMeasurements {
 
-  /// A check reads the whole DAG, and agents of earlier releases report no size.
-  private static final Duration RETRY = Duration.ofDays(1);
+  /// A request can be lost. The delay doubles, because a check reads the whole DAG and agents of
+  /// earlier releases report no size.
+  private static final Duration FIRST_RETRY = Duration.ofMinutes(1);
+
+  private static final int DOUBLINGS_MAX = 10;
+
+  private record Attempt(int number, Instant at) {
+    boolean isOverdue(Instant now) {
+      return now.isBefore(at)
+          || now.isAfter(at.plus(FIRST_RETRY.multipliedBy(1L << Math.min(number, DOUBLINGS_MAX))));
+    }
+  }
 
   private static final int REMEMBERED_MAX = 100_000;
 
@@ -33,7 +44,7 @@ public final class RootMeasurements {
   private final Predicate<String> isAvailable;
   private final BiConsumer<String, Pin> check;
   private final Clock clock;
-  private final Cache<Cid, Instant> requested =
+  private final Cache<Cid, Attempt> requested =
       Caffeine.newBuilder().maximumSize(REMEMBERED_MAX).build();
 
   /// @param check asks a peer to check a pin
@@ -53,20 +64,19 @@ public final class RootMeasurements {
   /// Asks one holder of a pin for the size, unless this server has done so recently.
   public void request(Cid cid) {
     Instant now = clock.instant();
-    Instant last = requested.getIfPresent(cid);
-    Pin pin =
-        last == null || Duration.between(last, now).abs().compareTo(RETRY) >= 0
-            ? store.pin(cid)
-            : null;
-    if (pin != null && DirectRules.lacksBlockSize(pin)) {
-      pin.placements().keySet().stream()
-          .filter(peer -> holds(peer, pin) && isAvailable.test(peer))
-          .findFirst()
-          .ifPresent(
-              peer -> {
-                check.accept(peer, pin);
-                requested.put(cid, now);
-              });
+    Attempt last = requested.getIfPresent(cid);
+    Pin pin = last == null || last.isOverdue(now) ? store.pin(cid) : null;
+    if (pin == null || !DirectRules.lacksBlockSize(pin)) {
+      return;
+    }
+    List<String> holders =
+        pin.placements().keySet().stream()
+            .filter(peer -> holds(peer, pin) && isAvailable.test(peer))
+            .toList();
+    if (!holders.isEmpty()) {
+      int number = last == null ? 0 : last.number() + 1;
+      check.accept(holders.get(number % holders.size()), pin);
+      requested.put(cid, new Attempt(number, now));
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.pinfold.pins.rules;
 
-
 import dev.pinfold.model.Charges;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
@@ -86,6 +85,10 @@ public final class DirectRules {
       return recording(change, after, null);
     }
     if (after.mode() == PinMode.RECURSIVE) {
+      if (after.size() > 0 && Charges.expected(after, PinMode.DIRECT) > after.size()) {
+        // One peer has measured the block, and the holders' size of the whole DAG refutes it.
+        return recording(change, after, id(after, 0));
+      }
       long bytes = Charges.expected(before, PinMode.DIRECT);
       boolean needed = Charges.blockSize(after) == null && (bytes > 0 || after.size() > 0);
       return needed ? recording(change, after, id(after, bytes)) : change;
@@ -93,11 +96,12 @@ public final class DirectRules {
     if (before.mode() == PinMode.RECURSIVE) {
       return narrow(change, after, now, version);
     }
+    // A peer that is still to unpin can be assigned the pin again.
     boolean narrowed =
         after.size() > 0
             && after.placements().values().stream()
                 .map(Placement::status)
-                .allMatch(status -> status.isSettled() || status.intent() == PinIntent.RELEASED);
+                .allMatch(PlacementStatus::isSettled);
     return narrowed ? recording(change, after, null) : change;
   }
 

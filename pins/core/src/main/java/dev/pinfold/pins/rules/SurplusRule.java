@@ -60,7 +60,7 @@ public final class SurplusRule {
     // A peer that is not live may share its daemon with one of the others.
     return durable >= needed(pin)
             && confirmations.isLive(peer)
-            && toHash(pin, peer, confirmations).isEmpty()
+            && toHash(pin, peer, confirmations, now).isEmpty()
         ? Verdict.PROCEED
         : Verdict.WAIT;
   }
@@ -68,14 +68,15 @@ public final class SurplusRule {
   /// Returns the peers that must hash their replicas before `leaving` may unpin. A confirmation
   /// reads only roots, so the pin's minimum number of replicas are read completely, as far as their
   /// agents can.
-  public static List<String> toHash(Pin pin, String leaving, Confirmations confirmations) {
+  public static List<String> toHash(
+      Pin pin, String leaving, Confirmations confirmations, Instant now) {
     Instant decided = Objects.requireNonNull(pin.placements().get(leaving)).assigned();
     int lacking = Math.max(1, pin.replicationMin());
     List<String> unread = new ArrayList<>();
     for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
       String peer = entry.getKey();
       if (confirmations.isConfirmed(peer, entry.getValue()) && !confirmations.isLegacy(peer)) {
-        if (confirmations.isFresh(peer, entry.getValue(), decided)) {
+        if (confirmations.isFresh(peer, entry.getValue(), decided, now)) {
           lacking--;
         } else {
           unread.add(peer);

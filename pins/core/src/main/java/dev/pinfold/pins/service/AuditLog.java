@@ -180,7 +180,7 @@ public final class AuditLog {
   /// @return whether there is more to remove
   public boolean forget() {
     Instant now = clock.instant();
-    if (now.isBefore(forgotten.plus(FORGET_EVERY))) {
+    if (!now.isBefore(forgotten) && now.isBefore(forgotten.plus(FORGET_EVERY))) {
       return false;
     }
     SortedMap<String, byte[]> old = RecordKind.AUDIT.list(registry, lastKept(now), PAGE);

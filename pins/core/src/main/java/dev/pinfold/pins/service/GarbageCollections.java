@@ -244,7 +244,7 @@ public final class GarbageCollections {
   /// Reloads the records and removes expired ones, if that is due and no other thread is doing it.
   private void look() {
     Instant now = clock.instant();
-    if (now.isBefore(looked.plus(LOOK_EVERY)) || !lock.tryLock()) {
+    if ((!now.isBefore(looked) && now.isBefore(looked.plus(LOOK_EVERY))) || !lock.tryLock()) {
       return;
     }
     try {

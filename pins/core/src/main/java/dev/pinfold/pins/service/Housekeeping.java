@@ -138,7 +138,8 @@ public final class Housekeeping implements AutoCloseable {
     Instant now = clock.instant();
     // Peers are persisted at every second heartbeat, so with this interval a live one is not taken
     // for down.
-    if (!now.isBefore(refreshed.plus(settings.heartbeat().dividedBy(2)))) {
+    if (now.isBefore(refreshed)
+        || !now.isBefore(refreshed.plus(settings.heartbeat().dividedBy(2)))) {
       refreshed = now;
       peers.refresh();
       sweeps.repeatDue();

@@ -145,12 +145,31 @@ public final class Peers {
     changes++;
   }
 
+  /// Withdraws the confirmations in a restored store. The peers may have unpinned since the backup.
+  static void withdrawConfirmations(Registry registry, Instant restored) {
+    RecordKind.PEERS
+        .list(registry, "", PEERS_MAX)
+        .forEach(
+            (id, record) -> {
+              Peer peer = PeerRecord.decode(id, record);
+              HostState host = PeerRecord.host(peer, record);
+              if (host.generation() != HostState.LEGACY) {
+                RecordKind.PEERS.put(
+                    registry,
+                    id,
+                    PeerRecord.encode(
+                        peer, host.unconfirmed(restored), PeerRecord.downSince(record)));
+              }
+            });
+  }
+
   /// Corrects what was noted by a clock that was ahead.
   synchronized void clockSetBack() {
     Instant now = clock.instant();
     kept.clear();
     downSince.replaceAll((_, since) -> since.isAfter(now) ? now : since);
     for (Peer peer : peers.values()) {
+      hosts.put(peer.id(), hosts.of(peer).unconfirmed(now));
       if (peer.seen().isAfter(now)) {
         Peer heard = peer.seen(now);
         peers.put(peer.id(), heard);
@@ -193,13 +212,19 @@ public final class Peers {
   private void learn(String id, byte[] record) {
     Peer told = PeerRecord.decode(id, record);
     Peer known = peers.get(id);
-    if (known == null || told.seen().isAfter(known.seen())) {
+    if (known == null || told.seen().isAfter(known.seen()) || isCorrected(known, told)) {
       if (known != null && !isAlive(known, now())) {
         reappeared.add(id);
       }
       load(told, record);
       kept.put(id, told.seen());
     }
+  }
+
+  /// Returns whether a record replaces a heartbeat from a clock that was ahead.
+  private boolean isCorrected(Peer known, Peer told) {
+    return known.seen().isAfter(told.seen().plus(silence()))
+        && known.seen().isAfter(now().plus(silence()));
   }
 
   @GuardedBy("this")
@@ -281,7 +306,7 @@ public final class Peers {
             && before.ipfsId().equals(peer.ipfsId())
             && before.error().equals(peer.error())
             && state.isEquivalent(previous);
-    if (!same || last == null || Duration.between(last, now).compareTo(keepEvery()) > 0) {
+    if (!same || last == null || Duration.between(last, now).abs().compareTo(keepEvery()) > 0) {
       // If the write fails, the next heartbeat repeats it.
       kept.remove(peer.id());
       RecordKind.PEERS.put(registry, peer.id(), PeerRecord.encode(peer, state, downSince(peer)));

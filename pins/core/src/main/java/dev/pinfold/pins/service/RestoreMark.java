@@ -64,6 +64,7 @@ public final class RestoreMark {
 
   /// Marks a store that does not serve yet.
   public static void set(Registry registry, Instant moment, Role role) {
+    Peers.withdrawConfirmations(registry, moment);
     RecordKind.SERVER.put(
         registry,
         ID,

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,9 @@ public final class UsageLedger {
   private static final Duration GRACE = Duration.ofMinutes(10);
 
   private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+  /// Changes under a wrong clock are corrected only if the ledger has read that clock.
+  private static final Duration CLOCK_POLL = Duration.ofSeconds(1);
 
   /// How long a reopening raises an alert, and delays the acceptance of another jump.
   private static final Duration REOPENED_FOR = Duration.ofDays(1);
@@ -167,7 +171,9 @@ public final class UsageLedger {
     if (stored.isCorrectedBy(now)) {
       return state.returnTo(now);
     }
-    return now.isBefore(stored.seen().plus(LedgerClock.TICK))
+    // A stored reading also discards the changes from a clock that was ahead.
+    return now.isBefore(
+            stored.seen().plus(stored.aheadThrough() == null ? LedgerClock.TICK : Duration.ZERO))
         ? state
         : state.with(stored.advanceTo(now));
   }
@@ -287,12 +293,17 @@ public final class UsageLedger {
   /// Closes days in the background, and returns the action that stops it.
   public Runnable start() {
     AtomicBoolean stopped = new AtomicBoolean();
+    AtomicReference<Instant> lastRun = new AtomicReference<>(Instant.EPOCH);
     PeriodicTask task =
         new PeriodicTask(
             Thread.ofPlatform().name("usage-ledger").daemon(),
             () -> {
-              closeDays(stopped::get);
-              return INTERVAL;
+              Instant now = clock.instant();
+              if (Duration.between(lastRun.get(), now).abs().compareTo(INTERVAL) >= 0) {
+                closeDays(stopped::get);
+                lastRun.set(now);
+              }
+              return CLOCK_POLL;
             },
             failure -> {
               LOG.log(Logger.Level.WARNING, "cannot update the usage ledger; retrying", failure);

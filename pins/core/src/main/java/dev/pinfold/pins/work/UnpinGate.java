@@ -64,7 +64,7 @@ public final class UnpinGate {
         case KEEP -> needed.add(pin.cid());
         case WAIT -> {
           awaited.addAll(pin.allocations());
-          for (String keeper : SurplusRule.toHash(pin, peer, confirmations)) {
+          for (String keeper : SurplusRule.toHash(pin, peer, confirmations, now)) {
             checks.computeIfAbsent(keeper, _ -> new ArrayList<>()).add(pin);
           }
         }
