@@ -113,7 +113,8 @@ class KuboAgreementTest {
           scenario,
           null,
           call -> {
-            if (COMMANDS.contains(command(call))) {
+            if (COMMANDS.contains(command(call))
+                && !RpcHandler.isOnGuard(command(call), call.call())) {
               calls.putIfAbsent(situation(call), call);
             }
           });
@@ -139,6 +140,7 @@ class KuboAgreementTest {
       text.add(
           block
               + (call.pins().contains(block) ? ":pinned" : "")
+              + (call.pins().contains(block.alone()) ? ":direct" : "")
               + (call.provided().containsKey(block.cid().multihash()) ? ":provided" : "")
               + (file == null
                   ? ":missing"

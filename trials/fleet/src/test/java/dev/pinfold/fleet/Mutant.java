@@ -50,7 +50,36 @@ enum Mutant {
   REPORT_REMOVES_REQUEST(
       Patch.assuming("pins.quotas.SizeDisputes", "corroborate", "largestExcept", Long.MAX_VALUE)),
   /// One peer's quota failure fails all placements.
-  REPORT_FAILS_OTHERS(Patch.delegate("pins.rules.PinRules", "failOverQuota", RevertedCode.class));
+  REPORT_FAILS_OTHERS(Patch.delegate("pins.rules.PinRules", "failOverQuota", RevertedCode.class)),
+
+  /// A retained root counts for nobody.
+  FREE_RETENTION(
+      Patch.delegate("pins.requests.Retention", "id", RevertedCode.class, "successor"),
+      Patch.returning("pins.requests.Retentions", "transfer", false)),
+  /// The first size of a pin is accepted without a check of the quota.
+  UNCHECKED_SIZE(Patch.returning("pins.quotas.SizeCheck", "fits", true)),
+  /// An upload's size does not count until a peer has reported it.
+  UNCHECKED_UPLOAD(Patch.skip("pins.service.ByteQuotas", "storeSizes")),
+  /// An owner can request a root that it only retains, whatever its quota.
+  PERMANENT_OVERLAP(Patch.assuming("pins.service.ByteQuotas", "balance", "max", 0L)),
+  /// A direct request is billed for another owner's recursive pin.
+  DIRECT_PAYS_FOR_DAG(Patch.returning("pins.rules.DirectRules", "hasDirect", false)),
+  /// A root block is unprotected while its pin becomes direct.
+  UNGUARDED_NARROWING(Patch.skip("agent.PinNarrower", "guard")),
+  /// Days that a clock closed in the future do not reopen.
+  DAYS_STAY_CLOSED(Patch.returning("pins.usage.LedgerClock", "isCorrectedBy", false)),
+  /// A sync from before the clock was set back covers later replicas.
+  FUTURE_SYNC_COUNTS(Patch.returning("pins.Confirmations", "isAhead", false)),
+  /// The confirmations in a backup stay valid after a restore.
+  RESTORED_CONFIRMATIONS(Patch.skip("pins.service.Peers", "withdrawConfirmations")),
+  /// A waiting request is pinned after its CID was denied.
+  DENIED_WHILE_WAITING(Patch.returning("pins.work.DeniedWork", "isWaiting", false)),
+  /// A dry run omits a removed pin that a daemon still has.
+  PURGE_OMITS_UNPINS(
+      Patch.delegate(
+          "http.admin.parts.DenylistResource", "printIfDenied", RevertedCode.class, "denylist")),
+  /// A dry run omits an upload's temporary pin.
+  PURGE_OMITS_UPLOADS(Patch.assuming("http.cluster.Uploads", "temporaryPins", "isEmpty", 1));
 
   @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
   private final List<Patch> patches;

@@ -70,20 +70,26 @@ final class RealDaemon implements Closeable {
   }
 
   Set<Block> pins() throws IOException {
-    String listing = call("pin/ls?stream=true&type=recursive");
-    return Contents.ROOTS.stream()
-        .filter(root -> listing.contains(root.cid().toString()))
+    String recursive = call("pin/ls?stream=true&type=recursive");
+    String direct = call("pin/ls?stream=true&type=direct");
+    return Contents.TARGETS.stream()
+        .filter(root -> (root.direct() ? direct : recursive).contains(root.cid().toString()))
         .collect(Collectors.toSet());
   }
 
   void setPins(Set<Block> wanted) throws IOException {
     Set<Block> pinned = pins();
-    for (Block root : Contents.ROOTS) {
-      if (wanted.contains(root) != pinned.contains(root)) {
+    for (Block root : pinned) {
+      if (!wanted.contains(root)) {
+        call("pin/rm?arg=" + root.cid());
+      }
+    }
+    for (Block root : wanted) {
+      if (!pinned.contains(root)) {
         setFiles(
             root.dag().stream()
                 .collect(Collectors.toMap(block -> block.cid().multihash(), Block::data)));
-        call((wanted.contains(root) ? "pin/add?arg=" : "pin/rm?arg=") + root.cid());
+        call("pin/add?recursive=" + !root.direct() + "&arg=" + root.cid());
       }
     }
   }

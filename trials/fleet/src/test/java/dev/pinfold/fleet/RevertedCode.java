@@ -6,12 +6,15 @@ import dev.pinfold.content.http.Request;
 import dev.pinfold.content.http.Response;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.fleet.world.AgentIo;
+import dev.pinfold.http.admin.parts.Denylist;
+import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.rules.Change;
 import java.io.IOException;
@@ -39,6 +42,19 @@ public final class RevertedCode {
       throw new ProblemException(
           DaemonProblem.ofConnection(URI.create("http://kubo.invalid"), e), e);
     }
+  }
+
+  public static RequestId id(RequestId successor, Cid root, int payer) {
+    return RequestId.of(successor.millis(), RequestId.RETENTION_OWNER, root.hashCode());
+  }
+
+  public static boolean printIfDenied(
+      Denylist denylist, Pin pin, boolean uploaded, JsonWriter json) {
+    boolean listed = !pin.isReleased() && denylist.find(pin.cid()) != null;
+    if (listed) {
+      json.beginObject().text("cid", pin.cid().toString()).endObject();
+    }
+    return listed;
   }
 
   public static Change failOverQuota(

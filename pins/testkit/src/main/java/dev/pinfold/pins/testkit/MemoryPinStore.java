@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +36,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// An in-memory store with the operations that the service needs. It has no pagination of requests,
-/// usage history or idempotency keys. Not thread-safe.
+/// An in-memory store with the operations that the service needs. It has no pagination of requests
+/// and no idempotency keys. Not thread-safe.
 public final class MemoryPinStore implements PinStore {
 
   private final PinRules rules;
@@ -47,7 +49,10 @@ public final class MemoryPinStore implements PinStore {
   private final Map<RequestId, PinRequest> requests = new TreeMap<>();
   private final TreeMap<Long, PinChange> changes = new TreeMap<>();
   private final Map<Cid, List<PinEvent>> events = new TreeMap<>();
+  private final Map<OwnerDay, UsageChange> usageChanges = new HashMap<>();
   private long version;
+
+  private record OwnerDay(int owner, LocalDate day) {}
 
   public MemoryPinStore(PinRules rules, Clock clock) {
     this.rules = rules;
@@ -65,6 +70,8 @@ public final class MemoryPinStore implements PinStore {
     source.events.forEach((cid, history) -> events.put(cid, new ArrayList<>(history)));
     changes.clear();
     changes.putAll(source.changes);
+    usageChanges.clear();
+    usageChanges.putAll(source.usageChanges);
     version = Math.max(version, source.version);
   }
 
@@ -101,9 +108,15 @@ public final class MemoryPinStore implements PinStore {
         .computeIfAbsent(submission.command().cid(), _ -> new ArrayList<>())
         .addAll(change.events());
     if (change.changesPin()) {
-      changes.put(
-          version,
-          new PinChange(version, clock.instant(), submission.command().cid(), after == null));
+      Instant now = clock.instant();
+      Usage.differences(pin, after)
+          .forEach(
+              (owner, difference) ->
+                  usageChanges.merge(
+                      new OwnerDay(owner, UsageChange.dayOf(now)),
+                      UsageChange.of(difference, now),
+                      MemoryPinStore::sum));
+      changes.put(version, new PinChange(version, now, submission.command().cid(), after == null));
     }
     return change.outcome();
   }
@@ -312,6 +325,12 @@ public final class MemoryPinStore implements PinStore {
     return new CurrentUsage();
   }
 
+  private static UsageChange sum(UsageChange first, UsageChange second) {
+    long[] values = first.values();
+    Arrays.setAll(values, i -> values[i] + second.values()[i]);
+    return UsageChange.of(values);
+  }
+
   private final class CurrentUsage implements UsageCounters {
     @Override
     public Usage of(int owner) {
@@ -332,22 +351,25 @@ public final class MemoryPinStore implements PinStore {
 
     @Override
     public Reading read(int owner, LocalDate first, LocalDate last) {
-      throw unasked();
+      return new Reading(
+          of(owner),
+          Stream.iterate(first, day -> !day.isAfter(last), day -> day.plusDays(1))
+              .map(day -> usageChanges.getOrDefault(new OwnerDay(owner, day), UsageChange.NONE))
+              .toList(),
+          true);
     }
 
     @Override
     public void install(int owner, LocalDate day, UsageChange change) {
-      throw unasked();
+      usageChanges.put(new OwnerDay(owner, day), change);
     }
 
     @Override
-    public void settle(BooleanSupplier cancelled) {
-      throw unasked();
-    }
+    public void settle(BooleanSupplier cancelled) {}
 
     @Override
     public void forget(LocalDate day) {
-      throw unasked();
+      usageChanges.keySet().removeIf(key -> !key.day().isAfter(day));
     }
   }
 }

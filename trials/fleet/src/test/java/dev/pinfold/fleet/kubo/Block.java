@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Set;
 
 /// A block with its real encoding and CID, so that the agent and a real daemon can decode it.
-public record Block(String name, Cid cid, byte[] data, List<Block> links) {
+///
+/// @param direct whether it stands for the target of a direct pin, whose links are not followed
+public record Block(String name, Cid cid, byte[] data, List<Block> links, boolean direct) {
   static Block raw(String name) {
     byte[] data = payload(name);
-    return new Block(name, Cid.v1(Cid.RAW, hash(data, 32)), data, List.of());
+    return new Block(name, Cid.v1(Cid.RAW, hash(data, 32)), data, List.of(), false);
   }
 
   /// Encodes a DAG-PB node. It ends with its payload, so a flipped last bit leaves the links
@@ -28,7 +30,7 @@ public record Block(String name, Cid cid, byte[] data, List<Block> links) {
     }
     out.writeBytes(field(1, payload(name)));
     byte[] data = out.toByteArray();
-    return new Block(name, Cid.v1(Cid.DAG_PB, hash(data, 32)), data, List.of(links));
+    return new Block(name, Cid.v1(Cid.DAG_PB, hash(data, 32)), data, List.of(links), false);
   }
 
   private static byte[] payload(String name) {
@@ -47,9 +49,19 @@ public record Block(String name, Cid cid, byte[] data, List<Block> links) {
     return Multihash.of(Multihash.SHA2_256, Arrays.copyOf(Sha256.of(data), length));
   }
 
+  /// Returns the target of a direct pin on this block.
+  public Block alone() {
+    return direct ? this : new Block(name + ".root", cid, data, List.of(), true);
+  }
+
+  /// Returns the target of a recursive pin on this block.
+  public Block whole() {
+    return direct ? Contents.of(cid) : this;
+  }
+
   /// Returns this block and its descendants.
   public List<Block> dag() {
-    Set<Block> all = new LinkedHashSet<>(List.of(this));
+    Set<Block> all = new LinkedHashSet<>(List.of(whole()));
     links.forEach(link -> all.addAll(link.dag()));
     return List.copyOf(all);
   }
@@ -60,7 +72,7 @@ public record Block(String name, Cid cid, byte[] data, List<Block> links) {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof Block block && cid.equals(block.cid);
+    return other instanceof Block block && direct == block.direct && cid.equals(block.cid);
   }
 
   @Override

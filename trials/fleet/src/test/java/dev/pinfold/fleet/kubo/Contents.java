@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The DAGs that clients pin. `a` and `b` share a subtree, `c` and `d` share a leaf, `e` is a
@@ -14,6 +15,10 @@ public final class Contents {
   public static final List<Block> ROOTS = roots();
   public static final List<Block> BLOCKS =
       ROOTS.stream().flatMap(root -> root.dag().stream()).distinct().toList();
+
+  /// The targets of recursive and direct pins.
+  public static final List<Block> TARGETS =
+      Stream.concat(ROOTS.stream(), ROOTS.stream().map(Block::alone)).toList();
 
   private static final Map<Multihash, Block> BY_HASH =
       BLOCKS.stream().collect(Collectors.toMap(block -> block.cid().multihash(), block -> block));
@@ -36,7 +41,7 @@ public final class Contents {
   }
 
   public static Block named(String name) {
-    return BLOCKS.stream()
+    return Stream.concat(BLOCKS.stream(), TARGETS.stream())
         .filter(block -> block.name().equals(name))
         .findAny()
         .orElseThrow(() -> new IllegalArgumentException("unknown block: " + name));

@@ -9,6 +9,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,9 @@ public final class Daemon {
   public final Repository disk;
   public boolean hashOnRead;
   public boolean isolated;
+
+  /// The CIDs on the daemon's own denylist. It rejects the calls that name one.
+  public final Set<Cid> blocked = new HashSet<>();
 
   /// The time to fetch a block, to list all pins, or to remove a block in a collection.
   public long latency = NORMAL_LATENCY;
@@ -47,6 +51,11 @@ public final class Daemon {
     changeId();
     swarm.daemons.add(this);
     start();
+  }
+
+  @Override
+  public String toString() {
+    return name;
   }
 
   public String id() {
@@ -157,10 +166,15 @@ public final class Daemon {
     byte[] _ = offline ? read(root.cid()) : get(root.cid());
     pinLock.readLock().lockInterruptibly();
     try {
+      if (root.direct() && disk.isPinned(root.whole())) {
+        throw new KuboError("already pinned recursively");
+      }
       // Kubo replaces an existing pin, which is lost if the fetch then fails.
       disk.pins.remove(root);
       fetch(List.of(root), progress);
+      disk.pins.remove(root.alone());
       disk.pins.add(root);
+      swarm.everPinned.add(root.cid());
     } finally {
       pinLock.readLock().unlock();
     }
@@ -183,11 +197,22 @@ public final class Daemon {
   void unpin(Block root, Runnable beforeRemoval) throws InterruptedException {
     pinLock.readLock().lockInterruptibly();
     try {
-      if (!disk.pins.contains(root)) {
+      if (!disk.isPinned(root.alone())) {
         throw new KuboError("not pinned or pinned indirectly");
       }
       beforeRemoval.run();
+      disk.pins.remove(root.alone());
       disk.pins.remove(root);
+    } finally {
+      pinLock.readLock().unlock();
+    }
+  }
+
+  void pinGuard(Cid guard, Block block) throws InterruptedException {
+    pinLock.readLock().lockInterruptibly();
+    try {
+      get(block.cid());
+      disk.guards.put(guard, block);
     } finally {
       pinLock.readLock().unlock();
     }
@@ -199,6 +224,7 @@ public final class Daemon {
     try {
       Set<Multihash> garbage = new LinkedHashSet<>(disk.files.keySet());
       disk.pins.forEach(root -> mark(root, garbage));
+      disk.guards.values().forEach(block -> mark(block, garbage));
       for (Multihash hash : garbage) {
         pause();
         disk.files.remove(hash);
@@ -211,7 +237,7 @@ public final class Daemon {
 
   private void mark(Block block, Set<Multihash> garbage) {
     garbage.remove(block.cid().multihash());
-    if (block.cid().codec() != Cid.RAW) {
+    if (block.cid().codec() != Cid.RAW && !block.direct()) {
       links(block, read(block.cid())).forEach(link -> mark(link, garbage));
     }
   }

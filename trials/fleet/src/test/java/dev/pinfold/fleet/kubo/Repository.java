@@ -1,6 +1,7 @@
 package dev.pinfold.fleet.kubo;
 
 import dev.pinfold.fleet.runtime.Scheduler;
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -22,8 +23,11 @@ public final class Repository {
   public record BlockFile(
       byte[] data, boolean intact, boolean readable, boolean undetected, long durableAt) {}
 
-  /// The recursively pinned roots.
+  /// The targets of the recursive and direct pins.
   public final Set<Block> pins = new LinkedHashSet<>();
+
+  /// The pinned inline nodes, each with the one block that it keeps.
+  public final Map<Cid, Block> guards = new LinkedHashMap<>();
 
   public final Map<Multihash, BlockFile> files = new LinkedHashMap<>();
   public long capacity = LARGE;
@@ -50,9 +54,14 @@ public final class Repository {
     return file(block) != null && !file(block).intact && file(block).data.length > 0;
   }
 
+  /// A recursive pin also satisfies a direct one.
+  public boolean isPinned(Block root) {
+    return pins.contains(root) || pins.contains(root.whole());
+  }
+
   /// Returns whether a root is pinned and all its blocks are intact.
   public boolean hasCopy(Block root) {
-    return pins.contains(root) && root.dag().stream().allMatch(this::isIntact);
+    return isPinned(root) && root.dag().stream().allMatch(this::isIntact);
   }
 
   void write(Multihash hash, byte[] data) {
@@ -111,7 +120,12 @@ public final class Repository {
 
   /// Describes the state of each block of a DAG.
   public String describe(Block root) {
-    StringJoiner text = new StringJoiner(", ").add(pins.contains(root) ? "pinned" : "not pinned");
+    StringJoiner text =
+        new StringJoiner(", ")
+            .add(
+                isPinned(root.whole())
+                    ? "pinned"
+                    : isPinned(root.alone()) ? "pinned directly" : "not pinned");
     if (root.dag().stream().allMatch(block -> file(block) == null)) {
       return text.add("no blocks").toString();
     }

@@ -22,6 +22,8 @@ public final class RpcHandler {
   public interface Listener {
     default void unpinning(Block root) {}
 
+    default void unguarding(Block block) {}
+
     default void removing(Block block) {}
 
     /// The client is about to read a corrupt block for the first time.
@@ -71,6 +73,13 @@ public final class RpcHandler {
   }
 
   private void run(String command, byte[] body) throws InterruptedException {
+    if (daemon.blocked.stream().map(Cid::toString).anyMatch(arguments::contains)) {
+      throw new KuboError("the path is blocked and cannot be provided");
+    }
+    if (isOnGuard(command, arguments.isEmpty() ? "" : arguments.getFirst())) {
+      runOnGuard(command);
+      return;
+    }
     switch (command) {
       case "id" ->
           json(
@@ -112,6 +121,39 @@ public final class RpcHandler {
       default ->
           throw new UnsupportedOperationException("the model of Kubo has no command " + command);
     }
+  }
+
+  /// Returns whether a call names an inline node that is to be pinned, and not read as a file.
+  public static boolean isOnGuard(String command, String arguments) {
+    return arguments.contains("bafya") && !command.equals("cat");
+  }
+
+  private void runOnGuard(String command) throws InterruptedException {
+    Block block = Contents.of(inlineLink()).alone();
+    switch (command) {
+      case "refs" -> daemon.read(block.cid());
+      case "pin/add" -> {
+        daemon.pinGuard(cid(), block);
+        json("{'Pins':['" + cid() + "']}");
+      }
+      case "pin/ls", "pin/rm" -> {
+        if (!daemon.disk.guards.containsKey(cid())) {
+          throw new KuboError("path '" + cid() + "' is not pinned");
+        }
+        if (command.equals("pin/rm")) {
+          listener.unguarding(block);
+          daemon.disk.guards.remove(cid());
+        }
+        json("{}");
+      }
+      default ->
+          throw new UnsupportedOperationException("the model of Kubo has no inline " + command);
+    }
+  }
+
+  private Cid inlineLink() {
+    byte[] encoded = cid().multihash().digest();
+    return Cid.of(Arrays.copyOfRange(encoded, 4, 4 + encoded[3]));
   }
 
   private Cid cid() {
@@ -159,14 +201,12 @@ public final class RpcHandler {
   }
 
   private void pin() throws InterruptedException {
-    if (!isSet("recursive")) {
-      throw new UnsupportedOperationException("the model of Kubo has no direct pins");
-    }
+    boolean direct = "false".equals(options.get("recursive"));
     Thread ticker = isSet("progress") ? daemon.process().start(this::reportProgress) : null;
     try {
       for (Block root : roots()) {
         daemon.pin(
-            root,
+            direct ? root.alone() : root,
             isSet("offline"),
             bytes -> {
               blocksFetched++;
@@ -199,25 +239,36 @@ public final class RpcHandler {
   }
 
   private void listPins() throws InterruptedException {
+    String type = options.get("type");
     List<Block> pins =
-        "direct".equals(options.get("type")) ? List.of() : List.copyOf(daemon.disk.pins);
+        daemon.disk.pins.stream()
+            .filter(root -> root.direct() == type.equals("direct"))
+            .map(Block::whole)
+            .toList();
     if (arguments.isEmpty()) {
       daemon.pause();
-      pins.forEach(root -> json("{'Cid':'" + root.cid() + "','Type':'recursive'}"));
+      if (type.equals("recursive")) {
+        daemon
+            .disk
+            .guards
+            .keySet()
+            .forEach(guard -> json("{'Cid':'" + guard + "','Type':'recursive'}"));
+      }
+      pins.forEach(root -> json("{'Cid':'" + root.cid() + "','Type':'" + type + "'}"));
     } else if (pins.containsAll(roots())) {
-      json("{'Keys':{'" + arguments.getFirst() + "':{'Type':'recursive'}}}");
+      json("{'Keys':{'" + arguments.getFirst() + "':{'Type':'" + type + "'}}}");
     } else {
       throw new KuboError("path '" + arguments.getFirst() + "' is not pinned");
     }
   }
 
-  /// Omits the references, because the agent reads only the errors.
   private void refs(Block root) {
     boolean rootRead = false;
     try {
       daemon.read(root.cid());
       rootRead = true;
       daemon.measure(root);
+      root.dag().stream().skip(1).forEach(block -> json("{'Ref':'" + block.cid() + "','Err':''}"));
     } catch (KuboError e) {
       json("{'Ref':'','Err':'" + (rootRead ? "failed to fetch all nodes" : e.getMessage()) + "'}");
     }
@@ -234,8 +285,7 @@ public final class RpcHandler {
   /// Reads an inline file with one raw leaf. Kubo fetches a leaf whose local read fails for any
   /// reason.
   private void cat() throws InterruptedException {
-    byte[] node = cid().multihash().digest();
-    Cid leaf = Cid.of(Arrays.copyOfRange(node, 4, 4 + node[3]));
+    Cid leaf = inlineLink();
     try {
       chunk(daemon.get(leaf));
     } catch (KuboError _) {

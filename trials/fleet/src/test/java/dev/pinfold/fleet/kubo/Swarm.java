@@ -2,14 +2,20 @@ package dev.pinfold.fleet.kubo;
 
 import dev.pinfold.fleet.runtime.Scheduler;
 import dev.pinfold.fleet.runtime.WaitQueue;
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// The daemons that exchange blocks. All running daemons that are not isolated are connected.
 public final class Swarm {
+  /// The CIDs that any daemon has pinned so far.
+  public final Set<Cid> everPinned = new HashSet<>();
+
   final Scheduler scheduler;
   final List<Daemon> daemons = new ArrayList<>();
   final WaitQueue changes = new WaitQueue();

@@ -69,6 +69,11 @@ public final class Hooks {
     return new TraceLogger();
   }
 
+  @Replaces("LoggerFactory.getLogger")
+  public static org.slf4j.Logger logger(Class<?> type) {
+    return new TraceLogger().forSlf4j();
+  }
+
   @Replaces("Caffeine.newBuilder")
   public static Caffeine<Object, Object> cacheBuilder() {
     return Caffeine.newBuilder().ticker(scheduler()::now).executor(Runnable::run);

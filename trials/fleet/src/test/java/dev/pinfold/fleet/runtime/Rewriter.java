@@ -171,7 +171,11 @@ final class Rewriter implements CodeTransform {
   }
 
   private static void redirect(CodeBuilder code, InvokeInstruction call) {
-    String owner = call.owner().asSymbol().displayName();
+    // A call through an interface names that interface, even for the final methods of Object.
+    String owner =
+        call.name().stringValue().matches("wait|notify(All)?")
+            ? "Object"
+            : call.owner().asSymbol().displayName();
     String name = owner + "." + call.name().stringValue();
     MethodTypeDesc type = call.typeSymbol();
     DirectMethodHandleDesc hook = hook(name, type, call.opcode() == Opcode.INVOKESTATIC);

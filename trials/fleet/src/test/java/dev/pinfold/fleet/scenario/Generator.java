@@ -14,9 +14,10 @@ import java.util.stream.Stream;
 ///
 /// In a template, `x|y` is a random choice. `$p` and `$q` are two hosts, `$c` and `$d` two DAGs,
 /// `$block` is a block of `$c`, `$factor` a minimum and maximum, and `$time` a number of seconds.
+/// `$owner` is an owner, and `$quota` a number of bytes.
 /// Each seed uses only some of the episodes, so that it repeats and combines them.
 public final class Generator {
-  private static final String PIN = "pin alice|bob $c $factor";
+  private static final String PIN = "pin $owner $c $factor";
 
   /// Every seed may use these episodes, because content is lost where replicas are released.
   private static final List<String> RELEASES = List.of("move $c $p", "factor $c $factor");
@@ -32,6 +33,21 @@ public final class Generator {
           "replace $c $d",
           "expire $c $time",
           "clear-origin",
+          "pin $owner $c.root $factor",
+          "pin carol $c.root $factor; pin alice $c $factor; wait $time; unpin $c",
+          "pin alice $c 1 1; pin bob $c.root 1 1; wait 5; unpin $c; wait 0.02|0.03|1; kill-agent $p; daemon-gc $p; start $p",
+          "upload $owner $c|$c+$d $factor",
+          "upload carol $c $factor; upload carol $d $factor",
+          // Owners and quotas.
+          "quota carol $quota",
+          "pin carol $c $factor; quota carol $quota; wait $time; recover $c",
+          "pin carol $c $factor; pin carol $d $factor",
+          "pin carol $c $factor; wait $time; pin alice $d $factor; replace $c $d",
+          "replace $c $d|$d.root; clear-origin; pin carol $c $factor",
+          "hand-over|remove-owner carol",
+          // Takedowns.
+          "pin|upload $owner $c $factor; deny $c; wait $time; purge",
+          "deny $c; block $p $c; purge; wait $time; heal $p; purge",
           // Hosts and disks.
           "power-off $p; wait $time; start $p",
           "kill-agent|stop-agent|kill-daemon $p; wait $time; start $p",
@@ -57,6 +73,7 @@ public final class Generator {
           "pin alice|bob $c $factor; pin bob $c $factor; report p1 $c pinned|over-quota|huge|tiny",
           // Servers.
           "failover 0|5|60|150",
+          "clock 90|3600|259200|-90|-259200; wait $time; wait $time; clock 0",
           "backup; wait $time; wait $time; restore; wait $time; release-unpins",
           // Operators.
           "gc $p",
@@ -86,6 +103,7 @@ public final class Generator {
   private List<String> setUp() {
     List<String> steps =
         expand("set reallocate-after 0|40|40|60; set servers 1|1|1|2; set attempts 2|1000|1000");
+    steps.addAll(expand("set upload-host 0|1; quota carol $quota"));
     for (String host : hosts) {
       steps.addAll(
           expand("join " + host + " local|local|local|local|local|remote|released|hash-on-read"));
@@ -118,6 +136,8 @@ public final class Generator {
     Block root = pick(contents);
     String bound =
         template
+            .replace("$owner", "alice|bob|carol")
+            .replace("$quota", "0|300|600|600|1100|1600")
             .replace("$p", host)
             .replace("$q", pickOther(hosts, host))
             .replace("$c", root.name())

@@ -16,7 +16,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Replaces the agent's sockets and its `sync` command.
+/// Replaces the sockets of agents and servers, and the agent's `sync` command.
 public final class AgentIo {
   public static final List<Patch> PATCHES =
       List.of(
@@ -26,6 +26,11 @@ public final class AgentIo {
           Patch.skip("content.kubo.KuboBlocks", "evictCachedKeys"));
 
   private static final MethodHandle RESPONSE = responseConstructor();
+
+  /// A process that sends HTTP requests.
+  interface Caller {
+    void send(URI base, Request request, Pipe pipe) throws IOException;
+  }
 
   private AgentIo() {}
 
@@ -43,7 +48,7 @@ public final class AgentIo {
   public static Response send(URI base, Request request, Deadline deadline) throws IOException {
     Pipe pipe = new Pipe(deadline::remainingNanos);
     try {
-      ((AgentProcess) SimulatedProcess.current()).send(base, request, pipe);
+      ((Caller) SimulatedProcess.current()).send(base, request, pipe);
       return parse(pipe, pipe::close);
     } catch (IOException e) {
       pipe.close();

@@ -27,7 +27,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /// One run of the real agent, and its connections to the server and the daemon.
-final class AgentProcess extends SimulatedProcess {
+final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
   private static final JsonMapper JSON = new JsonMapper();
   private static final URI SERVER = URI.create("http://server.invalid");
   private static final Duration PROBE = Duration.ofSeconds(6);
@@ -92,26 +92,13 @@ final class AgentProcess extends SimulatedProcess {
     host.daemon.disk.sync();
   }
 
-  void send(URI base, Request request, Pipe pipe) throws IOException {
+  @Override
+  public void send(URI base, Request request, Pipe pipe) throws IOException {
     if (base.equals(SERVER)) {
       sendToServer(request, pipe);
     } else {
-      sendToDaemon(request, pipe);
+      world.sendToDaemon(host.daemon, request, listener, pipe);
     }
-  }
-
-  private void sendToDaemon(Request request, Pipe pipe) throws IOException {
-    if (host.daemon.process() == null) {
-      throw new ConnectException("Connection refused");
-    }
-    byte[] body = request.stream() == null ? request.content() : request.stream().readAllBytes();
-    pipe.serve(
-        host.daemon.process(),
-        () -> {
-          pipe.cancelOnDisconnect();
-          world.callDaemon(
-              host, request.target().substring("/api/v0/".length()), body, listener, pipe::write);
-        });
   }
 
   private void sendToServer(Request request, Pipe pipe) throws IOException {
@@ -168,7 +155,12 @@ final class AgentProcess extends SimulatedProcess {
         Block root = Contents.of(Cid.parse(item.path("cid").asText()));
         switch (item.path(item.has("now") ? "now" : "action").asText()) {
           case "unpin" -> world.safety.unpinHandedOut(this, root, item.path("epoch").asLong());
-          case "pin" -> world.convergence.pinHandedOut(name(), root);
+          case "pin" -> {
+            world.convergence.pinHandedOut(name(), root);
+            if (item.path("narrow").asBoolean()) {
+              world.safety.unpinHandedOut(this, root, item.path("epoch").asLong());
+            }
+          }
           default -> {}
         }
       }

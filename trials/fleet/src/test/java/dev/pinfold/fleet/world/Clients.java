@@ -2,21 +2,34 @@ package dev.pinfold.fleet.world;
 
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Daemon;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.rules.OverQuota;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Wish;
 import dev.pinfold.pins.service.Withdrawal;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// The owners, and their own record of the requests that Pinfold has accepted. `alice` has no
-/// quota. All content fits into the quota of `bob`, so only a wrong report can exceed it.
+/// The owners' own record of the requests that Pinfold has accepted, and of the statuses that they
+/// saw.
 final class Clients {
-  static final long QUOTA = 1_000_000;
 
   /// An accepted request.
   ///
@@ -24,6 +37,11 @@ final class Clients {
   /// @param replaced the requests that it has replaced, directly or not
   record Accepted(
       String owner, RequestId id, Block root, PinSpec spec, long since, List<Accepted> replaced) {
+    /// Returns an identity that survives a hand-over.
+    RequestId key() {
+      return id.of(1);
+    }
+
     int minimum() {
       return Math.max(1, spec.replicationMin());
     }
@@ -34,57 +52,164 @@ final class Clients {
 
   private final World world;
   private final List<Accepted> accepted = new ArrayList<>();
+  /// The requests that have been `pinned`, with the content that they covered at that time.
+  private final Map<RequestId, Block> pinned = new HashMap<>();
+
+  private final Set<Block> purged = new HashSet<>();
+
+  /// When each request's last quota failure ended, or `Long.MAX_VALUE` while it lasts.
+  private final Map<RequestId, Long> overQuotaUntil = new HashMap<>();
+
   private List<Accepted> backup = List.of();
+  private Map<RequestId, Block> pinnedAtBackup = Map.of();
 
   Clients(World world) {
     this.world = world;
     this.origin = new Daemon(world.swarm, "origin");
-    world.servers.request("POST", "/v1/owners", "{\"name\":\"alice\"}");
-    world.servers.request("POST", "/v1/owners", "{\"name\":\"bob\",\"bytes_max\":" + QUOTA + "}");
   }
 
   /// Returns the requests that have neither been removed nor expired.
   List<Accepted> requests() {
-    Instant now = world.scheduler.clock().instant();
+    Instant now =
+        Collections.max(List.of(world.scheduler.clock().instant(), world.servers.clock.instant()));
     accepted.removeIf(
-        request ->
-            (request.spec.expireAt() != null && !request.spec.expireAt().isAfter(now))
-                || world.lies.hasRejected(request));
+        request -> request.spec.expireAt() != null && !request.spec.expireAt().isAfter(now));
     return List.copyOf(accepted);
   }
 
+  /// Returns the recursive and direct requests for a root.
   Stream<Accepted> requests(Block root) {
-    return requests().stream().filter(request -> request.root.equals(root));
+    return requests().stream().filter(request -> request.root.cid().equals(root.cid()));
+  }
+
+  /// Reads the status of each request, as a client that never misses a change would.
+  void poll() {
+    for (Accepted request : requests()) {
+      if (isOverQuota(request)) {
+        overQuotaUntil.put(request.key(), Long.MAX_VALUE);
+      } else {
+        overQuotaUntil.replace(request.key(), Long.MAX_VALUE, world.scheduler.now());
+      }
+      PinRequest stored = world.servers.store.request(request.id);
+      if (stored != null
+          && stored.status() == PinStatus.PINNED
+          && !restsOnDamagedReplica(request.root)) {
+        pinned.put(request.key(), request.root);
+      }
+    }
+  }
+
+  /// A released agent reports a pin as complete even if it lacks the blocks to measure it.
+  private boolean restsOnDamagedReplica(Block root) {
+    return world.lies.wasReportedWhileDamaged(root)
+        && world.servers.store.pin(root.cid()).size() == 0;
+  }
+
+  long lastOverQuota(Accepted request) {
+    return overQuotaUntil.getOrDefault(request.key(), 0L);
+  }
+
+  boolean wasPinned(Accepted request) {
+    return request.root.equals(pinned.get(request.key()));
+  }
+
+  /// Returns whether a request is listed as failed because of a quota.
+  boolean isOverQuota(Accepted request) {
+    Pin pin = world.servers.store.pin(request.root.cid());
+    return pin != null
+        && (OverQuota.hasFailed(pin)
+            || pin.requests().stream()
+                .anyMatch(ref -> ref.id().equals(request.id) && ref.isRejected()));
   }
 
   void pin(String owner, Block root, int min, int max) {
     origin.add(root);
-    want(owner, root, PinSpec.DEFAULT.toBuilder().replication(min, max).build());
+    want(owner, root, withMode(PinSpec.DEFAULT.toBuilder().replication(min, max).build(), root));
+  }
+
+  private static PinSpec withMode(PinSpec spec, Block root) {
+    return spec.toBuilder().mode(root.direct() ? PinMode.DIRECT : PinMode.RECURSIVE).build();
+  }
+
+  void recover(Block root) {
+    if (!world.takedowns.denies(root.cid())) {
+      world.servers.request("POST", "/v1/pins/" + root.cid() + "/recover", "");
+    }
   }
 
   /// Pins a root again with other options, as the owner of its first request.
   void change(Block root, UnaryOperator<PinSpec.Builder> edit) {
     requests(root)
         .findFirst()
-        .ifPresent(old -> want(old.owner, root, edit.apply(old.spec.toBuilder()).build()));
+        .ifPresent(old -> want(old.owner, old.root, edit.apply(old.spec.toBuilder()).build()));
   }
 
   private void want(String owner, Block root, PinSpec spec) {
-    // A request that is being changed promises nothing until the response arrives.
-    List<Accepted> own = requests(root).filter(request -> request.owner.equals(owner)).toList();
-    accepted.removeAll(own);
-    Outcome.Done done =
-        world.servers.call(
-            services ->
+    submit(
+        owner,
+        List.of(root),
+        spec,
+        services ->
+            List.of(
                 services
                     .pins()
-                    .want(services.owners().require(owner), Wish.of(root.cid(), spec, true)));
+                    .want(services.owners().require(owner), Wish.of(root.cid(), spec, true))
+                    .request()
+                    .id()));
+  }
+
+  /// Runs a call that creates or changes one request per root, and records the result.
+  /// Returns the IDs of the accepted requests.
+  List<RequestId> submit(
+      String owner, List<Block> roots, PinSpec spec, Function<Services, List<RequestId>> call) {
+    // A request that is being changed promises nothing until the response arrives.
+    List<Accepted> own =
+        roots.stream()
+            .flatMap(this::requests)
+            .filter(request -> request.owner.equals(owner))
+            .toList();
+    accepted.removeAll(own);
+    roots.forEach(root -> world.accounts.requesting(owner, root));
+    List<RequestId> results = world.servers.call(call);
     accepted.addAll(own);
-    if (done != null) {
-      accepted.removeIf(request -> request.id.equals(done.request().id()));
-      accepted.add(
-          new Accepted(owner, done.request().id(), root, spec, world.scheduler.now(), List.of()));
+    for (int i = 0; results != null && i < roots.size(); i++) {
+      RequestId id = results.get(i);
+      accepted.removeIf(request -> request.id.equals(id));
+      accepted.add(new Accepted(owner, id, roots.get(i), spec, world.scheduler.now(), List.of()));
     }
+    return results == null ? List.of() : results;
+  }
+
+  /// Removes and returns the requests of an owner.
+  List<Accepted> forget(String owner) {
+    List<Accepted> own =
+        requests().stream().filter(request -> request.owner.equals(owner)).toList();
+    accepted.removeAll(own);
+    return own;
+  }
+
+  /// Removes the requests for a root, and the claims of its successors to it.
+  void forget(Block root) {
+    accepted.removeAll(requests(root).toList());
+    purged.add(root);
+  }
+
+  void inherit(Owner heir, Accepted old) {
+    accepted.add(
+        new Accepted(
+            heir.name(), old.id.of(heir.number()), old.root, old.spec, old.since, old.replaced));
+  }
+
+  /// Returns the request whose root must stay until `successor` has its minimum of copies.
+  Optional<Accepted> predecessor(Accepted successor) {
+    return successor.replaced.reversed().stream()
+        .findFirst()
+        .filter(
+            old ->
+                !purged.contains(old.root.whole())
+                    && (wasPinned(old)
+                        || (old.replaced.isEmpty() && !world.accounts.mayExceed(old.root)))
+                    && lastOverQuota(old) < Long.MAX_VALUE);
   }
 
   void unpin(Block root) {
@@ -109,6 +234,9 @@ final class Clients {
 
   private void replace(Accepted old, Block successor) {
     origin.add(successor);
+    world.accounts.requesting(old.owner, successor);
+    PinSpec spec = withMode(old.spec, successor);
+
     accepted.remove(old);
     Outcome.Done done =
         world.servers.call(
@@ -116,11 +244,7 @@ final class Clients {
                 services
                     .pins()
                     .replace(
-                        services.owners().require(old.owner),
-                        old.id,
-                        successor.cid(),
-                        old.spec,
-                        null));
+                        services.owners().require(old.owner), old.id, successor.cid(), spec, null));
     accepted.add(
         done == null
             ? old
@@ -128,17 +252,20 @@ final class Clients {
                 old.owner,
                 done.request().id(),
                 successor,
-                old.spec,
+                spec,
                 world.scheduler.now(),
                 Stream.concat(old.replaced.stream(), Stream.of(old)).toList()));
   }
 
   void backUp() {
     backup = requests();
+    pinnedAtBackup = Map.copyOf(pinned);
   }
 
   void restore() {
     accepted.clear();
+    pinned.clear();
+    pinned.putAll(pinnedAtBackup);
     backup.forEach(
         old ->
             accepted.add(

@@ -4,8 +4,11 @@ import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
 import dev.pinfold.fleet.scenario.Violation;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.Placement;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.rules.OverQuota;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -23,6 +26,8 @@ final class Convergence {
   private final Set<Replica> abandoned = new HashSet<>();
 
   private final Set<Replica> assigned = new HashSet<>();
+
+  private boolean restored;
 
   Convergence(World world) {
     this.world = world;
@@ -43,6 +48,7 @@ final class Convergence {
   }
 
   void restored() {
+    restored = true;
     assigned.stream()
         .filter(replica -> world.servers.placement(replica.peer(), replica.root()) == null)
         .forEach(abandoned::add);
@@ -52,10 +58,13 @@ final class Convergence {
   @Nullable Violation check() {
     try {
       for (Block root : Contents.ROOTS) {
-        checkReplicated(root);
-        checkNothingUnwanted(root);
-        checkBill(root);
+        Block target = target(root);
+        checkReplicated(target);
+        checkNothingUnwanted(target);
+        checkBill(target);
       }
+      world.takedowns.checkFinished();
+      world.accounts.checkLedger();
       world.servers.running.forEach(this::checkHealth);
       return null;
     } catch (Violation violation) {
@@ -69,17 +78,52 @@ final class Convergence {
     }
   }
 
-  private Stream<Host> pinning(Block root) {
+  /// Returns the requests that may keep a root: its own, and those that an unfinished one has
+  /// replaced.
+  private Stream<Clients.Accepted> keeping(Block root) {
+    return world.clients.requests().stream()
+        .flatMap(this::kept)
+        .filter(request -> request.root().cid().equals(root.cid()));
+  }
+
+  /// Returns the requests whose roots may be stored on behalf of one request.
+  Stream<Clients.Accepted> kept(Clients.Accepted request) {
+    if (world.clients.isOverQuota(request)) {
+      return request.replaced().stream();
+    }
+    return request.replaced().isEmpty() || copies(request.root()).size() >= minimum(request.root())
+        ? Stream.of(request)
+        : Stream.concat(Stream.of(request), request.replaced().stream());
+  }
+
+  /// Returns the DAG, or only its root block if the peers are to pin it directly. The store decides
+  /// only where the clients' record allows both.
+  private Block target(Block root) {
+    Pin pin = world.servers.store.pin(root.cid());
+    boolean recursive =
+        active(root).anyMatch(request -> !request.root().direct())
+            || (pin != null
+                && pin.mode() == PinMode.RECURSIVE
+                && keeping(root).anyMatch(request -> !request.root().direct()));
+    return recursive ? root : root.alone();
+  }
+
+  private Stream<Clients.Accepted> active(Block root) {
+    return world.clients.requests(root).filter(request -> !world.clients.isOverQuota(request));
+  }
+
+  Stream<Host> pinning(Block root) {
     return world.hosts.values().stream()
-        .filter(host -> host.daemon.disk.pins.contains(root))
+        .filter(
+            host -> host.daemon.disk.isPinned(root) || host.daemon.disk.guards.containsValue(root))
         .filter(
             host ->
                 world.servers.placement(host.name, root) != null
-                    || !(abandoned.contains(new Replica(host.name, root))
-                        || abandoned.contains(new Replica(host.secondPeer(), root))));
+                    || !(abandoned.contains(new Replica(host.name, root.whole()))
+                        || abandoned.contains(new Replica(host.secondPeer(), root.whole()))));
   }
 
-  private List<Host> copies(Block root) {
+  List<Host> copies(Block root) {
     return pinning(root).filter(host -> host.daemon.disk.hasCopy(root)).toList();
   }
 
@@ -90,9 +134,7 @@ final class Convergence {
   /// Returns the highest minimum of the requests for a root. None of them is `pinned` with fewer
   /// copies.
   private int minimum(Block root) {
-    return world
-        .clients
-        .requests(root)
+    return active(root)
         .mapToInt(request -> factor(request.spec().replicationMin()))
         .max()
         .orElse(0);
@@ -104,11 +146,18 @@ final class Convergence {
         copies(root).size()
                 >= Math.min(
                     min,
-                    world.hosts.values().stream().filter(host -> canRepair(host, root)).count())
+                    world.hosts.values().stream()
+                        .filter(host -> canRepair(host, root) && !hasExceededQuota(host, root))
+                        .count())
             || !world.swarm.provides(root),
         "repair",
         root,
         "has a source, but fewer than " + min + " copies");
+  }
+
+  private boolean hasExceededQuota(Host host, Block root) {
+    Placement placement = world.servers.placement(host.name, root);
+    return placement != null && OverQuota.hasFailed(placement) && world.accounts.mayExceed(root);
   }
 
   /// Without `HashOnRead`, Kubo cannot fetch a block of which it has a corrupt file. Only another
@@ -124,29 +173,45 @@ final class Convergence {
   }
 
   private void checkNothingUnwanted(Block root) {
-    Stream<Clients.Accepted> retained =
-        world.clients.requests().stream()
-            .filter(request -> copies(request.root()).size() < minimum(request.root()))
-            .flatMap(request -> request.replaced().stream());
     int max =
-        Stream.concat(
-                world.clients.requests(root),
-                retained.filter(request -> request.root().equals(root)))
-            .mapToInt(request -> factor(request.spec().replicationMax()))
-            .max()
-            .orElse(0);
+        keeping(root).mapToInt(request -> factor(request.spec().replicationMax())).max().orElse(0);
     require(
-        copies(root).size() < max || pinning(root).count() <= max,
+        copies(root).size() < max || pinning(root.alone()).count() <= max,
         "unwanted",
         root,
         "is pinned on more than " + max + " daemons");
+    require(
+        root.dagBytes() == root.whole().dagBytes()
+            || restored
+            || copies(root).size() < max
+            || pinning(root.whole())
+                .allMatch(
+                    host ->
+                        world.lies.claims(host, root)
+                            || abandoned.contains(new Replica(host.name, root.whole()))),
+        "unwanted",
+        root,
+        "is pinned recursively");
+    require(
+        copies(root).size() < max || !world.uploader.hasSeparatePin(root),
+        "unwanted",
+        root,
+        "is still pinned on the upload's daemon");
+  }
+
+  /// Returns whether a daemon has all that is to be pinned under a root, for any of its owners.
+  boolean hasCopyOfPin(Block root) {
+    return !copies(target(root.whole())).isEmpty();
+  }
+
+  long honestCopies(Block root) {
+    return copies(root).stream().filter(host -> !world.lies.isAbout(host.name, root)).count();
   }
 
   /// Two honest holders outvote a wrong report. One can only keep the bill from rising.
   private void checkBill(Block root) {
     Pin pin = world.servers.store.pin(root.cid());
-    long honest =
-        copies(root).stream().filter(host -> !world.lies.isAbout(host.name, root)).count();
+    long honest = honestCopies(root);
     if (pin != null && honest > 0) {
       require(
           pin.size() == root.dagBytes() || (honest == 1 && pin.size() < root.dagBytes()),
@@ -160,7 +225,7 @@ final class Convergence {
     HealthMonitor monitor = server.services().health();
     List<PinHealth> all = new ArrayList<>();
     for (Pin pin : world.servers.store.page(null, Contents.ROOTS.size())) {
-      Block root = Contents.of(pin.cid());
+      Block root = target(Contents.of(pin.cid()));
       PinHealth health = server.process().call(() -> monitor.of(pin));
       int copies = copies(root).size();
       int min = factor(pin.replicationMin());
@@ -170,7 +235,8 @@ final class Convergence {
             case UNDER_REPLICATED -> copies > 0 && copies < min;
             case UNAVAILABLE -> copies == 0;
             case PENDING -> copies < min;
-            case MISPLACED, EXEMPT -> false;
+            case EXEMPT -> copies == 0 && active(root).findAny().isEmpty();
+            case MISPLACED -> false;
           };
       require(
           isTrue, "health", root, "is " + health + " with " + copies + " of " + min + " copies");

@@ -109,6 +109,7 @@ final class Host {
   void wipe() {
     wipeBlocks();
     daemon.disk.pins.clear();
+    daemon.disk.guards.clear();
   }
 
   void replaceDisk() {
@@ -124,7 +125,7 @@ final class Host {
           .start(
               () ->
                   world.callDaemon(
-                      this, "repo/gc", new byte[0], new RpcHandler.Listener() {}, _ -> {}));
+                      daemon, "repo/gc", new byte[0], new RpcHandler.Listener() {}, _ -> {}));
     }
   }
 
@@ -133,6 +134,7 @@ final class Host {
     partitioned = false;
     dropsResponses = false;
     daemon.isolated = false;
+    daemon.blocked.clear();
     daemon.latency = Daemon.NORMAL_LATENCY;
     daemon.disk.capacity = Repository.LARGE;
     Contents.BLOCKS.forEach(block -> daemon.disk.setReadable(block, true));

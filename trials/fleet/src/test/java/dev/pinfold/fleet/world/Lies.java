@@ -2,8 +2,6 @@ package dev.pinfold.fleet.world;
 
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
-import dev.pinfold.model.Pin;
-import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,14 +13,15 @@ import java.util.regex.Pattern;
 /// Sends wrong reports in a host's name, and remembers them for the invariants.
 final class Lies {
   private static final Map<String, Long> SIZES =
-      Map.of("tiny", 1L, "large", Clients.QUOTA / 100, "huge", Clients.QUOTA * 1_000_000);
+      Map.of("tiny", 1L, "large", Accounts.AMPLE / 100, "huge", Accounts.AMPLE * 1_000_000);
   private static final Pattern SIZE = Pattern.compile("(?<=\"size_bytes\":)\\d+");
 
   private final World world;
   private final Map<Host, Long> wrongSizes = new HashMap<>();
   private final Set<Replica> claimed = new HashSet<>();
   private final Set<Replica> misreported = new HashSet<>();
-  private final Set<Block> measuredOnlyByLiar = new HashSet<>();
+
+  private final Set<Block> measuredDamaged = new HashSet<>();
 
   Lies(World world) {
     this.world = world;
@@ -67,6 +66,15 @@ final class Lies {
   }
 
   String distort(Host host, String acknowledgements) {
+    if (host.kind == Host.Kind.RELEASED) {
+      host.daemon.disk.pins.stream()
+          .filter(
+              root ->
+                  !host.daemon.disk.hasCopy(root)
+                      && acknowledgements.contains(root.cid().toString()))
+          .map(Block::whole)
+          .forEach(measuredDamaged::add);
+    }
     Long size = wrongSizes.get(host);
     if (size == null || !SIZE.matcher(acknowledgements).find()) {
       return acknowledgements;
@@ -80,16 +88,6 @@ final class Lies {
   private void remember(Host host, Block root) {
     misreported.add(new Replica(host.name, root));
     misreported.add(new Replica(host.secondPeer(), root));
-    Pin pin = world.servers.store.pin(root.cid());
-    if (pin != null
-        && pin.size() == 0
-        && pin.placements().entrySet().stream()
-            .allMatch(
-                entry ->
-                    isAbout(entry.getKey(), root)
-                        || entry.getValue().status().intent() == PinIntent.RELEASED)) {
-      measuredOnlyByLiar.add(root);
-    }
   }
 
   void stop() {
@@ -97,22 +95,24 @@ final class Lies {
   }
 
   boolean claims(Host host, Block root) {
-    return claimed.contains(new Replica(host.name, root));
+    return claimed.contains(new Replica(host.name, root.whole()));
   }
 
   boolean isAbout(String peer, Block root) {
-    return misreported.contains(new Replica(peer, root));
+    return misreported.contains(new Replica(peer, root.whole()));
+  }
+
+  boolean wasReportedWhileDamaged(Block root) {
+    return measuredDamaged.contains(root.whole());
+  }
+
+  /// Returns whether a host has lied about a root, or a released agent has measured a damaged
+  /// replica.
+  boolean mayHaveWrongSize(Block root) {
+    return isAbout(root) || wasReportedWhileDamaged(root);
   }
 
   boolean isAbout(Block root) {
-    return misreported.stream().anyMatch(replica -> replica.root().equals(root));
-  }
-
-  /// Returns whether the quota rejected a request on the first size from the pin's only peer, which
-  /// no other holder could contradict.
-  boolean hasRejected(Clients.Accepted request) {
-    return request.owner().equals("bob")
-        && measuredOnlyByLiar.contains(request.root())
-        && world.servers.store.request(request.id()) == null;
+    return misreported.stream().anyMatch(replica -> replica.root().equals(root.whole()));
   }
 }

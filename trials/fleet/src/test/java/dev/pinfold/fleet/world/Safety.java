@@ -6,15 +6,20 @@ import dev.pinfold.fleet.kubo.Repository;
 import dev.pinfold.fleet.kubo.RpcHandler;
 import dev.pinfold.fleet.runtime.Scheduler;
 import dev.pinfold.fleet.scenario.Violation;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.rules.OverQuota;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The invariants that hold at all times. They are judged by the daemons' disks and the clients'
 /// record. docs/design/fleet-simulation.md lists the excuses.
@@ -27,7 +32,18 @@ final class Safety {
   private static final long REPORT = 2 * Scheduler.SECOND;
 
   /// An unpin, with the times at which the server scheduled it and first sent it to an agent.
-  record Handout(long epoch, long decided, long sent) {}
+  ///
+  /// @param targets the content that must have enough other copies
+  record Handout(long epoch, long decided, long sent, List<Block> targets) {
+    static Handout of(Block root, long decided, long sent) {
+      return new Handout(0, decided, sent, List.of(root, root.alone()));
+    }
+  }
+
+  private record Assignment(String peer, Cid cid, long epoch) {}
+
+  /// The time at which each assignment was first stored, whatever the servers' clock said.
+  private final Map<Assignment, Long> assigned = new HashMap<>();
 
   private final World world;
 
@@ -53,7 +69,19 @@ final class Safety {
     return new RpcHandler.Listener() {
       @Override
       public void unpinning(Block root) {
-        checkUnpin(agent, root);
+        long now = world.scheduler.now();
+        checkUnpin(
+            agent.host,
+            agent.name(),
+            root,
+            agent.unpins.getOrDefault(root, Handout.of(root, now, now)));
+      }
+
+      @Override
+      public void unguarding(Block block) {
+        if (!agent.host.daemon.disk.isPinned(block)) {
+          checkCopies(agent.host, agent.name(), block, agent.unpins.get(block.whole()));
+        }
       }
 
       @Override
@@ -69,7 +97,7 @@ final class Safety {
   }
 
   void flipped(Host host, Block block) {
-    for (Block root : Contents.ROOTS) {
+    for (Block root : Contents.TARGETS) {
       if (root.dag().contains(block)) {
         flippedInFetch.add(new Replica(host.name, root));
       }
@@ -78,6 +106,13 @@ final class Safety {
   }
 
   void storeChanged() {
+    for (Pin pin : world.servers.store.page(null, Contents.ROOTS.size())) {
+      pin.placements()
+          .forEach(
+              (peer, placement) ->
+                  assigned.putIfAbsent(
+                      new Assignment(peer, pin.cid(), placement.epoch()), world.scheduler.now()));
+    }
     flippedInFetch.forEach(replica -> flips.put(replica, world.scheduler.now()));
     flippedInFetch.removeIf(
         replica -> {
@@ -100,7 +135,7 @@ final class Safety {
 
   private void recordCredible(Host host, Map<Replica, Long> times) {
     recordFulfilled();
-    for (Block root : Contents.ROOTS) {
+    for (Block root : Contents.TARGETS) {
       if (isCredible(host, root)) {
         times.put(new Replica(host.name, root), world.scheduler.now());
       }
@@ -108,23 +143,29 @@ final class Safety {
   }
 
   void unpinHandedOut(AgentProcess agent, Block root, long epoch) {
-    long now = world.scheduler.now();
+    long decided = assigned.getOrDefault(new Assignment(agent.name(), root.cid(), epoch), 0L);
     Placement placement = world.servers.placement(agent.name(), root);
-    long age =
-        placement == null || placement.epoch() != epoch
-            ? now
-            : Duration.between(placement.assigned(), world.scheduler.clock().instant()).toNanos();
+    boolean excess = placement != null && OverQuota.hasFailed(placement);
+    List<Block> targets =
+        Stream.of(root, root.alone()).filter(target -> !excess || wasPromised(target)).toList();
     agent.unpins.merge(
         root,
-        new Handout(epoch, now - age, now),
+        new Handout(epoch, decided, world.scheduler.now(), targets),
         (first, next) -> first.epoch == epoch ? first : next);
+  }
+
+  /// Returns whether a request that has been `pinned` wants or retains some content.
+  private boolean wasPromised(Block root) {
+    return world.clients.requests().stream()
+        .flatMap(request -> Stream.concat(Stream.of(request), retained(request).stream()))
+        .anyMatch(request -> request.root().equals(root) && world.clients.wasPinned(request));
   }
 
   /// Returns whether a host has a complete copy on disk, or Pinfold has no means to know otherwise.
   private boolean isCredible(Host host, Block root) {
     Repository disk = host.daemon.disk;
     return world.lies.claims(host, root)
-        || (disk.pins.contains(root)
+        || ((disk.isPinned(root) || disk.guards.containsValue(root))
             && (host.kind == Host.Kind.RELEASED
                 || root.dag().stream()
                     .map(disk::file)
@@ -150,14 +191,21 @@ final class Safety {
     long now = world.scheduler.now();
     for (Clients.Accepted request : world.clients.requests()) {
       if (!request.replaced().isEmpty()
+          && (world.clients.wasPinned(request)
+              || world.lies.wasReportedWhileDamaged(request.root()))
           && world
                   .allHosts()
-                  .filter(host -> counts(host, request.root(), new Handout(0, 0, now)))
+                  .filter(host -> counts(host, request.root(), Handout.of(request.root(), 0, now)))
                   .count()
               >= request.minimum()) {
-        fulfilled.add(request.id());
+        fulfilled.add(request.key());
       }
     }
+  }
+
+  /// Returns the replaced request whose root a request still protects.
+  Optional<Clients.Accepted> retained(Clients.Accepted request) {
+    return world.clients.predecessor(request).filter(_ -> !fulfilled.contains(request.key()));
   }
 
   /// Returns the copies of a root that the requests accepted before a time require.
@@ -165,34 +213,43 @@ final class Safety {
     recordFulfilled();
     int required = 0;
     for (Clients.Accepted request : world.clients.requests()) {
-      boolean retains =
-          !request.replaced().isEmpty()
-              && !fulfilled.contains(request.id())
-              && request.replaced().getLast().root().equals(root);
-      if ((retains || request.root().equals(root)) && request.since() < before) {
+      boolean retains = retained(request).filter(old -> old.root().equals(root)).isPresent();
+      boolean wants = request.root().equals(root) && world.clients.lastOverQuota(request) < before;
+      if ((retains || wants) && request.since() < before) {
         required = Math.max(required, request.minimum());
       }
     }
     return required;
   }
 
-  private void checkUnpin(AgentProcess agent, Block root) {
-    Host host = agent.host;
-    long now = world.scheduler.now();
-    Handout unpin = agent.unpins.getOrDefault(root, new Handout(0, now, now));
+  /// Checks the removal of an upload's temporary pin. The copies on the peers are not hashed for
+  /// it.
+  void checkTemporaryUnpin(@Nullable Host host, Block root, long sent) {
+    checkCopies(host, "the upload's daemon", root, Handout.of(root, 0, sent - REPORT));
+  }
+
+  private void checkUnpin(Host host, String peer, Block root, Handout unpin) {
+    for (Block target : unpin.targets) {
+      if (host.daemon.disk.isPinned(target) && !host.daemon.disk.guards.containsValue(target)) {
+        checkCopies(host, peer, target, unpin);
+      }
+      outages.remove(new Replica(host.name, target));
+      lateReports.remove(new Replica(host.name, target));
+    }
+  }
+
+  private void checkCopies(@Nullable Host host, String peer, Block root, Handout unpin) {
     int required = required(root, unpin.sent);
     // An incomplete replica is no copy, but may have the last intact blocks.
-    int needed = host.daemon.disk.hasCopy(root) ? required : Math.min(required, 1);
+    int needed = host == null || host.daemon.disk.hasCopy(root) ? required : Math.min(required, 1);
     long others =
         world.allHosts().filter(other -> !other.equals(host) && counts(other, root, unpin)).count();
-    if (others < needed && !world.lies.isAbout(agent.name(), root)) {
+    if (others < needed && !world.lies.isAbout(peer, root)) {
       throw new Violation(
           "copies",
           "%s unpins %s, which leaves %d of %d copies. %s"
-              .formatted(agent.name(), root, others, needed, world.describe(root)));
+              .formatted(peer, root, others, needed, world.describe(root)));
     }
-    outages.remove(new Replica(host.name, root));
-    lateReports.remove(new Replica(host.name, root));
   }
 
   private void checkBlockRemoval(Host host, Block block) {
@@ -222,6 +279,13 @@ final class Safety {
                 + " is gone. "
                 + world.describe(root));
       }
+      if ((world.clients.wasPinned(request) || world.uploader.hasAccepted(request.id()))
+          && world.clients.isOverQuota(request)) {
+        throw new Violation(
+            "withdrawn",
+            "the request of %s for %s was pinned or uploaded, and has failed. %s"
+                .formatted(request.owner(), root, world.describe(root)));
+      }
       world
           .servers
           .store
@@ -229,7 +293,9 @@ final class Safety {
           .placements()
           .forEach(
               (peer, placement) -> {
-                if (OverQuota.hasFailed(placement) && !world.lies.isAbout(peer, root)) {
+                if (OverQuota.hasFailed(placement)
+                    && !world.accounts.mayExceed(root)
+                    && !world.lies.isAbout(peer, root)) {
                   throw new Violation(
                       "own-replicas",
                       "another host's report failed "

@@ -2,7 +2,9 @@ package dev.pinfold.fleet.world;
 
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.http.Request;
 import dev.pinfold.fleet.kubo.Block;
+import dev.pinfold.fleet.runtime.Pipe;
 import dev.pinfold.fleet.runtime.Scheduler;
 import dev.pinfold.fleet.runtime.SimulatedProcess;
 import dev.pinfold.http.Api;
@@ -10,10 +12,13 @@ import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.http.admin.AdminApi;
 import dev.pinfold.http.admin.LocalResource;
 import dev.pinfold.http.admin.Metrics;
+import dev.pinfold.http.admin.parts.DenylistResource;
 import dev.pinfold.http.admin.pins.UploadsResource;
+import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.cluster.UploadHandler;
+import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.http.error.ErrorShape;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -32,12 +37,17 @@ import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.TimedCache;
+import dev.pinfold.pins.service.UsageLedger;
 import dev.pinfold.pins.testkit.MemoryPinStore;
 import dev.pinfold.pins.testkit.MemoryRegistry;
+import java.io.IOException;
+import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
@@ -49,7 +59,8 @@ import org.jspecify.annotations.Nullable;
 final class Servers {
   static final Duration HEARTBEAT = Duration.ofSeconds(10);
 
-  record Server(SimulatedProcess process, Services services, Api api) {
+  record Server(
+      SimulatedProcess process, Services services, Api api, UsageLedger ledger, Uploads uploads) {
     /// Serves a request on the current thread, which must belong to this server's process.
     MemoryTransport handle(String method, String target, String body) {
       MemoryTransport exchange = new MemoryTransport(method, target).send(body).finish();
@@ -61,6 +72,20 @@ final class Servers {
     }
   }
 
+  private final class ServerProcess extends SimulatedProcess implements AgentIo.Caller {
+    ServerProcess(String name) {
+      super(world.scheduler, name);
+    }
+
+    @Override
+    public void send(URI base, Request request, Pipe pipe) throws IOException {
+      world.uploader.send(request, pipe);
+    }
+  }
+
+  /// The wall clock of the servers and the store, which may be wrong.
+  final Clock clock;
+
   final MemoryPinStore store;
   final List<Server> running = new ArrayList<>();
   private final MemoryRegistry registry = new MemoryRegistry();
@@ -68,24 +93,28 @@ final class Servers {
   private final MemoryRegistry registryBackup = new MemoryRegistry();
   private final Scheduler scheduler;
   private final Settings settings;
-  private final Runnable onChange;
+  private final World world;
+  private long clockOffset;
   private @Nullable Instant backedUp;
 
-  Servers(Scheduler scheduler, Settings settings, Runnable onChange) {
-    this.onChange = onChange;
-    this.scheduler = scheduler;
-    this.settings = settings;
+  Servers(World world) {
+    this.world = world;
+    this.scheduler = world.scheduler;
+    this.settings = world.settings;
+    Clock correct = scheduler.clock();
+    InstantSource source = () -> correct.instant().plusNanos(clockOffset);
+    this.clock = source.withZone(ZoneOffset.UTC);
     PinRules rules =
         new PinRules(
             new RetryPolicy(Duration.ofSeconds(10), Duration.ofMinutes(1), settings.attempts()));
-    this.store = new MemoryPinStore(rules, scheduler.clock());
+    this.store = new MemoryPinStore(rules, clock);
     this.storeBackup = new MemoryPinStore(rules, scheduler.clock());
     start();
   }
 
   private void start() {
     for (int i = 1; i <= settings.servers(); i++) {
-      SimulatedProcess process = new SimulatedProcess(scheduler, "server" + i);
+      SimulatedProcess process = new ServerProcess("server" + i);
       running.add(process.call(() -> boot(process)));
     }
   }
@@ -93,7 +122,7 @@ final class Servers {
   @SuppressWarnings(
       "deprecation") // Only the deprecated constructor accepts a store that cannot migrate.
   private Server boot(SimulatedProcess process) {
-    Clock clock = scheduler.clock();
+
     ServiceSettings defaults = ServiceSettings.DEFAULT;
     Services services =
         Services.over(
@@ -131,16 +160,43 @@ final class Servers {
             List::of,
             "cluster",
             Priority.NORMAL);
+    services.pins().filter(world.takedowns);
     services.housekeeping().start();
+    UsageLedger ledger = new UsageLedger(services);
+    ledger.start();
+    Uploads uploads = Uploader.service(services);
+    if (running.isEmpty()) {
+      uploads.start();
+    }
+    DenylistResource denylist =
+        new DenylistResource(world.takedowns, services, uploads, new Audit(services.audit()));
     return new Server(
         process,
         services,
         Api.named("admin")
-            .router(AdminApi.ROUTES.bind(admin))
+            .router(AdminApi.ROUTES.bind(admin).and(DenylistResource.ROUTES.bind(denylist)))
             .errors(ErrorShape.problemDetails())
             .authenticator(new OpenAccess(new Principal("admin")))
             .memory(new MemoryPool(1 << 28))
-            .build());
+            .build(),
+        ledger,
+        uploads);
+  }
+
+  /// The ledger polls the clock every second, and a real clock is wrong for longer than that.
+  void setClock(long offsetNanos) {
+    if (clockOffset != 0) {
+      closeDays();
+    }
+    clockOffset = offsetNanos;
+  }
+
+  void closeDays() {
+    call(
+        _ -> {
+          running.getFirst().ledger.closeDays(() -> false);
+          return true;
+        });
   }
 
   /// Lets other threads run, or the server die, before and after each commit.
@@ -161,9 +217,10 @@ final class Servers {
         Cid cid = submission.command().cid();
         String before = describe(cid);
         outcomes.add(store.apply(submission));
+        world.storeChanged();
         if (!describe(cid).equals(before)) {
           scheduler.markActive();
-          onChange.run();
+
           scheduler.trace(
               () ->
                   "store "
@@ -213,11 +270,12 @@ final class Servers {
   }
 
   /// Sends a request to the admin API. Its peer or pin need not exist.
-  void request(String method, String target, String body) {
+  String request(String method, String target, String body) {
     MemoryTransport response = call(_ -> running.getFirst().handle(method, target, body));
     if (response.status() >= 300 && response.status() != 404) {
       throw new IllegalStateException(method + " " + target + " failed: " + response.body());
     }
+    return response.body();
   }
 
   void failOver(long nanos) {
@@ -234,7 +292,7 @@ final class Servers {
   void backUp() {
     storeBackup.restore(store);
     registryBackup.restore(registry);
-    backedUp = scheduler.clock().instant();
+    backedUp = clock.instant();
   }
 
   /// Restores the last backup, if there is one, and runs `whileStopped` before the servers start.

@@ -6,12 +6,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /// The server configuration, from a scenario's `set NAME VALUE` steps.
-record Settings(Duration reallocateAfter, int servers, int attempts) {
+///
+/// @param uploadHost the number of the host whose daemon receives uploads; 0 for a separate daemon
+record Settings(Duration reallocateAfter, int servers, int attempts, int uploadHost) {
   private static final int ENDLESS = 1_000;
 
   static Settings of(Scenario scenario) {
     Map<String, Integer> values =
-        new HashMap<>(Map.of("reallocate-after", 0, "servers", 1, "attempts", ENDLESS));
+        new HashMap<>(
+            Map.of("reallocate-after", 0, "servers", 1, "attempts", ENDLESS, "upload-host", 0));
     for (String step : scenario.steps()) {
       String[] words = step.split(" ", -1);
       if (words[0].equals("set")
@@ -22,7 +25,8 @@ record Settings(Duration reallocateAfter, int servers, int attempts) {
     return new Settings(
         Duration.ofSeconds(values.get("reallocate-after")),
         values.get("servers"),
-        values.get("attempts"));
+        values.get("attempts"),
+        values.get("upload-host"));
   }
 
   boolean attemptsCanRunOut() {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// The steps of a scenario. A step on an absent host or request does nothing, so that every
 /// subsequence of a scenario is valid.
@@ -34,6 +35,12 @@ final class Steps {
       case "wait" -> world.scheduler.sleep(nanos());
 
       case "pin" -> clients.pin(word(), block(), number(), number());
+      case "upload" ->
+          world.uploader.upload(
+              word(),
+              Stream.of(word().split("\\+", -1)).map(Contents::named).toList(),
+              number(),
+              number());
       case "unpin" -> clients.unpin(block());
       case "factor" -> clients.change(block(), spec -> spec.replication(number(), number()));
       case "move" -> clients.change(block(), spec -> spec.userAllocations(List.of(word())));
@@ -42,6 +49,13 @@ final class Steps {
               block(), spec -> spec.expireAt(world.scheduler.clock().instant().plusNanos(nanos())));
       case "replace" -> clients.replace(block(), block());
       case "clear-origin" -> clients.origin.disk.files.clear();
+
+      case "quota" -> world.accounts.setQuota(word(), number());
+      case "hand-over" -> world.accounts.removeOwner(word(), true);
+      case "remove-owner" -> world.accounts.removeOwner(word(), false);
+      case "deny" -> world.takedowns.deny(block());
+      case "purge" -> world.takedowns.purge();
+      case "block" -> onHost(host -> host.daemon.blocked.add(block().cid()));
 
       case "join" ->
           world.join(word(), Host.Kind.valueOf(word().toUpperCase(Locale.ROOT).replace('-', '_')));
@@ -72,15 +86,20 @@ final class Steps {
       case "report" -> onHost(host -> world.lies.report(host, block(), word()));
       case "misreport-sizes" -> onHost(host -> world.lies.misreportSizes(host, word()));
 
+      case "clock" -> servers.setClock(nanos());
       case "failover" -> servers.failOver(nanos());
       case "backup" -> {
         servers.backUp();
         clients.backUp();
+        world.uploader.backedUp();
+        world.accounts.backUp();
       }
       case "restore" ->
           servers.restore(
               () -> {
                 clients.restore();
+                world.accounts.restore();
+                world.uploader.restored();
                 world.convergence.restored();
               });
       case "release-unpins" ->
@@ -88,7 +107,7 @@ final class Steps {
 
       case "gc" -> onHost(host -> servers.call(services -> services.collections().ask(host.name)));
       case "scrub" -> servers.request("POST", "/v1/peers/" + word() + "/scrub", "");
-      case "recover" -> servers.request("POST", "/v1/pins/" + block().cid() + "/recover", "");
+      case "recover" -> clients.recover(block());
       case "remove-peer" -> world.removePeer(word());
 
       default -> throw new IllegalArgumentException("unknown step: " + step);

@@ -1,20 +1,28 @@
 package dev.pinfold.fleet.world;
 
+import dev.pinfold.content.http.Request;
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
+import dev.pinfold.fleet.kubo.Daemon;
 import dev.pinfold.fleet.kubo.DaemonCall;
 import dev.pinfold.fleet.kubo.Repository;
 import dev.pinfold.fleet.kubo.RpcHandler;
 import dev.pinfold.fleet.kubo.Swarm;
+import dev.pinfold.fleet.runtime.Pipe;
 import dev.pinfold.fleet.runtime.Scheduler;
 import dev.pinfold.fleet.scenario.Scenario;
 import dev.pinfold.fleet.scenario.Violation;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.service.Peer;
+import java.io.IOException;
+import java.net.ConnectException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -36,7 +44,14 @@ public final class World {
   final Lies lies = new Lies(this);
   final Safety safety = new Safety(this);
   final Convergence convergence = new Convergence(this);
+  final Accounts accounts = new Accounts(this);
+  final Takedowns takedowns = new Takedowns(this);
+  final Uploader uploader;
   final Map<String, Host> hosts = new TreeMap<>();
+
+  /// The operator retries a request that has failed on its quota only once.
+  private final Set<Block> readmitted = new HashSet<>();
+
   private final List<Host> destroyed = new ArrayList<>();
   private final @Nullable Consumer<DaemonCall> calls;
 
@@ -45,8 +60,22 @@ public final class World {
     this.settings = settings;
     this.calls = calls;
     this.swarm = new Swarm(scheduler);
-    this.servers = new Servers(scheduler, settings, safety::storeChanged);
+    this.uploader = new Uploader(this);
+    this.servers = new Servers(this);
     this.clients = new Clients(this);
+    accounts.createOwners();
+  }
+
+  void storeChanged() {
+    safety.storeChanged();
+    clients.poll();
+  }
+
+  private void checkSafety() {
+    clients.poll();
+    safety.checkRequests();
+    accounts.checkQuotas();
+    takedowns.check();
   }
 
   /// Runs a scenario, and returns its first failure.
@@ -58,6 +87,7 @@ public final class World {
           scenario.steps().forEach(world::perform);
           world.endFaults();
           world.awaitConvergence();
+          world.accounts.checkLaterDays();
         });
   }
 
@@ -65,12 +95,13 @@ public final class World {
     scheduler.trace(() -> "STEP " + step);
     scheduler.markActive();
     Steps.perform(this, step);
-    safety.checkRequests();
+    checkSafety();
   }
 
   private void endFaults() {
     scheduler.trace(() -> "STEP (faults end)");
     lies.stop();
+    servers.setClock(0);
     hosts.values().forEach(Host::heal);
     for (Host host : hosts.values()) {
       host.killAgent(host.secondPeer());
@@ -81,6 +112,7 @@ public final class World {
 
   /// Does what the manual leaves to an operator, or to a scrub that would be due within a month.
   private void operate() {
+    takedowns.purge();
     for (Peer peer : servers.call(services -> List.copyOf(services.peers().all()))) {
       if (!hosts.containsKey(peer.id())) {
         perform("remove-peer " + peer.id());
@@ -99,10 +131,13 @@ public final class World {
       Block root = Contents.of(pin.cid());
       boolean givenUp =
           pin.placements().values().stream()
-              .anyMatch(
-                  placement ->
-                      placement.status() != PlacementStatus.PINNED && placement.due() == null);
-      if (givenUp && (settings.attemptsCanRunOut() || lies.isAbout(root))) {
+                  .anyMatch(
+                      placement ->
+                          placement.status() != PlacementStatus.PINNED && placement.due() == null)
+              || (pin.requests().stream().anyMatch(RequestRef::isRejected) && readmitted.add(root));
+      if (givenUp
+          && !takedowns.denies(root.cid())
+          && (settings.attemptsCanRunOut() || lies.isAbout(root))) {
         perform("recover " + root);
       }
     }
@@ -126,7 +161,7 @@ public final class World {
     long deadline = scheduler.now() + CONVERGENCE;
     for (int passed = 0; passed < 2; ) {
       scheduler.sleep(CHECK_INTERVAL);
-      safety.checkRequests();
+      checkSafety();
       Violation violation = convergence.check();
       if (violation != null && scheduler.now() > deadline) {
         throw violation;
@@ -163,13 +198,28 @@ public final class World {
     return Stream.concat(hosts.values().stream(), destroyed.stream());
   }
 
-  void callDaemon(
-      Host host, String call, byte[] body, RpcHandler.Listener listener, Consumer<byte[]> out) {
-    scheduler.trace(() -> host + " kubo " + call);
-    if (calls != null) {
-      calls.accept(host.daemon.snapshot(call, body));
+  void sendToDaemon(Daemon daemon, Request request, RpcHandler.Listener listener, Pipe pipe)
+      throws IOException {
+    if (daemon.process() == null) {
+      throw new ConnectException("Connection refused");
     }
-    new RpcHandler(host.daemon, listener, out).handle(call, body);
+    byte[] body = request.stream() == null ? request.content() : request.stream().readAllBytes();
+    pipe.serve(
+        daemon.process(),
+        () -> {
+          pipe.cancelOnDisconnect();
+          callDaemon(
+              daemon, request.target().substring("/api/v0/".length()), body, listener, pipe::write);
+        });
+  }
+
+  void callDaemon(
+      Daemon daemon, String call, byte[] body, RpcHandler.Listener listener, Consumer<byte[]> out) {
+    scheduler.trace(() -> daemon + " kubo " + call);
+    if (calls != null) {
+      calls.accept(daemon.snapshot(call, body));
+    }
+    new RpcHandler(daemon, listener, out).handle(call, body);
   }
 
   String describe(Block root) {

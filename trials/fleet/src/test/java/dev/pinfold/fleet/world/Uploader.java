@@ -1,0 +1,132 @@
+package dev.pinfold.fleet.world;
+
+import dev.pinfold.content.http.Request;
+import dev.pinfold.fleet.kubo.Block;
+import dev.pinfold.fleet.kubo.Daemon;
+import dev.pinfold.fleet.kubo.Repository;
+import dev.pinfold.fleet.kubo.RpcHandler;
+import dev.pinfold.fleet.runtime.Pipe;
+import dev.pinfold.http.cluster.IpfsDaemon;
+import dev.pinfold.http.cluster.UploadAdmission;
+import dev.pinfold.http.cluster.Uploads;
+import dev.pinfold.http.form.Spool;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.service.Services;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Uploads through the first server. An upload starts with its blocks on the receiving daemon, as
+/// after `dag import`, and then passes the real admission.
+final class Uploader {
+  private final World world;
+
+  /// The receiving daemon, unless the configured host exists. It has no faults.
+  private final Daemon separate;
+
+  /// The roots that were uploaded since the last backup.
+  private final Set<Block> recent = new HashSet<>();
+
+  /// The roots whose temporary pins a restore has made unknown to Pinfold.
+  private final Set<Block> abandoned = new HashSet<>();
+
+  private final Set<RequestId> accepted = new HashSet<>();
+
+  Uploader(World world) {
+    this.world = world;
+    this.separate = new Daemon(world.swarm, "uploads");
+  }
+
+  static Uploads service(Services services) {
+    return new Uploads(
+        services.pins(),
+        services.store(),
+        services.byteQuotas(),
+        services.peers(),
+        services.registry(),
+        new IpfsDaemon(URI.create("http://kubo.invalid"), null),
+        new Spool(Path.of("target", "unused-spool"), 0),
+        services.clock());
+  }
+
+  private @Nullable Host host() {
+    return world.hosts.get("p" + world.settings.uploadHost());
+  }
+
+  private Daemon daemon() {
+    return host() == null ? separate : host().daemon;
+  }
+
+  void upload(String owner, List<Block> roots, int min, int max) {
+    Daemon daemon = daemon();
+    if (daemon.process() == null || daemon.disk.capacity < Repository.LARGE) {
+      return;
+    }
+    roots.forEach(daemon::add);
+    recent.addAll(roots);
+    List<Cid> cids = roots.stream().map(Block::cid).toList();
+    PinSpec spec = PinSpec.DEFAULT.toBuilder().replication(min, max).build();
+    List<RequestId> ids =
+        world.clients.submit(
+            owner,
+            roots,
+            spec,
+            services -> {
+              try (UploadAdmission admission =
+                  new UploadAdmission(
+                      world.servers.running.getFirst().uploads(),
+                      () -> services.owners().require(owner),
+                      () -> true)) {
+                admission.protect(cids, true);
+                admission.request(cids, _ -> spec);
+                int number = services.owners().require(owner).number();
+                return cids.stream()
+                    .flatMap(cid -> services.store().pin(cid).requests().stream())
+                    .filter(ref -> ref.keyed() && ref.owner() == number)
+                    .map(RequestRef::id)
+                    .toList();
+              }
+            });
+    accepted.addAll(ids);
+  }
+
+  boolean hasAccepted(RequestId id) {
+    return accepted.contains(id);
+  }
+
+  /// Passes a server's call to the receiving daemon.
+  void send(Request request, Pipe pipe) throws IOException {
+    long sent = world.scheduler.now();
+    world.sendToDaemon(
+        daemon(),
+        request,
+        new RpcHandler.Listener() {
+          @Override
+          public void unpinning(Block root) {
+            world.safety.checkTemporaryUnpin(host(), root, sent);
+          }
+        },
+        pipe);
+  }
+
+  boolean hasSeparatePin(Block root) {
+    return separate.disk.isPinned(root) && !abandoned.contains(root.whole());
+  }
+
+  void backedUp() {
+    recent.clear();
+  }
+
+  void restored() {
+    abandoned.addAll(recent);
+    accepted.clear();
+    recent.forEach(root -> world.convergence.abandon(daemon().toString(), root));
+  }
+}
