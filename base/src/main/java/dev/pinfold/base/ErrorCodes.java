@@ -354,6 +354,7 @@ public final class ErrorCodes {
   public static final String RECOVERY_INTERRUPTED = "recovery_interrupted";
   public static final String REFUSED = "refused";
   public static final String REGISTRY_CONTENDED = "registry_contended";
+  public static final String REPLACEMENT_IN_PROGRESS = "replacement_in_progress";
   public static final String REPLICA_DAMAGED = "replica_damaged";
   public static final String REPLICA_FENCED = "replica_fenced";
   public static final String REPLICA_INCOMPLETE = "replica_incomplete";

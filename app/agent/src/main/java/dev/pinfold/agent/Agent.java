@@ -15,6 +15,7 @@ import dev.pinfold.agent.verify.ConfirmationState;
 import dev.pinfold.agent.verify.Confirmer;
 import dev.pinfold.agent.verify.DamageLedger;
 import dev.pinfold.agent.verify.Scrubber;
+import dev.pinfold.agent.verify.StoppedFetches;
 import dev.pinfold.agent.verify.Verification;
 import dev.pinfold.agent.verify.VerifiedBuckets;
 import dev.pinfold.agent.verify.Verifier;
@@ -159,6 +160,7 @@ public final class Agent implements AutoCloseable {
     this.sizes = new SizeMeter(options, daemon, coordinator, table, outbox, watch, verified);
     this.scrubber =
         new Scrubber(options, daemon, coordinator, watch, damage, this::suspectLoss, clock);
+    StoppedFetches stopped = new StoppedFetches();
     this.worker =
         new Worker(
             options.mayUnpin(),
@@ -169,6 +171,7 @@ public final class Agent implements AutoCloseable {
             watch,
             sizes,
             canaries,
+            stopped,
             damage,
             counters);
     this.supervisor = new Supervisor(times, daemon, table, outbox, dialer);
@@ -182,6 +185,7 @@ public final class Agent implements AutoCloseable {
             coordinator,
             watch,
             canaries,
+            stopped,
             scrubber,
             this::suspectLoss,
             server,

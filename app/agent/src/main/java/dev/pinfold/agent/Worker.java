@@ -8,6 +8,7 @@ import dev.pinfold.agent.session.DaemonMonitor;
 import dev.pinfold.agent.session.Outbox;
 import dev.pinfold.agent.verify.Canaries;
 import dev.pinfold.agent.verify.DamageLedger;
+import dev.pinfold.agent.verify.StoppedFetches;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -54,6 +55,7 @@ final class Worker {
   private final DaemonMonitor watch;
   private final SizeMeter sizes;
   private final Canaries canaries;
+  private final StoppedFetches stopped;
   private final DamageLedger damage;
   private final ReplicaRepairer repairer;
   private final Counter.Board counters;
@@ -69,6 +71,7 @@ final class Worker {
       DaemonMonitor watch,
       SizeMeter sizes,
       Canaries canaries,
+      StoppedFetches stopped,
       DamageLedger damage,
       Counter.Board counters) {
     this.mayUnpin = mayUnpin;
@@ -81,6 +84,7 @@ final class Worker {
     this.watch = watch;
     this.sizes = sizes;
     this.canaries = canaries;
+    this.stopped = stopped;
     this.damage = damage;
     this.repairer = new ReplicaRepairer(daemon.blocks(), damage);
     this.counters = counters;
@@ -101,6 +105,7 @@ final class Worker {
     } catch (TooLargeException e) {
       WorkItem item = run.item;
       report(run, new Acknowledgement(item.cid(), item.epoch(), State.FAILED, OVER_QUOTA, e.bytes));
+      stopped.add(item.cid());
       budget.forget(item.cid());
       counters.count(Counter.FAILED);
     } catch (ProblemException e) {
@@ -257,6 +262,7 @@ final class Worker {
   private void succeeded(Run run) {
     WorkItem item = run.item;
     budget.forget(item.cid());
+    stopped.remove(item.cid());
     if (item.action() == WorkItem.Action.UNPIN) {
       report(run, Acknowledgement.of(item, State.UNPINNED, null));
       counters.count(Counter.UNPINNED);

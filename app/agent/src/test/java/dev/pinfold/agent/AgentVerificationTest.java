@@ -9,6 +9,7 @@ import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.agent.session.AgentOptions.Limits;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Priority;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.util.List;
@@ -58,6 +59,35 @@ final class AgentVerificationTest extends AgentFixture {
     assertEquals(Set.of(fresh), Set.copyOf(proxy.added()));
     assertEquals(1, agent.figures().counts().received());
     held.forEach(cid -> awaitSize(cid, bytes(cid)));
+  }
+
+  @Test
+  void fetch_daemonPinsAfterTheCancellation_reportsThePin() {
+    String leaf = absent();
+    String cid = parentOf(local(), leaf);
+    Agent agent = agent();
+    Await.until("the agent has verified", () -> agent.figures().lastVerification() != null);
+    server.want(
+        new WorkItem(
+            cid,
+            WorkItem.Action.PIN,
+            true,
+            1,
+            0,
+            List.of(),
+            null,
+            1,
+            Priority.NORMAL,
+            1,
+            false,
+            false));
+    await(cid, Status.FAILED);
+
+    provide(leaf);
+    pinned(List.of(cid));
+    Await.until(
+        "the pin is reported",
+        () -> server.drifts().stream().anyMatch(drift -> drift.cid().equals(cid) && drift.held()));
   }
 
   private void awaitSize(String cid, long expected) {

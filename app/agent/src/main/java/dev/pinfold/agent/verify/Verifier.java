@@ -33,6 +33,7 @@ public final class Verifier {
   private final Coordinator coordinator;
   private final DaemonMonitor watch;
   private final Canaries canaries;
+  private final StoppedFetches stopped;
   private final Scrubber scrubber;
   private final Runnable onLoss;
   private final RequestedChecks checks = new RequestedChecks();
@@ -52,6 +53,7 @@ public final class Verifier {
       Coordinator coordinator,
       DaemonMonitor watch,
       Canaries canaries,
+      StoppedFetches stopped,
       Scrubber scrubber,
       Runnable onLoss,
       ServerOutageLog server,
@@ -61,6 +63,7 @@ public final class Verifier {
     this.coordinator = coordinator;
     this.watch = watch;
     this.canaries = canaries;
+    this.stopped = stopped;
     this.scrubber = scrubber;
     this.onLoss = onLoss;
     this.server = server;
@@ -106,7 +109,7 @@ public final class Verifier {
     fullRequestsServed = requests;
   }
 
-  /// Checks one canary per probe interval until the thread is interrupted.
+  /// Checks one canary and the stopped fetches per probe interval until the thread is interrupted.
   public void watchCanaries() throws InterruptedException {
     while (true) {
       Thread.sleep(options.times().probe());
@@ -115,6 +118,11 @@ public final class Verifier {
         if (canaries.isOneLost()) {
           LOG.log(Level.WARNING, "the daemon has lost a pin; verifying all pins");
           onLoss.run();
+        }
+        for (String cid : stopped.nextRound()) {
+          if (daemon.holds(cid, true)) {
+            requestChecks(Map.of(cid, true));
+          }
         }
       } catch (ProblemException e) {
         LOG.log(Level.DEBUG, "cannot check a canary pin", e);

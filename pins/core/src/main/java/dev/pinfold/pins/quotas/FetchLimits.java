@@ -12,6 +12,7 @@ import dev.pinfold.pins.Command.Acknowledge;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.requests.Retentions;
@@ -52,6 +53,10 @@ public final class FetchLimits {
 
   /// The time within which an agent normally unpins an excess.
   private static final Duration UNPIN_TIMEOUT = Duration.ofMinutes(1);
+
+  private static final int IMPORT_EVENTS_MAX = 16;
+  private static final Set<PinEvent.Kind> CLIENT_EVENTS =
+      Set.of(PinEvent.Kind.REQUESTED, PinEvent.Kind.CHANGED, PinEvent.Kind.RECOVERED);
 
   private static final Multihash EMPTY_BLOCK =
       Cid.parse("bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku").multihash();
@@ -252,7 +257,7 @@ public final class FetchLimits {
             : expectsSize(pin, report.peer()) ? heldBack(report) : report;
       }
       List<RequestRef> failing = check.exceeding(pin, report.size());
-      if (!failing.isEmpty()) {
+      if (!failing.isEmpty() && (stopped || !wasImportedBeforeTheQuota(pin, failing))) {
         boolean isShared =
             failing.size() < pin.requests().stream().filter(RequestRef::isActive).count();
         long bytes = disputes.corroborate(pin, report, isShared);
@@ -296,6 +301,19 @@ public final class FetchLimits {
           && hash.digestLength() > 0
           && !(SizeRules.awaitsSize(placement) && isOlder(placement, MEASURE_TIMEOUT));
     }
+  }
+
+  /// Returns whether requests were imported from a system that had accepted them before their quota
+  /// was set. Content that a daemon has for them is already stored. An import records no events.
+  private boolean wasImportedBeforeTheQuota(Pin pin, List<RequestRef> requests) {
+    if (requests.stream()
+        .anyMatch(ref -> ref.id().millis() >= quotas.limit(ref.id().payer()).sinceMillis())) {
+      return false;
+    }
+    // A long history may have lost the event of the request.
+    List<PinEvent> history = store.events(pin.cid(), IMPORT_EVENTS_MAX);
+    return history.size() < IMPORT_EVENTS_MAX
+        && history.stream().map(PinEvent::kind).noneMatch(CLIENT_EVENTS::contains);
   }
 
   private static boolean isCurrent(Acknowledge report, Pin pin) {

@@ -6,6 +6,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.model.Charges;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
@@ -118,6 +119,23 @@ public final class Retentions {
             .map(root -> want(root.request(), link, successor.owner()))
             .toList();
     return write(wants);
+  }
+
+  /// Retains the root block for a request that has just changed from direct to recursive.
+  ///
+  /// @return the outcome of a write that failed, or null on success
+  public @Nullable Outcome retainBlock(PinRequest widened) {
+    PinRequest direct =
+        new PinRequest(
+            widened.id(),
+            widened.cid(),
+            widened.keyed(),
+            widened.spec().toBuilder().mode(PinMode.DIRECT).build(),
+            widened.created(),
+            widened.status(),
+            widened.version());
+    return write(
+        List.of(want(direct, Retention.until(widened.cid(), widened.id()), widened.owner())));
   }
 
   /// Copies the retentions of requests to the owner who is about to receive them, so that this

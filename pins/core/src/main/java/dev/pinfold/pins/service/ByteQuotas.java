@@ -8,6 +8,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
@@ -144,6 +145,9 @@ public final class ByteQuotas {
     }
     List<Cid> cids = submissions.stream().map(submission -> submission.command().cid()).toList();
     Map<Integer, Long> excess = new HashMap<>();
+    Function<List<@Nullable Pin>, List<Outcome>> write =
+        pins ->
+            retainWidened(pins, apply.apply(fitting(owner, submissions, pins, replaced, excess)));
     Iterator<Outcome> applied =
         limits
             .requesting(
@@ -153,17 +157,10 @@ public final class ByteQuotas {
                   // Content of unknown size adds no bytes yet, so such requests need not wait for
                   // each other.
                   return pins.stream().allMatch(pin -> pin == null || pin.size() == 0)
-                      ? apply.apply(fitting(owner, submissions, pins, replaced, excess))
+                      ? write.apply(pins)
                       : limits.exclusively(
                           List.of(owner.number()),
-                          () ->
-                              apply.apply(
-                                  fitting(
-                                      owner,
-                                      submissions,
-                                      PinBatches.abridged(store, cids),
-                                      replaced,
-                                      excess)));
+                          () -> write.apply(PinBatches.abridged(store, cids)));
                 })
             .iterator();
     List<Outcome> outcomes = new ArrayList<>(submissions.size());
@@ -182,6 +179,55 @@ public final class ByteQuotas {
               : refusals.computeIfAbsent(more, _ -> new Outcome.Refused(reject(owner, more))));
     }
     return outcomes;
+  }
+
+  /// Retains the blocks of direct requests that have become recursive, because the quota can still
+  /// fail them.
+  private List<Outcome> retainWidened(List<@Nullable Pin> before, List<Outcome> outcomes) {
+    Map<RequestId, Long> blockBytes = new HashMap<>();
+    for (Pin pin : before) {
+      if (pin != null) {
+        pin.requests().stream()
+            .filter(ref -> ref.isActive() && ref.mode() == PinMode.DIRECT)
+            .forEach(ref -> blockBytes.put(ref.id(), Charges.expected(pin, PinMode.DIRECT)));
+      }
+    }
+    List<Outcome> results = new ArrayList<>();
+    for (Outcome outcome : outcomes) {
+      Outcome failure = null;
+      if (outcome instanceof Outcome.Done(Pin pin, PinRequest request, _)
+          && pin != null
+          && request != null
+          && blockBytes.getOrDefault(request.id(), 0L) > 0
+          && request.spec().mode() == PinMode.RECURSIVE
+          && pin.size() == 0) {
+        failure = retentions.retainBlock(request);
+        writer.applyVerdict(
+            SizeRules.measure(
+                pin.cid(), PinMode.DIRECT, blockBytes.getOrDefault(request.id(), 0L)));
+      }
+      results.add(failure == null ? outcome : failure);
+    }
+    return results;
+  }
+
+  /// Rejects the replacement of a request while the previous version, which is about to be
+  /// released,
+  /// uses the overlap. Content of unknown size could otherwise fail permanently for lack of that
+  /// room.
+  ///
+  /// @throws ProblemException `replacement_in_progress`
+  void checkOverlapIsFree(Owner owner, PinRequest replaced, Cid cid, PinMode mode) {
+    if (replaced.status() == PinStatus.PINNED
+        && balance(owner) < 0
+        && retentions.isSuccessor(replaced.cid(), replaced.id())
+        && Charges.expected(store.pin(cid), mode) == 0) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.BUSY,
+              ErrorCodes.REPLACEMENT_IN_PROGRESS,
+              "the previous version still uses the byte quota until this one is on disk; retry in a few seconds"));
+    }
   }
 
   /// @param excess receives the position and the size of each submission that does not fit

@@ -5,6 +5,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
@@ -39,6 +40,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Implements the operations of owners: pin, replace, unpin and recover.
@@ -233,6 +235,7 @@ public final class PinService {
         wish -> submission(owner, wish, now, List.of()),
         valid ->
             applyWithinQuota(owner, valid).stream()
+                .map(this::retryRejected)
                 .map(outcome -> retainUpdated(owner, outcome))
                 .toList());
   }
@@ -257,6 +260,7 @@ public final class PinService {
     List<Withdrawal> created = new ArrayList<>();
     try {
       return byteQuotas.admitAll(owner, roots, () -> writeAll(owner, submissions, created)).stream()
+          .map(this::retryRejected)
           .map(outcome -> retainUpdated(owner, outcome).orThrow())
           .toList();
     } catch (ProblemException e) {
@@ -526,6 +530,7 @@ public final class PinService {
       return before.orThrow();
     }
     ShardedContent.checkReplaceable(existing.spec());
+    byteQuotas.checkOverlapIsFree(owner, existing, cid, spec.mode());
     // All writes are part of the admission, so that no size is checked before the retention exists.
     Outcome.Done done =
         byteQuotas
@@ -730,16 +735,30 @@ public final class PinService {
     if (!assignments.isEmpty()) {
       writer.apply(assignments);
     }
-    return recovered.stream().map(this::readmit).toList();
+    return recovered.stream().map(outcome -> readmit(outcome, _ -> true)).toList();
   }
 
-  private Outcome readmit(Outcome recovered) {
+  /// Retries an owner's rejected requests for a CID that it has just requested again. A root that
+  /// is
+  /// retained for one of them would otherwise stay. A failed retry leaves them rejected.
+  private Outcome retryRejected(Outcome outcome) {
+    if (outcome instanceof Outcome.Done(_, PinRequest request, boolean repeated)
+        && !repeated
+        && request != null
+        && request.spec().mode() == PinMode.RECURSIVE) {
+      readmit(outcome, owner -> owner == request.owner());
+    }
+    return outcome;
+  }
+
+  private Outcome readmit(Outcome recovered, IntPredicate owners) {
     if (!(recovered instanceof Outcome.Done(Pin pin, _, _)) || pin == null) {
       return recovered;
     }
     Outcome result = recovered;
     for (RequestRef ref : pin.requests()) {
-      PinRequest request = ref.isRejected() ? store.request(ref.id()) : null;
+      PinRequest request =
+          ref.isRejected() && owners.test(ref.owner()) ? store.request(ref.id()) : null;
       Owner owner = request == null ? null : Owners.stored(peers.registry(), ref.owner());
       if (request != null && owner != null) {
         Command want =

@@ -607,6 +607,84 @@ abstract class UsageContract extends ContractSection {
   }
 
   @Test
+  void want_afterAReplacementFailedOnTheQuota_retriesItAndReleasesTheOldRoot() {
+    limit(alice, 100);
+    RequestId old = wanted(alice, A);
+    pinned(A, 90);
+    replace(old, B);
+    stopped(B, 150);
+    limit(alice, 150);
+
+    wanted(alice, B);
+    pinned(B, 150);
+    releaseRetentions();
+    assertEquals(List.of(), failed(alice));
+    assertEquals(new Usage(1, 150), usage(alice));
+  }
+
+  @Test
+  void replace_whileThePreviousVersionUsesTheOverlap_isRejectedUntilItsRelease() {
+    limit(alice, 100);
+    RequestId first = wanted(alice, A);
+    pinned(A, 90);
+    RequestId second = replace(first, B);
+    pinned(B, 90);
+
+    assertEquals(
+        "replacement_in_progress",
+        assertThrows(ProblemException.class, () -> replace(second, C)).problem().code());
+    releaseRetentions();
+    RequestId third = replace(second, C);
+    pinned(C, 90);
+    assertEquals(PinStatus.PINNED, request(third).status());
+  }
+
+  @Test
+  void widen_dagExceedsTheQuota_keepsTheRootBlock() {
+    Cid root = Samples.v0(1);
+    limit(alice, 100);
+    RequestId id = wantedDirect(alice, root);
+    pinned(root, 10);
+
+    services.pins().want(alice, Wish.of(root, ONE, true));
+    assertEquals(10, usage(alice).bytes());
+    pinned(root, 5_000);
+    assertTrue(services.work().needsNarrowing(PEER, pin(root)));
+    pinned(root, 10);
+    releaseRetentions();
+    assertEquals(List.of(id), failed(alice));
+    assertEquals(PlacementStatus.PINNED, placement(root, PEER).status());
+    assertEquals(10, usage(alice).bytes());
+
+    unpin(alice, root, id);
+    releaseRetentions();
+    assertEquals(Usage.ZERO, usage(alice));
+  }
+
+  @Test
+  void import_olderThanTheQuota_keepsStoredContentAndFetchesNoExcess() {
+    RequestId waiting = wanted(alice, C);
+    pass(Duration.ofSeconds(5));
+    limit(alice, 100);
+    services
+        .pins()
+        .restore(
+            alice,
+            Stream.of(A, B)
+                .map(cid -> new PinService.Imported(cid, ONE, START, List.of(PEER)))
+                .toList())
+        .forEach(Outcome::orThrow);
+
+    pinned(A, 5_000).orThrow();
+    stopped(B, 150);
+    pinned(C, 150);
+    assertEquals(PinStatus.PINNED, pin(A).status());
+    assertEquals(PinStatus.FAILED, pin(B).status());
+    assertEquals(PinStatus.FAILED, request(waiting).status());
+    assertEquals(5_000, usage(alice).bytes());
+  }
+
+  @Test
   void aLateSizeNeverRemovesContentThatIsOlderThanTheQuota() {
     RequestId id = wanted(alice, A);
     pinned(A, 0);
