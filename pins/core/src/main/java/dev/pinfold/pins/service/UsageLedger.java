@@ -142,7 +142,9 @@ public final class UsageLedger {
     if (!isClosed(records.startAt(now), now)) {
       return false;
     }
-    discardFutureChanges(records.update(old -> old.returnTo(now)), () -> false);
+    State state = records.update(old -> old.returnTo(now));
+    alerts = alertsOf(state, now);
+    discardFutureChanges(state, () -> false);
     return true;
   }
 
