@@ -97,8 +97,8 @@ final class LocalPins {
   /// Removes a pin, if there is one.
   ///
   /// Kubo rejects every call on a CID that its own denylist blocks, whether it is pinned or not.
-  /// Only
-  /// the list of all pins then has the answer. That list is expensive, so retries do not read it.
+  /// Only the list of all pins then has the answer. That list is expensive, so retries do not read
+  /// it.
   void unpin(WorkItem item) {
     try {
       daemon.pinRm(item.cid());

@@ -149,8 +149,7 @@ public final class Mirror {
   }
 
   /// Selects the unlisted pins that can be removed now. Any unfetched pin may be their replacement.
-  /// They wait in
-  /// batches, so that a steady arrival of new pins does not delay them forever.
+  /// They wait in batches, so that a steady arrival of new pins does not delay them forever.
   private Set<NamedPins.Held> removable(Set<NamedPins.Held> unlisted, Set<String> unfetched) {
     leaving.retainAll(unlisted);
     awaited.retainAll(unfetched);

@@ -147,8 +147,7 @@ public final class Uploads implements AutoCloseable {
   }
 
   /// Returns up to `max` selected roots that may have a temporary pin on this server's daemon. It
-  /// calls
-  /// the daemon only if such a root is recorded.
+  /// calls the daemon only if such a root is recorded.
   public Set<Cid> temporaryPins(Predicate<Cid> selected, int max) {
     Set<Cid> found = new LinkedHashSet<>();
     String own = null;

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record Publication(String name, @Nullable Integer owner, @Nullable String tag) {
 
   /// Returns false once the owner's removal has begun. An empty listing would make followers unpin
-  /// everything,
-  /// and following a hand-over would publish the receiver's other pins.
+  /// everything, and following a hand-over would publish the receiver's other pins.
   public boolean isActive(Departures departures) {
     return owner == null || departures.stays(owner);
   }

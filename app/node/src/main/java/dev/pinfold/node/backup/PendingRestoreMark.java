@@ -13,10 +13,8 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 
 /// The file `pins.restored-ROLE`, which the next server turns into a [RestoreMark]. A restore that
-/// does not
-/// open the pin store leaves it. The file is empty and has the restored time as its modification
-/// time, so
-/// the server needs no permission to read a file that root has created.
+/// does not open the pin store leaves it. The file is empty and has the restored time as its
+/// modification time, so the server needs no permission to read a file that root has created.
 public final class PendingRestoreMark {
   private PendingRestoreMark() {}
 

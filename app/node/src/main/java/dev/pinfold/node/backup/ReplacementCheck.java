@@ -9,8 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Declares a restored copy the replacement if it has acquired the original's archive. It runs
-/// after each round of
-/// archiving, on that thread.
+/// after each round of archiving, on that thread.
 final class ReplacementCheck implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplacementCheck.class);
 

@@ -105,8 +105,7 @@ public final class FetchLimits {
       return Math.min(SizeRules.BYTES_MAX, check.upperBound(pin));
     }
     // Any limit makes the agent measure before it reports, so that an owner with a quota cannot
-    // join a
-    // pin that is pinned without a size. It also rules out `pin update`.
+    // join a pin that is pinned without a size. It also rules out `pin update`.
     return undecided == 0 && pin.spec().pinUpdate() != null
         ? ByteLimits.UNLIMITED
         : SizeRules.BYTES_MAX;

@@ -267,8 +267,7 @@ public final class Retentions {
   private List<PinRequest> retentionsFor(Cid cid, RequestId successor) {
     Retention link = Retention.until(cid, successor);
     // Earlier releases gave a retention the time of its successor. Those are read first, because
-    // the
-    // pass replaces them.
+    // the pass replaces them.
     return Stream.of(successor, link.id(cid, successor.owner()))
         .flatMap(id -> list(id, id, Integer.MAX_VALUE).stream())
         .filter(each -> Retention.of(each).equals(link))

@@ -212,9 +212,8 @@ public final class ByteQuotas {
   }
 
   /// Rejects the replacement of a request while the previous version, which is about to be
-  /// released,
-  /// uses the overlap. Content of unknown size could otherwise fail permanently for lack of that
-  /// room.
+  /// released, uses the overlap. Content of unknown size could otherwise fail permanently for lack
+  /// of that room.
   ///
   /// @throws ProblemException `replacement_in_progress`
   void checkOverlapIsFree(Owner owner, PinRequest replaced, Cid cid, PinMode mode) {

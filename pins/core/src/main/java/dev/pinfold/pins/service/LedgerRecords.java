@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Days without usage are omitted. Reopening days starts a new generation. Their entries are
-/// ignored
-/// while they are open, and are replaced when they close again. No other entry ever changes.
+/// ignored while they are open, and are replaced when they close again. No other entry ever
+/// changes.
 public final class LedgerRecords {
 
   /// The registry kind of the monthly records.

@@ -19,9 +19,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Assigns, checks and repairs owner numbers. Requests refer to their owner by number, so two
-/// owners with
-/// the same number would share their pins. This can happen if a backup is loaded over records that
-/// a server created later.
+/// owners with the same number would share their pins. This can happen if a backup is loaded over
+/// records that a server created later.
 public final class OwnerNumbers {
 
   private static final int PAGE = 1_000;
@@ -69,8 +68,8 @@ public final class OwnerNumbers {
   }
 
   /// Assigns a number. The first one after a restore skips those that the lost owners may have had.
-  /// The clock
-  /// and a random offset separate several restores of one backup, which cannot know of each other.
+  /// The clock and a random offset separate several restores of one backup, which cannot know of
+  /// each other.
   static int assign(Registry registry, Instant now, RandomGenerator random) {
     String restore = RestoreMark.idIfCurrent(registry);
     byte[] advanced =

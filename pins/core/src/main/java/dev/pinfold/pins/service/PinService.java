@@ -739,8 +739,7 @@ public final class PinService {
   }
 
   /// Retries an owner's rejected requests for a CID that it has just requested again. A root that
-  /// is
-  /// retained for one of them would otherwise stay. A failed retry leaves them rejected.
+  /// is retained for one of them would otherwise stay. A failed retry leaves them rejected.
   private Outcome retryRejected(Outcome outcome) {
     if (outcome instanceof Outcome.Done(_, PinRequest request, boolean repeated)
         && !repeated

@@ -77,8 +77,7 @@ public final class RestoreMark {
   }
 
   /// Returns the id of the last restore, or null if there was none or an earlier release made it.
-  /// Servers of that
-  /// release may still share the store.
+  /// Servers of that release may still share the store.
   static @Nullable String idIfCurrent(Registry registry) {
     byte[] stored = RecordKind.SERVER.get(registry, ID);
     JsonNode mark = stored == null ? JSON.missingNode() : RecordJson.read(stored);

@@ -33,9 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// background task closes the past days by writing them to [LedgerRecords].
 ///
 /// Days reopen if the [LedgerClock] shows that they were closed too early. A change that a wrong
-/// clock
-/// dated to a closed or future day is only in the current usage, so it counts from the first open
-/// day.
+/// clock dated to a closed or future day is only in the current usage, so it counts from the first
+/// open day.
 ///
 /// Thread-safe. Several servers may close the same day.
 public final class UsageLedger {
@@ -250,8 +249,7 @@ public final class UsageLedger {
   }
 
   /// Starts the ledger if necessary, reopens days that were closed too early, and closes the days
-  /// that
-  /// have ended. Days stay open while the store's counters are incomplete.
+  /// that have ended. Days stay open while the store's counters are incomplete.
   ///
   /// @param cancelled ends the work early; a later call repeats it
   public synchronized void closeDays(BooleanSupplier cancelled) {

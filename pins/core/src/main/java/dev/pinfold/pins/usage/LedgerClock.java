@@ -10,10 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// The usage ledger's record of time, which distinguishes a corrected clock from a wrong one.
 ///
 /// A clock that jumps ahead looks like an outage: both leave a gap in the observed time. A clock
-/// that
-/// later falls back into the gap shows that it was a jump. A clock that falls back into observed
-/// time
-/// is wrong itself.
+/// that later falls back into the gap shows that it was a jump. A clock that falls back into
+/// observed time is wrong itself.
 ///
 /// @param seen the latest accepted clock reading
 /// @param gaps the gaps into which the clock can still fall back, oldest first
@@ -31,7 +29,7 @@ public record LedgerClock(Instant seen, List<Gap> gaps, @Nullable LocalDate ahea
   /// A period in which no server read the clock.
   ///
   /// @param earliest the earliest possible real time if the gap was a jump: `from` plus the time
-  /// observed since
+  ///     observed since
   public record Gap(Instant from, Instant earliest, Instant to) {}
 
   public static LedgerClock startingAt(Instant now) {
