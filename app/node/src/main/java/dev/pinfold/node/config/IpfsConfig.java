@@ -7,7 +7,6 @@ import dev.pinfold.node.config.value.SecretFiles;
 import dev.pinfold.node.config.value.UnsuitableValueException;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of the IPFS daemon that the APIs call directly.
@@ -31,12 +30,13 @@ public record IpfsConfig(
   }
 
   static IpfsConfig read(ConfigReader reader) {
+    Long spoolBytes = reader.get(Settings.IPFS_SPOOL_BYTES);
     return new IpfsConfig(
         reader.get(Settings.IPFS_ADD_API),
         reader.load(Settings.IPFS_ADD_AUTHORIZATION_FILE, IpfsConfig::authorization),
         reader.get(Settings.IPFS_LOCAL_PEER),
         reader.get(Settings.IPFS_GATEWAY_URL),
-        Objects.requireNonNullElse(reader.get(Settings.IPFS_SPOOL_BYTES), 0L));
+        spoolBytes == null ? 0 : spoolBytes);
   }
 
   private static Secret authorization(Path file) {
