@@ -86,7 +86,9 @@ public record Leader(
     SettingsWatch.look(config.given(), config.member(), services.registry(), services.audit());
     ensureOwners(config, services);
     DocumentStore documents = openDocuments.get();
-    Uploads uploads = startUploads(config, services, spool, closing);
+    Spool spool = new Spool(scratch.apply("uploads"), config.ipfs().spoolBytes());
+    closing.add("metrics", metrics.offer(new SpoolMetrics(spool)));
+    Uploads uploads = createUploads(config, services, spool, closing);
 
     // 3. The optional parts.
     List<Part.Running> running = new ArrayList<>();
@@ -125,8 +127,9 @@ public record Leader(
     Jobs jobs = new Jobs(services);
     closing.add("jobs", jobs::close);
     jobs.start();
-    Spool spool = new Spool(scratch.apply("uploads"), config.ipfs().spoolBytes());
-    closing.add("metrics", metrics.offer(new SpoolMetrics(spool)));
+    if (uploads != null) {
+      uploads.start();
+    }
 
     // 5. The APIs. The caller connects them to listeners or to the relay.
     RoleApis apis = RoleApis.build(process, store, readiness, jobs, uploads, running, closing);
@@ -135,8 +138,8 @@ public record Leader(
     return new Leader(store, documents, jobs, readiness, apis, startNanos);
   }
 
-  /// Starts the upload tracker. Returns null if no IPFS daemon is configured.
-  private static @Nullable Uploads startUploads(
+  /// Creates the upload tracker. Returns null if no IPFS daemon is configured.
+  private static @Nullable Uploads createUploads(
       NodeConfig config, Services services, Spool spool, Closing closing) {
     URI api = config.ipfs().addApi();
     if (api == null) {
@@ -155,7 +158,6 @@ public record Leader(
             spool,
             services.clock());
     closing.add("uploads", uploads::close);
-    uploads.start();
     return uploads;
   }
 
