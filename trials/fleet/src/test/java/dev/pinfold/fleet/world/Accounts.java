@@ -92,6 +92,10 @@ final class Accounts {
     update();
   }
 
+  boolean hasQuota(String owner) {
+    return quotas.get(owner) > 0;
+  }
+
   private long limit(String owner) {
     return quotas.get(owner) == 0 ? Integer.MAX_VALUE : quotas.get(owner);
   }
@@ -177,7 +181,9 @@ final class Accounts {
     }
     for (Clients.Accepted request : world.clients.requests()) {
       Block root = request.root();
-      if (world.clients.isOverQuota(request) && !mayExceed(root) && !world.lies.isAbout(root)) {
+      if (world.clients.isOverQuota(request)
+          && !mayExceed(root)
+          && !world.lies.wasUncontested(root)) {
         throw new Violation(
             "rejection",
             root + " fits the quota of " + request.owner() + ". " + world.describe(root));

@@ -175,9 +175,21 @@ final class Clients {
     for (int i = 0; results != null && i < roots.size(); i++) {
       RequestId id = results.get(i);
       accepted.removeIf(request -> request.id.equals(id));
-      accepted.add(new Accepted(owner, id, roots.get(i), spec, world.scheduler.now(), List.of()));
+      Block root = roots.get(i);
+      List<Accepted> replaced =
+          own.stream()
+              .filter(old -> old.id.equals(id))
+              .flatMap(old -> isWidened(old, root) ? Stream.of(old) : old.replaced.stream())
+              .toList();
+      accepted.add(new Accepted(owner, id, root, spec, world.scheduler.now(), replaced));
     }
     return results == null ? List.of() : results;
+  }
+
+  /// Under a quota, a direct request that becomes recursive retains its block, as a replacement
+  /// does.
+  private boolean isWidened(Accepted old, Block next) {
+    return old.root.direct() && !next.direct() && world.accounts.hasQuota(old.owner);
   }
 
   /// Removes and returns the requests of an owner.
@@ -208,8 +220,10 @@ final class Clients {
             old ->
                 !purged.contains(old.root.whole())
                     && (wasPinned(old)
-                        || (old.replaced.isEmpty() && !world.accounts.mayExceed(old.root)))
-                    && lastOverQuota(old) < Long.MAX_VALUE);
+                        || (old.replaced.isEmpty()
+                            && !old.id.equals(successor.id)
+                            && !world.accounts.mayExceed(old.root)
+                            && lastOverQuota(old) < Long.MAX_VALUE)));
   }
 
   void unpin(Block root) {

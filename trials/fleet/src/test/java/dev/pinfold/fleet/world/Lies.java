@@ -2,7 +2,10 @@ package dev.pinfold.fleet.world;
 
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
+import dev.pinfold.fleet.runtime.Scheduler;
+import dev.pinfold.model.Pin;
 import dev.pinfold.model.Placement;
+import dev.pinfold.pins.rules.OverQuota;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -16,12 +19,17 @@ final class Lies {
       Map.of("tiny", 1L, "large", Accounts.AMPLE / 100, "huge", Accounts.AMPLE * 1_000_000);
   private static final Pattern SIZE = Pattern.compile("(?<=\"size_bytes\":)\\d+");
 
+  /// A shared pin waits this long for a second report of an exceeded quota.
+  private static final long SECOND_REPORT = 240 * Scheduler.SECOND;
+
   private final World world;
   private final Map<Host, Long> wrongSizes = new HashMap<>();
   private final Set<Replica> claimed = new HashSet<>();
   private final Set<Replica> misreported = new HashSet<>();
 
   private final Set<Block> measuredDamaged = new HashSet<>();
+  private final Map<Block, Long> firstLies = new HashMap<>();
+  private final Set<Block> uncontested = new HashSet<>();
 
   Lies(World world) {
     this.world = world;
@@ -88,6 +96,37 @@ final class Lies {
   private void remember(Host host, Block root) {
     misreported.add(new Replica(host.name, root));
     misreported.add(new Replica(host.secondPeer(), root));
+    firstLies.putIfAbsent(root, world.scheduler.now());
+    recordUncontested();
+  }
+
+  void recordUncontested() {
+    firstLies.forEach(
+        (root, since) -> {
+          Pin pin = world.servers.store.pin(root.cid());
+          if (pin != null
+              && pin.size() == 0
+              && (world.scheduler.now() - since > SECOND_REPORT
+                  || pin.placements().entrySet().stream()
+                      .noneMatch(
+                          entry ->
+                              !isAbout(entry.getKey(), root)
+                                  && OverQuota.canRefute(entry.getValue())
+                                  && isAvailable(entry.getKey())))) {
+            uncontested.add(root);
+          }
+        });
+  }
+
+  private boolean isAvailable(String peer) {
+    return world.servers.running.stream()
+        .map(server -> server.services().peers())
+        .allMatch(peers -> peers.find(peer) != null && peers.outages().reason(peer) == null);
+  }
+
+  /// Returns whether no honest peer could contradict a false first size in time.
+  boolean wasUncontested(Block root) {
+    return uncontested.contains(root.whole());
   }
 
   void stop() {

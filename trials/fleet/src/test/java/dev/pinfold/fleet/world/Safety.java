@@ -213,11 +213,19 @@ final class Safety {
     recordFulfilled();
     int required = 0;
     for (Clients.Accepted request : world.clients.requests()) {
-      boolean retains = retained(request).filter(old -> old.root().equals(root)).isPresent();
-      boolean wants = request.root().equals(root) && world.clients.lastOverQuota(request) < before;
-      if ((retains || wants) && request.since() < before) {
+      if (request.since() >= before) {
+        continue;
+      }
+      if (request.root().equals(root) && world.clients.lastOverQuota(request) < before) {
         required = Math.max(required, request.minimum());
       }
+      required =
+          Math.max(
+              required,
+              retained(request)
+                  .filter(old -> old.root().equals(root))
+                  .map(Clients.Accepted::minimum)
+                  .orElse(0));
     }
     return required;
   }

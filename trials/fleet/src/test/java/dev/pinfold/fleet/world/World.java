@@ -68,6 +68,7 @@ public final class World {
 
   void storeChanged() {
     safety.storeChanged();
+    lies.recordUncontested();
     clients.poll();
   }
 
