@@ -193,7 +193,8 @@ public final class Retentions {
         }
       }
     }
-    leaving.values().removeIf(root -> Objects.equals(root, replacement));
+    // The CID that is being added stays, and the caller has already subtracted its bytes.
+    leaving.values().removeIf(Objects.requireNonNullElse(replacement, cid)::equals);
     long credit = 0;
     for (Pin root : PinBatches.abridged(store, leaving.values().stream().distinct().toList())) {
       if (root != null

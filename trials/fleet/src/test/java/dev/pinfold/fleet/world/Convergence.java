@@ -91,9 +91,19 @@ final class Convergence {
     if (world.clients.isOverQuota(request)) {
       return request.replaced().stream();
     }
-    return request.replaced().isEmpty() || copies(request.root()).size() >= minimum(request.root())
+    return request.replaced().isEmpty()
+            || copies(request.root()).size() >= minimumWithRetained(request.root())
         ? Stream.of(request)
         : Stream.concat(Stream.of(request), request.replaced().stream());
+  }
+
+  /// The retentions on a root also count for the minimum at which its requests are `pinned`.
+  private int minimumWithRetained(Block root) {
+    return world.clients.requests().stream()
+        .flatMap(request -> request.replaced().stream())
+        .filter(old -> old.root().cid().equals(root.cid()))
+        .mapToInt(Clients.Accepted::minimum)
+        .reduce(minimum(root), Math::max);
   }
 
   /// Returns the DAG, or only its root block if the peers are to pin it directly. The store decides
