@@ -188,6 +188,7 @@ public final class Agent implements AutoCloseable {
             stopped,
             scrubber,
             this::suspectLoss,
+            confirmation,
             server,
             backoff(random));
     this.confirmer =

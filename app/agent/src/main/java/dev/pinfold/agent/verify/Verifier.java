@@ -36,6 +36,7 @@ public final class Verifier {
   private final StoppedFetches stopped;
   private final Scrubber scrubber;
   private final Runnable onLoss;
+  private final ConfirmationState confirmation;
   private final RequestedChecks checks = new RequestedChecks();
   private final ServerOutageLog server;
   private final Backoff backoff;
@@ -56,6 +57,7 @@ public final class Verifier {
       StoppedFetches stopped,
       Scrubber scrubber,
       Runnable onLoss,
+      ConfirmationState confirmation,
       ServerOutageLog server,
       Backoff backoff) {
     this.options = options;
@@ -66,6 +68,7 @@ public final class Verifier {
     this.stopped = stopped;
     this.scrubber = scrubber;
     this.onLoss = onLoss;
+    this.confirmation = confirmation;
     this.server = server;
     this.backoff = backoff;
   }
@@ -170,6 +173,11 @@ public final class Verifier {
     boolean intact =
         hasRoot && (!recursive || scrubber.inspect(cid, true)) && daemon.provides(cid, recursive);
     checks.finished(cid);
+    if (intact && daemon.isLocal()) {
+      // An upload may have just replaced a corrupt block. Without access to the disk, a sync would
+      // delay every release by minutes.
+      confirmation.markDirty();
+    }
     if (!intact || !busy.test(cid)) {
       coordinator.drift(options.peer(), List.of(new Drift(cid, intact, intact ? rootBytes : 0)));
     }

@@ -226,6 +226,7 @@ final class Clients {
                     && (wasPinned(old)
                         || (old.replaced.isEmpty()
                             && !old.id.equals(successor.id)
+                            && !world.takedowns.denies(old.root.cid())
                             && !world.accounts.mayExceed(old.root)
                             && lastOverQuota(old) < Long.MAX_VALUE)));
   }
