@@ -253,6 +253,9 @@ public final class Retentions {
     // Daemons can hold content that they have not reported yet, as they do after an import.
     if (newest.copies() > 0
         || (roots.isEmpty() && newest.pin().statusOf(replaced.id()) != PinStatus.FAILED)) {
+      // A widened request retains its own block. That retention would take the id of the whole
+      // DAG's.
+      roots.removeIf(root -> root.pin().cid().equals(replaced.cid()));
       roots.add(newest);
     }
     return roots;

@@ -38,7 +38,8 @@ public final class SurplusRule {
     return placement != null
         && placement.status().intent() == PinIntent.RELEASED
         && !pin.isReleased()
-        && !pin.isSharded();
+        && !pin.isSharded()
+        && !OverQuota.hasFailed(pin);
   }
 
   /// Decides whether a peer's work on a pin may be handed out now.

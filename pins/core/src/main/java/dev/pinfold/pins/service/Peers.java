@@ -270,6 +270,12 @@ public final class Peers {
       if (record != null) {
         learn(told.id(), record);
         next = transition(told.seen(now), report);
+      } else if (peers.containsKey(told.id())
+          && RecordKind.REMOVED_PEERS.get(registry, told.id()) != null) {
+        // Another server has removed the peer since the last refresh, so it joins again.
+        forget(told.id());
+        changes++;
+        next = transition(told.seen(now), report);
       }
     }
     Peer before = peers.get(told.id());

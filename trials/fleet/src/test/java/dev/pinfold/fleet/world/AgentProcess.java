@@ -35,6 +35,7 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
 
   final Host host;
   final Map<Block, Safety.Handout> unpins = new HashMap<>();
+  final Map<Block, Safety.Handout> narrowings = new HashMap<>();
   private final World world;
   private final Agent agent;
   private final int serverChoice;
@@ -154,11 +155,12 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
       for (JsonNode item : answer.lines().map(AgentProcess::parse).toList()) {
         Block root = Contents.of(Cid.parse(item.path("cid").asText()));
         switch (item.path(item.has("now") ? "now" : "action").asText()) {
-          case "unpin" -> world.safety.unpinHandedOut(this, root, item.path("epoch").asLong());
+          case "unpin" ->
+              world.safety.unpinHandedOut(this, unpins, root, item.path("epoch").asLong());
           case "pin" -> {
             world.convergence.pinHandedOut(name(), root);
             if (item.path("narrow").asBoolean()) {
-              world.safety.unpinHandedOut(this, root, item.path("epoch").asLong());
+              world.safety.unpinHandedOut(this, narrowings, root, item.path("epoch").asLong());
             }
           }
           default -> {}

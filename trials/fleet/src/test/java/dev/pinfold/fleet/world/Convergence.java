@@ -92,7 +92,9 @@ final class Convergence {
       return request.replaced().stream();
     }
     return request.replaced().isEmpty()
-            || copies(request.root()).size() >= minimumWithRetained(request.root())
+            || active(request.root())
+                .allMatch(
+                    other -> copies(other.root()).size() >= minimumWithRetained(request.root()))
         ? Stream.of(request)
         : Stream.concat(Stream.of(request), request.replaced().stream());
   }

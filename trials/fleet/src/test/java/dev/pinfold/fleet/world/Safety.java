@@ -69,18 +69,22 @@ final class Safety {
     return new RpcHandler.Listener() {
       @Override
       public void unpinning(Block root) {
-        long now = world.scheduler.now();
-        checkUnpin(
-            agent.host,
-            agent.name(),
-            root,
-            agent.unpins.getOrDefault(root, Handout.of(root, now, now)));
+        Handout order = lastOf(agent.unpins, root);
+        Handout narrowing = agent.narrowings.get(root);
+        // Without a guard, this can only be an unpin, which may have been in flight before the
+        // conversion.
+        if (narrowing != null
+            && narrowing.epoch > order.epoch
+            && agent.host.daemon.disk.guards.containsValue(root.alone())) {
+          order = narrowing;
+        }
+        checkUnpin(agent.host, agent.name(), root, order);
       }
 
       @Override
       public void unguarding(Block block) {
         if (!agent.host.daemon.disk.isPinned(block)) {
-          checkCopies(agent.host, agent.name(), block, agent.unpins.get(block.whole()));
+          checkCopies(agent.host, agent.name(), block, lastOf(agent.unpins, block.whole()));
         }
       }
 
@@ -94,6 +98,11 @@ final class Safety {
         recordCredible(agent.host, lateReports);
       }
     };
+  }
+
+  private Handout lastOf(Map<Block, Handout> handouts, Block root) {
+    long now = world.scheduler.now();
+    return handouts.getOrDefault(root, Handout.of(root, now, now));
   }
 
   void flipped(Host host, Block block) {
@@ -142,13 +151,13 @@ final class Safety {
     }
   }
 
-  void unpinHandedOut(AgentProcess agent, Block root, long epoch) {
+  void unpinHandedOut(AgentProcess agent, Map<Block, Handout> handouts, Block root, long epoch) {
     long decided = assigned.getOrDefault(new Assignment(agent.name(), root.cid(), epoch), 0L);
     Placement placement = world.servers.placement(agent.name(), root);
     boolean excess = placement != null && OverQuota.hasFailed(placement);
     List<Block> targets =
         Stream.of(root, root.alone()).filter(target -> !excess || wasPromised(target)).toList();
-    agent.unpins.merge(
+    handouts.merge(
         root,
         new Handout(epoch, decided, world.scheduler.now(), targets),
         (first, next) -> first.epoch == epoch ? first : next);
