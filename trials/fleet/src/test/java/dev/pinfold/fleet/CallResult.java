@@ -56,6 +56,10 @@ record CallResult(String response, Set<Block> pins, Map<String, String> files) {
       if (refsError.find()) {
         return classify(call, refsError.group(1));
       }
+      if (call.startsWith("dag/stat")) {
+        // The earlier lines are progress reports, which the model omits.
+        text = text.lines().reduce("", (_, last) -> last);
+      }
       return call.startsWith("block/get") || call.startsWith("cat")
           ? summarize(body)
           : FIELDS.matcher(text).results().map(MatchResult::group).sorted().toList().toString();
