@@ -78,7 +78,7 @@ final class Safety {
             && agent.host.daemon.disk.guards.containsValue(root.alone())) {
           order = narrowing;
         }
-        checkUnpin(agent.host, agent.name(), root, order);
+        checkUnpin(agent.host, agent.name(), order);
       }
 
       @Override
@@ -245,7 +245,7 @@ final class Safety {
     checkCopies(host, "the upload's daemon", root, Handout.of(root, 0, sent - REPORT));
   }
 
-  private void checkUnpin(Host host, String peer, Block root, Handout unpin) {
+  private void checkUnpin(Host host, String peer, Handout unpin) {
     for (Block target : unpin.targets) {
       if (host.daemon.disk.isPinned(target) && !host.daemon.disk.guards.containsValue(target)) {
         checkCopies(host, peer, target, unpin);
