@@ -3,6 +3,7 @@ package dev.pinfold.cassandra;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -31,6 +32,9 @@ public final class RingNode {
       (while there $$; do there "$owner" || kill -KILL $$; sleep 1; done) 2>/dev/null &
       exec "$@"
       """;
+
+  /// Starts a command as an orphan, in its own session where that is possible, and prints its PID.
+  private static final String DETACH = "$(command -v setsid) \"$@\" >&2 & echo $!";
 
   private static final int CONNECT_MILLIS = 1000;
   private static final long PAUSE_MILLIS = 50;
@@ -98,14 +102,25 @@ public final class RingNode {
     own.add("-Dcassandra.jmx.local.port=" + jmxPort);
     own.addAll(properties);
     shell.addAll(command.node(options, archived, own));
-    process =
-        new ProcessBuilder(shell)
-            .redirectErrorStream(true)
-            .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(files.output().toFile()))
-            .start()
-            .toHandle();
+    process = spawn(shell);
     paused = false;
+  }
+
+  /// A node that another process owns is detached, so that it survives if this JVM is killed with
+  /// its descendants.
+  private ProcessHandle spawn(List<String> shell) throws IOException {
+    ProcessBuilder.Redirect log = ProcessBuilder.Redirect.appendTo(files.output().toFile());
+    ProcessBuilder builder =
+        new ProcessBuilder().redirectInput(Path.of("/dev/null").toFile()).redirectError(log);
+    if (owner.equals(ProcessHandle.current())) {
+      return builder.command(shell).redirectOutput(log).start().toHandle();
+    }
+    List<String> detached = new ArrayList<>(List.of("/bin/sh", "-c", DETACH, "sh"));
+    detached.addAll(shell);
+    try (BufferedReader pid = builder.command(detached).start().inputReader()) {
+      return ProcessHandle.of(Long.parseLong(pid.readLine()))
+          .orElseThrow(() -> new IOException(name + " exited at once; see " + files.output()));
+    }
   }
 
   /// Waits until clients can connect.

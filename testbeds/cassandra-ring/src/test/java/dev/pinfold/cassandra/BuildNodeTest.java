@@ -37,6 +37,7 @@ class BuildNodeTest {
       BuildNode node = new BuildNode(build.toHandle(), directory);
       Ring first = node.ring(RingOptions.defaults());
       ProcessHandle process = first.node(0).process().orElseThrow();
+      assertTrue(ProcessHandle.current().descendants().noneMatch(process::equals));
       Ring second = node.ring(RingOptions.defaults());
       assertEquals(first.contactPoints(), second.contactPoints());
       assertEquals(process, second.node(0).process().orElseThrow());
