@@ -13,10 +13,11 @@ class CqlPinStoreAsScyllaTest extends CqlPinStoreContract {
     super(CLUSTER);
   }
 
-  /// Only the large sizes reach the limit of a batch and every kind of conflict. The soak run has
-  /// them for all sections, in [CqlPinStoreAtLengthTest].
+  /// Only long histories reach every kind of conflict. The soak run has the large sizes of the
+  /// other
+  /// sections, in [CqlPinStoreAtLengthTest].
   @Override
   protected boolean atLength(String section) {
-    return section.equals("Batches") || section.equals("Linearizability");
+    return section.equals("Linearizability");
   }
 }
