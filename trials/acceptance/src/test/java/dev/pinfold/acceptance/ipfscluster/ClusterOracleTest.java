@@ -1,6 +1,7 @@
 package dev.pinfold.acceptance.ipfscluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -134,9 +135,10 @@ class ClusterOracleTest {
     private boolean secured;
 
     public static void main(String[] arguments) throws Exception {
+      System.setProperty("jdk.httpclient.allowRestrictedHeaders", "connection");
       Comparison comparison = new Comparison(Path.of(arguments[0]));
       for (OracleCase step : OracleCase.all()) {
-        comparison.run(step);
+        assertDoesNotThrow(() -> comparison.run(step), step::toString);
       }
       assertEquals(0, comparison.failures.size(), "steps with unexpected results");
     }

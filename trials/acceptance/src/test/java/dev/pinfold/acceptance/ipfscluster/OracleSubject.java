@@ -101,6 +101,10 @@ final class OracleSubject {
     String body = String.join(" ", arguments.subList(2, arguments.size()));
     Http http = api(api);
     if (body.startsWith("@")) {
+      // The ipfs command also sends this header. Without it, Go's server closes the request body
+      // when
+      // the response starts, and a reverse proxy that is still reading it cuts the response.
+      http = http.with("Connection", "close");
       http = http.with("Content-Type", "multipart/form-data; boundary=edge");
       body =
           "--edge\r\nContent-Disposition: form-data; name=\"file\"; filename=\"upload\"\r\n"
