@@ -27,6 +27,7 @@ public enum RecordKind {
   JOB_ORDERS("job-orders", Transfer.EXPORTED, "Jobs"),
   JOBS("jobs", Transfer.EXPORTED, "Jobs"),
   PEERS("peers", Transfer.EXPORTED, "PeerRecord"),
+  PEER_MODES("peer-modes", Transfer.EXPORTED, "PeerModes"),
   PEER_SCRUBS("peer-scrubs", Transfer.EXPORTED, "Scrubs"),
 
   /// Only peers with corrupt blocks have this record, so listing all of them is cheap.

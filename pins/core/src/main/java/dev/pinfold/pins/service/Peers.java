@@ -16,6 +16,8 @@ import dev.pinfold.pins.allocation.JoinGracePeriod;
 import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.hosts.HostState;
 import dev.pinfold.pins.hosts.HostStates;
+import dev.pinfold.pins.hosts.PeerMode;
+import dev.pinfold.pins.hosts.PeerModes;
 import dev.pinfold.pins.hosts.PeerView;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
@@ -59,6 +61,7 @@ public final class Peers {
   private final Clock clock;
   private final JoinGracePeriod gracePeriod;
   private final PinChecks checks;
+  private final PeerModes modes;
   private final ConcurrentSkipListMap<String, Peer> peers = new ConcurrentSkipListMap<>();
   private final Map<String, Instant> kept = new HashMap<>();
 
@@ -98,6 +101,7 @@ public final class Peers {
     this.clock = clock;
     this.gracePeriod = new JoinGracePeriod(registry, clock);
     this.checks = new PinChecks(registry);
+    this.modes = new PeerModes(registry);
     this.started = clock.instant();
     RecordKind.PEERS
         .list(registry, "", PEERS_MAX)
@@ -196,6 +200,7 @@ public final class Peers {
   public void refresh() {
     SortedMap<String, byte[]> records = RecordKind.PEERS.list(registry, "", PEERS_MAX);
     gracePeriod.refresh();
+    modes.refresh();
     synchronized (this) {
       records.forEach(this::learn);
       for (String id : List.copyOf(peers.keySet())) {
@@ -473,6 +478,7 @@ public final class Peers {
       RecordKind.PEERS.remove(registry, id);
       RecordKind.PEER_SCRUBS.remove(registry, id);
       RecordKind.PEER_CORRUPT_BLOCKS.remove(registry, id);
+      modes.update(id, _ -> PeerModes.Setting.ACTIVE);
       forget(id);
       changes++;
     }
@@ -481,6 +487,11 @@ public final class Peers {
 
   public @Nullable Peer find(String id) {
     return peers.get(id);
+  }
+
+  /// Returns the operator's setting for a peer. An unknown peer is active.
+  public PeerMode mode(String id) {
+    return modes.of(id).at(now());
   }
 
   /// All peers, by id.

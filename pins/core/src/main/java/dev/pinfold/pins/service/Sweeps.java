@@ -176,6 +176,21 @@ public final class Sweeps {
     confirmed.remove(peer);
   }
 
+  /// Compares the pins of one peer with their policy, for example because the peer is full.
+  public void visitPeer(String peer) {
+    beginTwice(Reason.SHORT, peer);
+  }
+
+  /// Compares the pins of one owner with their policy.
+  public void visitOwner(int owner) {
+    beginTwice(Reason.SHORT, "owner " + owner);
+  }
+
+  /// Compares all pins with their policy.
+  public void visitAll() {
+    beginTwice(Reason.SHORT, "all pins");
+  }
+
   /// Restarts all sweeps, because the new store lists a peer's pins in another order.
   void storeSwitched() {
     switched = true;

@@ -1,0 +1,84 @@
+package dev.pinfold.pins.hosts;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Stores the [PeerMode] of each peer. The records are separate from the peers' own, which every
+/// server overwrites after a heartbeat.
+///
+/// Thread-safe.
+public final class PeerModes {
+
+  /// The stored setting of one peer.
+  ///
+  /// @param base the mode outside maintenance
+  /// @param since when `base` was set
+  /// @param until the deadline of the last maintenance, or the epoch
+  public record Setting(PeerMode base, Instant since, Instant until) {
+
+    public static final Setting ACTIVE = new Setting(PeerMode.ACTIVE, Instant.EPOCH, Instant.EPOCH);
+
+    /// Returns the effective mode. Maintenance does not interrupt a drain.
+    public PeerMode at(Instant now) {
+      return base == PeerMode.DRAINING || now.isAfter(until) || until.equals(Instant.EPOCH)
+          ? base
+          : PeerMode.MAINTENANCE;
+    }
+  }
+
+  private final Registry registry;
+  private volatile Map<String, Setting> settings = Map.of();
+
+  public PeerModes(Registry registry) {
+    this.registry = registry;
+    refresh();
+  }
+
+  /// Reads the changes of other servers.
+  public synchronized void refresh() {
+    Map<String, Setting> stored = new HashMap<>();
+    RecordKind.PEER_MODES.forEach(registry, (peer, json) -> stored.put(peer, decode(json)));
+    settings = stored;
+  }
+
+  public Setting of(String peer) {
+    return settings.getOrDefault(peer, Setting.ACTIVE);
+  }
+
+  /// Changes a peer's setting atomically.
+  public void update(String peer, UnaryOperator<Setting> change) {
+    RecordKind.PEER_MODES.update(registry, peer, json -> encode(change.apply(decode(json))));
+    refresh();
+  }
+
+  private static byte @Nullable [] encode(Setting setting) {
+    return setting.equals(Setting.ACTIVE)
+        ? null
+        : RecordJson.write(
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("mode", setting.base().word())
+                .put("since", setting.since().toEpochMilli())
+                .put("maintenance_until", setting.until().toEpochMilli()));
+  }
+
+  private static Setting decode(byte @Nullable [] record) {
+    if (record == null) {
+      return Setting.ACTIVE;
+    }
+    ObjectNode json = RecordJson.read(record);
+    return new Setting(
+        PeerMode.valueOf(json.path("mode").asText().toUpperCase(Locale.ROOT)),
+        Instant.ofEpochMilli(json.path("since").asLong()),
+        Instant.ofEpochMilli(json.path("maintenance_until").asLong()));
+  }
+}
