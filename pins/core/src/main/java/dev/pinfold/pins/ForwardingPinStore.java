@@ -7,6 +7,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.usage.PeerBytes;
 import dev.pinfold.pins.usage.UsageCounters;
 import java.time.Instant;
 import java.util.BitSet;
@@ -162,6 +163,11 @@ public abstract class ForwardingPinStore implements PinStore {
   @Override
   public Map<PlacementStatus, Long> placementCounts(@Nullable String peer) {
     return delegate().placementCounts(peer);
+  }
+
+  @Override
+  public PeerBytes peerBytes(String peer) {
+    return delegate().peerBytes(peer);
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.usage.PeerBytes;
 import dev.pinfold.pins.usage.UsageCounters;
 import java.time.Instant;
 import java.util.BitSet;
@@ -255,6 +256,12 @@ public interface PinStore extends AutoCloseable {
 
   /// Placements by status, of one peer or of all. Exact and maintained.
   Map<PlacementStatus, Long> placementCounts(@Nullable String peer);
+
+  /// Returns the byte counters of a peer. They lack the changes that older versions have made. The
+  /// default counts nothing, so that the server has to recount the peer's pins periodically.
+  default PeerBytes peerBytes(String peer) {
+    return PeerBytes.NONE;
+  }
 
   /// Number of pins. Exact and maintained.
   long pinCount();

@@ -8,8 +8,19 @@ import org.jspecify.annotations.Nullable;
 /// @param daemonVersion empty if unknown
 /// @param measures whether the agent reports the size of each pin, as from protocol version 2
 /// @param confirmation null for an agent older than protocol version 3
+/// @param disk null for an agent that does not guard its disk
 public record HostReport(
-    String session, String daemonVersion, boolean measures, @Nullable Progress confirmation) {
+    String session,
+    String daemonVersion,
+    boolean measures,
+    @Nullable Progress confirmation,
+    PeerSpace.@Nullable Disk disk) {
+
+  /// Creates the report of an agent that does not guard its disk.
+  public HostReport(
+      String session, String daemonVersion, boolean measures, @Nullable Progress confirmation) {
+    this(session, daemonVersion, measures, confirmation, null);
+  }
 
   /// The agent's progress in confirming its replicas.
   ///

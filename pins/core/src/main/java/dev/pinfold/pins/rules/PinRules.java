@@ -197,8 +197,9 @@ public final class PinRules {
       // A substitute would only fetch the same excess.
       return changed(pin, after, events);
     }
+    after = PlacementRules.settle(after, told.allocator(), now, version, events);
     return changed(
-        pin, PlacementRules.settle(after, told.allocator(), now, version, events), events);
+        pin, NoSpace.isError(error) ? NoSpace.failIfOversized(after, now, version) : after, events);
   }
 
   /// Fails one peer's placement without a retry. The other peers check the size themselves.
@@ -218,6 +219,9 @@ public final class PinRules {
             ? PlacementStatus.FAILED
             : PlacementStatus.UNPIN_FAILED;
     Instant due = error.equals(DENIED) ? null : retries.next(now, placement.attempts() + 1);
+    if (due == null && NoSpace.isError(error)) {
+      due = now.plus(retries.longest());
+    }
     return placement.failed(failed, error, now, due);
   }
 

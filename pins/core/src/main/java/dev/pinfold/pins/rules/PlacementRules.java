@@ -227,7 +227,9 @@ final class PlacementRules {
   /// Returns whether a peer has used up its attempts, or cannot repair its replica in place.
   private static boolean needsSubstitute(Placement placement) {
     return placement.status() == PlacementStatus.FAILED
-        && (placement.due() == null || placement.error().startsWith(DAMAGED));
+        && (placement.due() == null
+            || placement.error().startsWith(DAMAGED)
+            || NoSpace.hasFailed(placement));
   }
 
   /// The status of a pin as a whole, with these placements. One that all peers should hold needs

@@ -157,6 +157,7 @@ public final class Housekeeping implements AutoCloseable {
   private boolean countQueues() {
     List<Peer> some = peers.after(counted, COUNTED_MAX);
     for (Peer peer : some) {
+      peers.space(peer.id()).refresh(store, peer.id());
       Map<PlacementStatus, Long> counts = store.placementCounts(peer.id());
       peers.queued(
           peer.id(),

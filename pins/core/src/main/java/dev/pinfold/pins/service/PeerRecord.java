@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.hosts.HostState;
+import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.records.RecordJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +20,7 @@ final class PeerRecord {
 
   static final String SESSION = "session";
 
+  private static final String DISK = "disk";
   private static final String HOST = "host";
   private static final String DOWN_SINCE = "daemon_down_since";
   private static final JsonMapper JSON = new JsonMapper();
@@ -26,7 +28,8 @@ final class PeerRecord {
   private PeerRecord() {}
 
   /// @param downSince when the outage of the peer's daemon began; null if the daemon is up
-  static byte[] encode(Peer peer, HostState host, @Nullable Instant downSince) {
+  static byte[] encode(
+      Peer peer, HostState host, @Nullable Instant downSince, PeerSpace.@Nullable Disk disk) {
     ObjectNode json =
         JSON.createObjectNode()
             .put("name", peer.name())
@@ -52,6 +55,14 @@ final class PeerRecord {
             .put("since", host.since().toEpochMilli())
             .put("counted", host.counted())
             .put("synced", host.synced().toEpochMilli());
+    ObjectNode details = json.putObject(DISK);
+    if (disk != null) {
+      details
+          .put("storage_max", disk.storageMax())
+          .put("reserve_bytes", disk.reserveBytes())
+          .put("file_system", disk.fileSystem())
+          .put("inodes_percent", disk.inodesPercent());
+    }
     Instant confirmed = host.confirmed();
     if (confirmed != null) {
       state.put("confirmed", confirmed.toEpochMilli());
@@ -83,6 +94,22 @@ final class PeerRecord {
         host.path("counted").asBoolean(true),
         host.has("confirmed") ? Instant.ofEpochMilli(host.path("confirmed").asLong()) : null,
         time(host, "synced", peer.seen().minus(HostState.WRITEBACK)));
+  }
+
+  static PeerSpace.@Nullable Disk disk(byte[] json) {
+    JsonNode disk = RecordJson.read(json).path(DISK);
+    return disk.isEmpty()
+        ? null
+        : new PeerSpace.Disk(
+            disk.path("storage_max").asLong(),
+            disk.path("reserve_bytes").asLong(),
+            disk.path("file_system").asBoolean(),
+            disk.path("inodes_percent").asInt());
+  }
+
+  /// Returns whether the record was written by a version that counts no bytes per peer.
+  static boolean predatesByteCounters(byte[] json) {
+    return !RecordJson.read(json).has(DISK);
   }
 
   static Instant time(JsonNode json, String field, Instant otherwise) {

@@ -18,6 +18,7 @@ import dev.pinfold.pins.hosts.HostState;
 import dev.pinfold.pins.hosts.HostStates;
 import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.hosts.PeerModes;
+import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.hosts.PeerView;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -73,6 +75,11 @@ public final class Peers {
   private volatile Instant started;
 
   private final HostStates hosts = new HostStates();
+  private final Map<String, PeerSpace> spaces = new ConcurrentHashMap<>();
+
+  /// The last heartbeat that was stored by a version without byte counters per peer.
+  private volatile Instant uncounted = Instant.EPOCH;
+
   private final Set<String> reappeared = ConcurrentHashMap.newKeySet();
 
   /// When the outage began, for each peer whose agent reports that its daemon is down.
@@ -116,6 +123,10 @@ public final class Peers {
       downSince.put(peer.id(), PeerRecord.downSince(record));
     }
     hosts.put(peer.id(), PeerRecord.host(peer, record));
+    reportSpace(peer, PeerRecord.disk(record));
+    if (PeerRecord.predatesByteCounters(record) && peer.seen().isAfter(uncounted)) {
+      uncounted = peer.seen();
+    }
     peers.put(peer.id(), peer);
   }
 
@@ -162,7 +173,10 @@ public final class Peers {
                     registry,
                     id,
                     PeerRecord.encode(
-                        peer, host.unconfirmed(restored), PeerRecord.downSince(record)));
+                        peer,
+                        host.unconfirmed(restored),
+                        PeerRecord.downSince(record),
+                        PeerRecord.disk(record)));
               }
             });
   }
@@ -178,7 +192,9 @@ public final class Peers {
         Peer heard = peer.seen(now);
         peers.put(peer.id(), heard);
         RecordKind.PEERS.put(
-            registry, peer.id(), PeerRecord.encode(heard, hosts.of(heard), downSince(heard)));
+            registry,
+            peer.id(),
+            PeerRecord.encode(heard, hosts.of(heard), downSince(heard), space(peer.id()).disk()));
       }
     }
     started = now;
@@ -237,6 +253,7 @@ public final class Peers {
     peers.remove(id);
     kept.remove(id);
     hosts.remove(id);
+    spaces.remove(id);
     reappeared.remove(id);
     queues.remove(id);
     downSince.remove(id);
@@ -307,6 +324,7 @@ public final class Peers {
           peer.id(), before == null || isAlive(before, now) ? now : heard(before));
     }
     hosts.put(peer.id(), state);
+    reportSpace(peer, report.disk());
     peers.put(peer.id(), peer);
     changes++;
     Instant last = kept.get(peer.id());
@@ -316,11 +334,13 @@ public final class Peers {
             && before.tags().equals(peer.tags())
             && before.ipfsId().equals(peer.ipfsId())
             && before.error().equals(peer.error())
+            && (before.freeBytes() == 0) == (peer.freeBytes() == 0)
             && state.isEquivalent(previous);
     if (!same || last == null || Duration.between(last, now).abs().compareTo(keepEvery()) > 0) {
       // If the write fails, the next heartbeat repeats it.
       kept.remove(peer.id());
-      RecordKind.PEERS.put(registry, peer.id(), PeerRecord.encode(peer, state, downSince(peer)));
+      RecordKind.PEERS.put(
+          registry, peer.id(), PeerRecord.encode(peer, state, downSince(peer), report.disk()));
       rejectIfRemoved(peer.id(), report.session());
       kept.put(peer.id(), now);
     }
@@ -408,6 +428,27 @@ public final class Peers {
   /// here.
   boolean takeReappeared(String id) {
     return reappeared.remove(id);
+  }
+
+  /// Returns the disk space of a peer. All sizes of an unknown peer are unknown.
+  public PeerSpace space(String id) {
+    return Objects.requireNonNullElseGet(spaces.get(id), PeerSpace::new);
+  }
+
+  private void reportSpace(Peer peer, PeerSpace.@Nullable Disk disk) {
+    spaces
+        .computeIfAbsent(peer.id(), _ -> new PeerSpace())
+        .report(peer.freeBytes(), peer.repoBytes(), disk, peer.seen());
+  }
+
+  /// Records that a peer's daemon has failed to write for lack of space.
+  synchronized void markFull(String id) {
+    space(id).exhaust(now());
+    changes++;
+  }
+
+  Instant lastUncountedWrite() {
+    return uncounted;
   }
 
   HostState host(Peer peer) {

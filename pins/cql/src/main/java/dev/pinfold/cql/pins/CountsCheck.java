@@ -39,10 +39,13 @@ final class CountsCheck {
     subjects.add(CountSubject.BYTES);
     subjects.addAll(counts.usageSubjects());
     counts.peers().forEach(peer -> subjects.add(CountSubject.peer(peer)));
+    subjects.removeIf(CountSubject::isPeerBytes);
+    Map<CountSubject, long[]> found = new TreeMap<>(there);
+    found.keySet().retainAll(subjects);
     for (CountSubject subject : subjects) {
       kept.put(subject, counts.signed(subject));
     }
-    CountDeltas wrong = CountDeltas.correcting(kept, there);
+    CountDeltas wrong = CountDeltas.correcting(kept, found);
     if (repair && !wrong.isEmpty()) {
       correct(wrong);
     }

@@ -47,6 +47,7 @@ import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Rounds;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.usage.PeerBytes;
 import dev.pinfold.pins.usage.UsageCounters;
 import java.lang.System.Logger;
 import java.time.Clock;
@@ -514,6 +515,11 @@ public final class CqlPinStore implements MovablePinStore {
       byStatus.put(status, found[status.number()]);
     }
     return byStatus;
+  }
+
+  @Override
+  public PeerBytes peerBytes(String peer) {
+    return new PeerBytes(counts.signed(CountSubject.peerBytes(peer)));
   }
 
   @Override

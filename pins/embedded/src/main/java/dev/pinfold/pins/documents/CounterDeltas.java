@@ -4,6 +4,7 @@ import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.usage.PeerBytes;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// requests/<owner>/<status>      requests of an owner
 /// placements//<status>           placements of all peers
 /// placements/<peer>/<status>     placements of one
+/// peer-bytes/<peer>/<index>      the values of a peer's PeerBytes
 /// ```
 final class CounterDeltas {
 
@@ -27,6 +29,7 @@ final class CounterDeltas {
 
   private final Map<Integer, long[]> ofOwners = new HashMap<>();
   private final Map<String, long[]> ofPeers = new HashMap<>();
+  private final Map<String, long[]> bytesOfPeers = new HashMap<>();
   private final long[] ofAll = new long[STATUSES.length];
   private final DocumentUsage.Deltas usage = new DocumentUsage.Deltas();
 
@@ -38,6 +41,10 @@ final class CounterDeltas {
     return PLACEMENTS + (peer == null ? "" : peer) + '/' + status.number();
   }
 
+  static String peerBytes(String peer, int index) {
+    return "peer-bytes/" + peer + '/' + index;
+  }
+
   /// Counts requests.
   void request(int owner, PinStatus status, int delta) {
     ofOwners.computeIfAbsent(owner, _ -> new long[PIN_STATUSES.length])[status.ordinal()] += delta;
@@ -45,6 +52,11 @@ final class CounterDeltas {
 
   /// Counts the placements of a pin, if there is one.
   void placed(@Nullable Pin pin, int delta) {
+    PeerBytes.count(
+        pin,
+        delta,
+        (peer, index, by) ->
+            bytesOfPeers.computeIfAbsent(peer, _ -> new long[PeerBytes.VALUES])[index] += by);
     if (pin != null) {
       pin.placements()
           .forEach(
@@ -71,6 +83,7 @@ final class CounterDeltas {
     ofOwners.forEach(
         (owner, deltas) -> add(transaction, deltas, i -> requests(owner, PIN_STATUSES[i])));
     ofPeers.forEach((peer, deltas) -> add(transaction, deltas, i -> placements(peer, STATUSES[i])));
+    bytesOfPeers.forEach((peer, deltas) -> add(transaction, deltas, i -> peerBytes(peer, i)));
     add(transaction, ofAll, i -> placements(null, STATUSES[i]));
   }
 

@@ -28,11 +28,13 @@ import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Rounds;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.usage.PeerBytes;
 import dev.pinfold.pins.usage.UsageCounters;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -438,6 +440,15 @@ public final class DocumentPinStore implements MovablePinStore {
       }
     }
     return counts;
+  }
+
+  @Override
+  public PeerBytes peerBytes(String peer) {
+    long[] values = new long[PeerBytes.VALUES];
+    try (ReadView view = database.readView()) {
+      Arrays.setAll(values, i -> view.counter(CounterDeltas.peerBytes(peer, i)));
+    }
+    return new PeerBytes(values);
   }
 
   @Override

@@ -18,6 +18,7 @@ import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.Change;
 import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.usage.PeerBytes;
 import dev.pinfold.pins.usage.Usage;
 import dev.pinfold.pins.usage.UsageChange;
 import dev.pinfold.pins.usage.UsageCounters;
@@ -211,6 +212,11 @@ public final class MemoryPinStore implements PinStore {
               });
     }
     return counts;
+  }
+
+  @Override
+  public PeerBytes peerBytes(String peer) {
+    return PeerBytes.of(peer, pins.values());
   }
 
   @Override

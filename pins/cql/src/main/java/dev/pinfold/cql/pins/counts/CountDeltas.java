@@ -4,6 +4,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.usage.PeerBytes;
 import dev.pinfold.pins.usage.Usage;
 import dev.pinfold.pins.usage.UsageChange;
 import java.time.Instant;
@@ -93,6 +94,8 @@ public final class CountDeltas {
       return;
     }
     add(deltas, CountSubject.PINS, 0, by);
+    PeerBytes.count(
+        pin, by, (peer, index, delta) -> add(deltas, CountSubject.peerBytes(peer), index, delta));
     for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
       int status = entry.getValue().status().number();
       add(deltas, CountSubject.PLACEMENTS, status, by);

@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins.counts;
 
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.usage.PeerBytes;
 import dev.pinfold.pins.usage.UsageChange;
 import java.time.LocalDate;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record CountSubject(String name, int size) implements Comparable<CountSubject> {
 
   private static final String PEER = "peer/";
+  private static final String PEER_BYTES = "peer-bytes/";
   private static final String USAGE = "usage/";
   private static final int STATUSES =
       1 + Arrays.stream(PinStatus.values()).mapToInt(PinStatus::number).max().orElseThrow();
@@ -60,6 +62,16 @@ public record CountSubject(String name, int size) implements Comparable<CountSub
   /// Placements of one peer, by [PlacementStatus].
   public static CountSubject peer(String peer) {
     return new CountSubject(PEER + peer, PLACEMENT_STATUSES);
+  }
+
+  /// The [PeerBytes#values()] of one peer.
+  public static CountSubject peerBytes(String peer) {
+    return new CountSubject(PEER_BYTES + peer, PeerBytes.VALUES);
+  }
+
+  /// Returns whether this is a [#peerBytes] subject, whose errors the server corrects by a recount.
+  public boolean isPeerBytes() {
+    return name.startsWith(PEER_BYTES);
   }
 
   /// The digests of [#DIGESTS] consecutive buckets of a peer. A row is rewritten as a whole, so one

@@ -1,0 +1,182 @@
+package dev.pinfold.pins.hosts;
+
+import dev.pinfold.model.Pin;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.usage.PeerBytes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The disk space of one peer, from its heartbeats and the store's counters. The values are live.
+///
+/// Only the peer's own reports make it [full][#isFull]. The sizes of pins come from other peers,
+/// and reduce only its [#room].
+///
+/// Thread-safe.
+public final class PeerSpace {
+  /// The value of a size that the peer does not report.
+  public static final long UNKNOWN = -1;
+
+  /// How long a failed write overrides the free space that an older agent reports.
+  private static final Duration EXHAUSTED_FOR = Duration.ofMinutes(10);
+
+  /// The details that an agent reports if it guards its disk.
+  ///
+  /// @param storageMax the daemon's limit
+  /// @param fileSystem whether the agent can measure the daemon's file system
+  /// @param inodesPercent the used share of the inodes outside the reserve
+  public record Disk(long storageMax, long reserveBytes, boolean fileSystem, int inodesPercent) {}
+
+  private volatile long free = UNKNOWN;
+  private volatile long room = UNKNOWN;
+  private long used = UNKNOWN;
+  private @Nullable Disk disk;
+  private @Nullable Instant exhausted;
+  private PeerBytes correction = PeerBytes.NONE;
+  private @Nullable PeerBytes counted;
+  private long pinnedAtReport;
+  private long reserved;
+
+  /// Returns the size for which a pin needs room, or 0 if it is unknown. A size that none of the
+  /// pin's peers could store is false or outdated, so the next peer has to measure it.
+  public static long bytesOf(Pin pin, Function<String, PeerSpace> spaces) {
+    if (pin.size() > 0) {
+      for (String peer : pin.placements().keySet()) {
+        long capacity = spaces.apply(peer).capacityBytes();
+        if (capacity == UNKNOWN || pin.size() <= capacity) {
+          return pin.size();
+        }
+      }
+    }
+    return 0;
+  }
+
+  /// Records the sizes in a heartbeat.
+  public synchronized void report(
+      long freeBytes, long repoBytes, @Nullable Disk details, Instant at) {
+    if (exhausted != null
+        && (details != null
+            || repoBytes < used
+            || Duration.between(exhausted, at).abs().compareTo(EXHAUSTED_FOR) > 0)) {
+      exhausted = null;
+    }
+    free = exhausted == null ? freeBytes : 0;
+    used = repoBytes;
+    disk = details;
+    pinnedAtReport = pinnedBytes();
+    updateRoom();
+  }
+
+  /// Records that a write has failed for lack of space.
+  public synchronized void exhaust(Instant at) {
+    exhausted = at;
+    free = 0;
+    updateRoom();
+  }
+
+  /// Reads the store's counters, which replace the earlier [reservations][#reserve].
+  ///
+  /// @return the counters without their [correction][#correct]
+  public PeerBytes refresh(PinStore store, String peer) {
+    long before;
+    synchronized (this) {
+      before = reserved;
+    }
+    PeerBytes stored = store.peerBytes(peer);
+    synchronized (this) {
+      boolean first = counted == null;
+      counted = stored.plus(correction);
+      pinnedAtReport = first ? pinnedBytes() : Math.min(pinnedAtReport, pinnedBytes());
+      reserved = Math.max(0, reserved - before);
+      updateRoom();
+    }
+    return stored;
+  }
+
+  /// Sets the difference between the peer's placements and the store's counters.
+  public synchronized void correct(PeerBytes difference) {
+    if (counted != null && !difference.equals(correction)) {
+      counted = counted.minus(correction).plus(difference);
+      pinnedAtReport = pinnedBytes();
+    }
+    correction = difference;
+    updateRoom();
+  }
+
+  /// Counts a new assignment until the next [#refresh].
+  public void reserve(long bytes) {
+    if (bytes > 0) {
+      synchronized (this) {
+        reserved += bytes;
+        updateRoom();
+      }
+    }
+  }
+
+  private void updateRoom() {
+    room =
+        free < 0 ? UNKNOWN : Math.max(0, free - pendingBytes() - (pinnedBytes() - pinnedAtReport));
+  }
+
+  /// Returns the free space outside the reserve, or [#UNKNOWN].
+  public long freeBytes() {
+    return free;
+  }
+
+  /// Returns the free space less the bytes that are assigned and not yet reported, or [#UNKNOWN].
+  public long room() {
+    return room;
+  }
+
+  public boolean isFull() {
+    return free == 0;
+  }
+
+  /// Returns whether the peer can accept a pin. A size of 0 fits unless the peer is full.
+  public boolean fits(long bytes) {
+    long left = room;
+    return !isFull() && (left == UNKNOWN || bytes <= left);
+  }
+
+  /// Returns the size of the repository, or [#UNKNOWN].
+  public synchronized long usedBytes() {
+    return used;
+  }
+
+  /// Returns the sum of the used and the free space, or [#UNKNOWN].
+  public synchronized long capacityBytes() {
+    return free < 0 ? UNKNOWN : free + Math.clamp(used, 0, Long.MAX_VALUE - free);
+  }
+
+  /// Returns the used share of the bytes or of the inodes, whichever is higher; 0 if unknown.
+  public synchronized int usedPercent() {
+    if (free <= 0) {
+      return isFull() ? 100 : 0;
+    }
+    return Math.max(
+        (int) (100.0 * Math.max(0, used) / capacityBytes()),
+        disk == null ? 0 : disk.inodesPercent());
+  }
+
+  /// Returns the size of the pinned placements. Blocks that pins share count once per pin.
+  public synchronized long pinnedBytes() {
+    return counted == null ? 0 : counted.pinned();
+  }
+
+  /// Returns the known size of the queued and running placements.
+  public synchronized long pendingBytes() {
+    return reserved
+        + (counted == null ? 0 : counted.pending(free < 0 ? Long.MAX_VALUE : capacityBytes()));
+  }
+
+  /// Returns the sum of the pinned and the pending bytes.
+  public synchronized long allocatedBytes() {
+    return pinnedBytes() + pendingBytes();
+  }
+
+  /// Returns null if the agent does not guard its disk.
+  public synchronized @Nullable Disk disk() {
+    return disk;
+  }
+}

@@ -1,0 +1,67 @@
+package dev.pinfold.pins.rules;
+
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import java.time.Instant;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The failure of a placement for lack of disk space. It is recognized by its error, so stores and
+/// older versions treat it as any other failure.
+///
+/// Another peer takes over at once. The placement never uses up its attempts, so it waits if there
+/// is no other peer. A pin fails only if it is too large for the whole disk of each of its peers.
+public final class NoSpace {
+  /// The start of the errors. It is part of the agent protocol, like [#TOO_LARGE].
+  private static final String PREFIX = "not enough disk space";
+
+  private static final String TOO_LARGE = PREFIX + ": the content is too large";
+
+  /// The error of a placement that the server withholds from a full peer.
+  public static final String FULL = PREFIX + ": the peer is full";
+
+  private NoSpace() {}
+
+  /// Returns whether an error is a daemon's own report of a full disk, which older agents pass on.
+  public static boolean isFailedWrite(String error) {
+    return error.endsWith("no space left on device") || error.endsWith("disk quota exceeded");
+  }
+
+  public static boolean isError(String error) {
+    return error.startsWith(PREFIX) || isFailedWrite(error);
+  }
+
+  public static boolean hasFailed(Placement placement) {
+    return placement.status() == PlacementStatus.FAILED && isError(placement.error());
+  }
+
+  /// Ends the retries of a pin that was never stored, if all its peers have rejected its size.
+  static Pin failIfOversized(Pin pin, Instant now, long version) {
+    if (pin.size() > 0
+        || !pin.placements().values().stream()
+            .filter(each -> each.status().intent() == PinIntent.HELD)
+            .allMatch(NoSpace::isTooLarge)) {
+      return pin;
+    }
+    SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
+    placements.replaceAll(
+        (_, old) ->
+            isTooLarge(old)
+                ? new Placement(
+                    old.status(),
+                    old.epoch(),
+                    old.attempts(),
+                    old.error(),
+                    old.assigned(),
+                    old.observed(),
+                    null)
+                : old);
+    return pin.with(placements, PlacementRules.status(pin, placements), now, version);
+  }
+
+  public static boolean isTooLarge(Placement placement) {
+    return hasFailed(placement) && placement.error().startsWith(TOO_LARGE);
+  }
+}
