@@ -1,6 +1,7 @@
 package dev.pinfold.agent;
 
 import dev.pinfold.agent.protocol.Coordinator;
+import dev.pinfold.agent.protocol.GarbageCollection;
 import dev.pinfold.agent.protocol.Heartbeat;
 import dev.pinfold.agent.protocol.Placement;
 import dev.pinfold.agent.session.AgentFigures;
@@ -10,6 +11,7 @@ import dev.pinfold.agent.session.DaemonMonitor;
 import dev.pinfold.agent.session.Heartbeats;
 import dev.pinfold.agent.session.Outbox;
 import dev.pinfold.agent.session.ServerOutageLog;
+import dev.pinfold.agent.space.DiskBudget;
 import dev.pinfold.agent.verify.Canaries;
 import dev.pinfold.agent.verify.ConfirmationState;
 import dev.pinfold.agent.verify.Confirmer;
@@ -77,6 +79,7 @@ public final class Agent implements AutoCloseable {
   private final WorkTable table;
   private final Outbox outbox;
   private final DaemonMonitor watch;
+  private final DiskBudget disk;
   private final GarbageCollector collector;
   private final Heartbeats heartbeats;
   private final WorkFetcher fetcher;
@@ -130,7 +133,7 @@ public final class Agent implements AutoCloseable {
         new WorkTable(options.limits(), daemon.timeouts().quick().multipliedBy(2), this::execute);
     this.outbox = new Outbox(options.limits().acknowledgements());
     this.canaries = new Canaries(daemon, damage);
-    this.collector = new GarbageCollector(daemon, this::daemonChanged);
+
     this.heartbeats =
         new Heartbeats(
             coordinator,
@@ -143,6 +146,8 @@ public final class Agent implements AutoCloseable {
     this.watch =
         new DaemonMonitor(
             daemon, times, backoff(random), counters, this::daemonChanged, this::daemonRestarted);
+    this.disk = new DiskBudget(options, daemon, watch);
+    this.collector = new GarbageCollector(daemon, table, disk, this::daemonChanged);
     this.fetcher =
         new WorkFetcher(
             options, coordinator, table, outbox, heartbeats, backoff(random), server, counters);
@@ -170,6 +175,7 @@ public final class Agent implements AutoCloseable {
             outbox,
             watch,
             sizes,
+            disk,
             canaries,
             stopped,
             damage,
@@ -222,7 +228,7 @@ public final class Agent implements AutoCloseable {
     reporters.add(thread("acknowledger", acknowledger::run));
     reporters.add(thread("supervisor", supervisor::run));
     producers.add(thread("watch", watch::run));
-    producers.add(thread("repository-size", watch::measure));
+    producers.add(thread("repository-size", disk::run));
     producers.add(thread("collector", collector::run));
     producers.add(thread("swarm", swarm::run));
     producers.add(thread("verifier", this::verifyRepeatedly));
@@ -354,6 +360,7 @@ public final class Agent implements AutoCloseable {
   /// A restarted daemon has lost its connections, and may have another repository.
   private void daemonRestarted() {
     swarm.checkNow();
+    disk.daemonRestarted();
     suspectLoss();
   }
 
@@ -374,6 +381,8 @@ public final class Agent implements AutoCloseable {
   }
 
   private Heartbeat heartbeat() {
+    // Read first, so that the result of a collection comes with the sizes after it.
+    GarbageCollection collection = collector.last();
     return new Heartbeat(
         options.peer(),
         options.name(),
@@ -382,9 +391,10 @@ public final class Agent implements AutoCloseable {
         options.tags(),
         watch.state(),
         table.inFlight(outbox.size()),
-        collector.last(),
+        collection,
         swarm.state(),
-        confirmation.progress());
+        confirmation.progress(),
+        disk.details());
   }
 
   private void instructed(Heartbeat sent, Heartbeat.Answer answer) {

@@ -161,6 +161,7 @@ public final class InstantPeer implements AutoCloseable {
         new Heartbeat.InFlight(0, 0, 0, 0),
         collection,
         null,
+        null,
         null);
   }
 

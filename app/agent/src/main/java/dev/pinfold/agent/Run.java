@@ -1,11 +1,12 @@
 package dev.pinfold.agent;
 
 import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.agent.space.DiskBudget;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// One execution of one [Stage] of a [Task], on a thread of its own. Thread-safe.
-final class Run {
+final class Run implements DiskBudget.Fetch {
 
   /// Why a run was interrupted.
   enum Stop {
@@ -14,7 +15,9 @@ final class Run {
     /// Other work has a better claim to the slot. The stage is queued again.
     PREEMPTED,
     /// It made no progress while other work was waiting. The attempt fails.
-    STALLED
+    STALLED,
+    /// The disk has no space for the rest of the content. The attempt fails.
+    NO_SPACE
   }
 
   final Task task;
@@ -43,7 +46,14 @@ final class Run {
     started.start();
   }
 
-  void stop(Stop reason) {
+  @Override
+  public synchronized void outOfSpace() {
+    if (stop == null) {
+      stop(Stop.NO_SPACE);
+    }
+  }
+
+  synchronized void stop(Stop reason) {
     stop = reason;
     Thread running = thread;
     if (running != null) {
@@ -69,8 +79,8 @@ final class Run {
     touch();
   }
 
-  /// Records that the run has not stalled.
-  void touch() {
+  @Override
+  public void touch() {
     progressNanos = System.nanoTime();
   }
 

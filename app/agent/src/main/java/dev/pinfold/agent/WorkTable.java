@@ -57,6 +57,7 @@ final class WorkTable {
   private long sequence;
   private boolean daemonUp;
   private boolean open;
+  private boolean transfersPaused;
   private boolean closed;
 
   /// @param worker executes a run, and must finish it with [#end] or [#requeue]
@@ -212,7 +213,7 @@ final class WorkTable {
   }
 
   private @Nullable Task next(Lane lane) {
-    return open && !closed ? lane.next() : null;
+    return open && !closed && !(transfersPaused && lane == transfers) ? lane.next() : null;
   }
 
   private void stop(Run run, Run.Stop reason) {
@@ -335,6 +336,21 @@ final class WorkTable {
       TimeUnit.NANOSECONDS.timedWait(this, deadline.remainingNanos());
     }
     return runs.isEmpty();
+  }
+
+  /// Starts no further transfer, and waits for the running ones. Returns false on timeout.
+  synchronized boolean pauseTransfers(Duration timeout) throws InterruptedException {
+    transfersPaused = true;
+    Deadline deadline = Deadline.in(timeout);
+    while (transfers.size() > 0 && !deadline.passed()) {
+      TimeUnit.NANOSECONDS.timedWait(this, deadline.remainingNanos());
+    }
+    return transfers.size() == 0;
+  }
+
+  synchronized void resumeTransfers() {
+    transfersPaused = false;
+    dispatch();
   }
 
   synchronized void cancelAll() {

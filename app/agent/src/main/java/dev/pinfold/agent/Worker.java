@@ -6,6 +6,7 @@ import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.agent.session.Counter;
 import dev.pinfold.agent.session.DaemonMonitor;
 import dev.pinfold.agent.session.Outbox;
+import dev.pinfold.agent.space.DiskBudget;
 import dev.pinfold.agent.verify.Canaries;
 import dev.pinfold.agent.verify.DamageLedger;
 import dev.pinfold.agent.verify.StoppedFetches;
@@ -16,6 +17,7 @@ import dev.pinfold.base.Seldom;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.RpcCall;
+import dev.pinfold.model.Cid;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,7 @@ final class Worker {
   private final Outbox outbox;
   private final DaemonMonitor watch;
   private final SizeMeter sizes;
+  private final DiskBudget disk;
   private final Canaries canaries;
   private final StoppedFetches stopped;
   private final DamageLedger damage;
@@ -70,6 +73,7 @@ final class Worker {
       Outbox outbox,
       DaemonMonitor watch,
       SizeMeter sizes,
+      DiskBudget disk,
       Canaries canaries,
       StoppedFetches stopped,
       DamageLedger damage,
@@ -83,6 +87,7 @@ final class Worker {
     this.outbox = outbox;
     this.watch = watch;
     this.sizes = sizes;
+    this.disk = disk;
     this.canaries = canaries;
     this.stopped = stopped;
     this.damage = damage;
@@ -137,7 +142,10 @@ final class Worker {
           };
       case SEARCH -> {
         dialer.begin(run);
-        daemon.fetchBlock(item.cid());
+        try (DiskBudget.Claim _ = disk.claimBlock(run)) {
+          daemon.fetchBlock(item.cid());
+        }
+
         // Content of a single block is complete now, and needs no transfer slot.
         yield localPins.pin(item.cid(), item.recursive()) == LocalPins.Result.PINNED
                 && repairer.isIntact(run)
@@ -172,8 +180,11 @@ final class Worker {
 
   private void fetchWithinLimit(Run run) {
     budget.begin(run.item);
-    try {
-      fetch(run);
+    try (DiskBudget.Claim claim =
+        run.item.recursive()
+            ? disk.claimDag(run, Cid.parse(run.item.cid()))
+            : disk.claimBlock(run)) {
+      fetch(run, claim);
     } catch (TooLargeException e) {
       // Kubo reports its last progress after it has pinned. The server then has to order the unpin.
       if (!daemon.holds(run.item.cid(), run.item.recursive())) {
@@ -184,7 +195,7 @@ final class Worker {
     }
   }
 
-  private void fetch(Run run) {
+  private void fetch(Run run, DiskBudget.Claim claim) {
     WorkItem item = run.item;
     if (!updated(item)) {
       daemon.pinAdd(
@@ -193,6 +204,8 @@ final class Worker {
           item.recursive(),
           run::progress,
           bytes -> {
+            claim.progress(bytes);
+
             // The limit rises if an owner with more quota requests the CID meanwhile.
             WorkItem latest = table.current(run);
             if (bytes > item.bytesMax() && bytes > latest.bytesMax()) {
@@ -236,6 +249,15 @@ final class Worker {
     }
     if (stop == Run.Stop.PREEMPTED) {
       return run.stage;
+    }
+    if (stop == Run.Stop.NO_SPACE) {
+      failed(run, DiskBudget.NO_SPACE + "the fetch would use the disk's reserve");
+      return null;
+    }
+    if (DaemonProblem.isDiskFull(failure)) {
+      disk.writeFailed();
+      failed(run, DiskBudget.NO_SPACE + "the daemon's file system is full");
+      return null;
     }
     boolean unreachable = DaemonProblem.is(failure, ErrorCodes.DAEMON_UNREACHABLE);
     if (unreachable) {

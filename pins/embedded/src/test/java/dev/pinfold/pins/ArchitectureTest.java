@@ -121,6 +121,7 @@ class ArchitectureTest {
             "work",
             "requests",
             "quotas",
+            "space",
             "service",
             "move",
             "state",

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param collection the running or most recent garbage collection since the agent started, or null
 /// @param swarm null for a peer that uses protocol version 1
 /// @param confirmation null for a peer that uses protocol version 1 or 2
+/// @param disk null until the disk has been measured
 public record Heartbeat(
     String peer,
     String name,
@@ -24,7 +25,8 @@ public record Heartbeat(
     InFlight inFlight,
     @Nullable GarbageCollection collection,
     @Nullable Swarm swarm,
-    @Nullable Confirmation confirmation) {
+    @Nullable Confirmation confirmation,
+    @Nullable Disk disk) {
 
   public Heartbeat {
     tags = Map.copyOf(tags);
@@ -49,6 +51,12 @@ public record Heartbeat(
       addresses = List.copyOf(addresses);
     }
   }
+
+  /// The basis of the daemon's free space.
+  ///
+  /// @param fileSystem whether the file system was measured
+  /// @param inodesPercent the used share of the inodes outside the reserve
+  public record Disk(long storageMax, long reserveBytes, boolean fileSystem, int inodesPercent) {}
 
   /// The number of CIDs in each phase of the agent's work.
   ///

@@ -45,6 +45,14 @@ final class Wire {
         .put("pinning", inFlight.pinning())
         .put("unpinning", inFlight.unpinning())
         .put("unacknowledged", inFlight.unacknowledged());
+    Heartbeat.Disk disk = heartbeat.disk();
+    if (disk != null) {
+      node.putObject("disk")
+          .put("storage_max", disk.storageMax())
+          .put("reserve_bytes", disk.reserveBytes())
+          .put("file_system", disk.fileSystem())
+          .put("inodes_percent", disk.inodesPercent());
+    }
     Heartbeat.Swarm swarm = heartbeat.swarm();
     if (swarm != null) {
       ObjectNode links = node.putObject("swarm").put("version", swarm.version());

@@ -1,7 +1,9 @@
 package dev.pinfold.agent.session;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The identity, limits and timing of an agent.
 ///
@@ -17,7 +19,8 @@ public record AgentOptions(
     Limits limits,
     Times times,
     boolean mayUnpin,
-    Scrub scrub) {
+    Scrub scrub,
+    Disk disk) {
 
   public AgentOptions {
     tags = Map.copyOf(tags);
@@ -31,7 +34,7 @@ public record AgentOptions(
       Map<String, String> tags,
       Limits limits,
       Times times) {
-    this(peer, name, agentVersion, tags, limits, times, true, Scrub.DEFAULT);
+    this(peer, name, agentVersion, tags, limits, times, true, Scrub.DEFAULT, Disk.DEFAULT);
   }
 
   /// Returns the default options for a peer.
@@ -41,12 +44,12 @@ public record AgentOptions(
 
   /// Returns a copy with different limits.
   public AgentOptions with(Limits other) {
-    return new AgentOptions(peer, name, agentVersion, tags, other, times, mayUnpin, scrub);
+    return new AgentOptions(peer, name, agentVersion, tags, other, times, mayUnpin, scrub, disk);
   }
 
   /// Returns a copy with different timing.
   public AgentOptions with(Times other) {
-    return new AgentOptions(peer, name, agentVersion, tags, limits, other, mayUnpin, scrub);
+    return new AgentOptions(peer, name, agentVersion, tags, limits, other, mayUnpin, scrub, disk);
   }
 
   /// How often and how fast the blocks of all replicas are checked.
@@ -63,6 +66,14 @@ public record AgentOptions(
             "The scrub interval must not be negative, and its rate must be positive");
       }
     }
+  }
+
+  /// The daemon's disk.
+  ///
+  /// @param directory any directory on the file system of the blocks; null to ask the daemon
+  /// @param reservePercent the share of the space that fetches leave free
+  public record Disk(@Nullable Path directory, int reservePercent) {
+    public static final Disk DEFAULT = new Disk(null, 3);
   }
 
   /// Limits on concurrency and memory.

@@ -24,11 +24,6 @@ public final class DaemonMonitor {
 
   private static final Logger LOG = System.getLogger(DaemonMonitor.class.getName());
 
-  /// The pause after a measurement, as a multiple of its duration. This keeps the load low.
-  private static final int REST = 10;
-
-  private static final int PROBES_PER_MEASUREMENT = 5;
-
   private static final Heartbeat.Daemon UNKNOWN =
       new Heartbeat.Daemon(false, "not probed yet", "", List.of(), "", -1, -1);
 
@@ -46,7 +41,7 @@ public final class DaemonMonitor {
   private volatile Heartbeat.Daemon state = UNKNOWN;
 
   /// @param onChange runs when the daemon's state, error or peer id changes, and when its
-  ///     sizes become known
+  ///     sizes become known or it becomes full or ceases to be
   /// @param onRestart runs when the daemon returns from an outage or has a new peer id
   public DaemonMonitor(
       KuboClient daemon,
@@ -94,38 +89,18 @@ public final class DaemonMonitor {
     }
   }
 
-  /// Measures the repository until the thread is interrupted. A failure keeps the last known sizes.
-  public void measure() throws InterruptedException {
-    boolean failing = false;
-    while (true) {
-      awaitUp();
-      long begun = System.nanoTime();
-      try {
-        KuboClient.RepoStat repo = daemon.repoStat();
-        set(
-            last ->
-                new Heartbeat.Daemon(
-                    last.up(),
-                    last.error(),
-                    last.ipfsPeerId(),
-                    last.addresses(),
-                    last.version(),
-                    Math.max(0, repo.storageBytesMax() - repo.repoBytes()),
-                    repo.repoBytes()));
-        failing = false;
-      } catch (ProblemException e) {
-        if (!failing && !Thread.currentThread().isInterrupted()) {
-          LOG.log(
-              Level.WARNING,
-              "cannot read the daemon's repository size; continuing without it: "
-                  + DaemonProblem.text(e));
-        }
-        failing = true;
-      }
-      Duration rest = Duration.ofNanos(REST * (System.nanoTime() - begun));
-      Thread.sleep(
-          Collections.max(List.of(rest, times.probe().multipliedBy(PROBES_PER_MEASUREMENT))));
-    }
+  /// Records a measurement of the repository.
+  public void setSizes(long freeBytes, long repoBytes) {
+    set(
+        last ->
+            new Heartbeat.Daemon(
+                last.up(),
+                last.error(),
+                last.ipfsPeerId(),
+                last.addresses(),
+                last.version(),
+                freeBytes,
+                repoBytes));
   }
 
   /// Waits until the daemon is up.
@@ -178,6 +153,7 @@ public final class DaemonMonitor {
       boolean measured = last.repoBytes() < 0 && now.repoBytes() >= 0;
       if (last.up() != now.up()
           || measured
+          || (last.freeBytes() == 0) != (now.freeBytes() == 0)
           || !Objects.equals(last.error(), now.error())
           || !last.ipfsPeerId().equals(now.ipfsPeerId())) {
         onChange.run();

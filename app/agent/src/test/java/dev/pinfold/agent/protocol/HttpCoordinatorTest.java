@@ -75,7 +75,8 @@ final class HttpCoordinatorTest {
             new GarbageCollection(
                 "gc-6", GarbageCollection.State.FAILED, 5, List.of("Qm1"), "no space"),
             null,
-            new Heartbeat.Confirmation(2, 7, 9));
+            new Heartbeat.Confirmation(2, 7, 9),
+            null);
     assertEquals(
         new Heartbeat.Answer(Duration.ofMillis(2500), "gc-7", null),
         coordinator.heartbeat(heartbeat));

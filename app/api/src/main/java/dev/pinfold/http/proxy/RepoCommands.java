@@ -15,6 +15,7 @@ import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.http.json.JsonValue.JsonText;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.http.proxy.ProxiedDaemon.Answer;
+import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
 import java.io.ByteArrayOutputStream;
@@ -82,12 +83,17 @@ final class RepoCommands {
               if (!told.isEmpty() && name.equals("RepoSize")) {
                 json.number(sum(told, Peer::repoBytes));
               } else if (!told.isEmpty() && name.equals("StorageMax")) {
-                json.number(sum(told, peer -> add(peer.repoBytes(), peer.freeBytes())));
+                json.number(sum(told, this::storageMax));
               } else {
                 json.value(value instanceof JsonNumber number ? number.number() : text(value));
               }
             });
     json.endObject();
+  }
+
+  private long storageMax(Peer peer) {
+    PeerSpace.Disk disk = peers.space(peer.id()).disk();
+    return disk == null ? add(peer.repoBytes(), peer.freeBytes()) : disk.storageMax();
   }
 
   private static @Nullable String text(JsonValue value) {

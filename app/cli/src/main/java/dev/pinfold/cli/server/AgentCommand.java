@@ -22,6 +22,7 @@ import dev.pinfold.content.kubo.KuboTimeouts;
 import dev.pinfold.node.LostThreads;
 import dev.pinfold.node.config.LogConfig;
 import dev.pinfold.node.log.Logs;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -178,6 +179,21 @@ public final class AgentCommand implements Callable<Integer> {
   String scrubRate = "";
 
   @Option(
+      names = "--ipfs-disk",
+      paramLabel = "DIR",
+      description = {
+        "Any directory on the file system that has the daemon's blocks, to",
+        "measure its free space (default: the repository of a local daemon)."
+      })
+  @Nullable Path ipfsDisk;
+
+  @Option(
+      names = "--reserve",
+      paramLabel = "PERCENT",
+      description = "The share of the daemon's disk space that pins leave free (default 3).")
+  int reservePercent = AgentOptions.Disk.DEFAULT.reservePercent();
+
+  @Option(
       names = "--token-file",
       paramLabel = "FILE",
       defaultValue = "${env:PINFOLD_TOKEN_FILE}",
@@ -212,6 +228,12 @@ public final class AgentCommand implements Callable<Integer> {
     if (scrubSeconds < 0 || scrubSeconds > Integer.MAX_VALUE || SizeText.parse(scrubRate) < 1) {
       throw common.usage(
           "--scrub must be 0 or a number of seconds, and --scrub-rate a positive size such as 8MiB");
+    }
+    if (reservePercent < 0 || reservePercent > 50) {
+      throw common.usage("--reserve must be a percentage from 0 to 50");
+    }
+    if (ipfsDisk != null && !Files.isDirectory(ipfsDisk)) {
+      throw common.usage("--ipfs-disk is not an accessible directory: " + ipfsDisk);
     }
     ServiceLife life = new ServiceLife();
     life.begin(common.interruption(), PATIENCE);
@@ -279,7 +301,8 @@ public final class AgentCommand implements Callable<Integer> {
                   times.pauseMin(),
                   times.pauseMax()),
               !noUnpin,
-              new AgentOptions.Scrub(Duration.ofSeconds(scrubSeconds), SizeText.parse(scrubRate)));
+              new AgentOptions.Scrub(Duration.ofSeconds(scrubSeconds), SizeText.parse(scrubRate)),
+              new AgentOptions.Disk(ipfsDisk, reservePercent));
       try (LostThreads threads = LostThreads.watch();
           HttpCoordinator coordinator = servers.apply(token);
           Agent agent =

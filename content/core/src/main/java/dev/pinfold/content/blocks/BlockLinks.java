@@ -23,17 +23,30 @@ final class BlockLinks {
 
   private static final int HASH = 1 << 3 | 2;
 
+  /// The protobuf tag of `PBLink.Tsize`.
+  private static final int SIZE = 3 << 3;
+
+  /// A link, and the size that it declares for its DAG.
+  record Sized(Cid cid, long bytes) {}
+
   private BlockLinks() {}
 
   /// Returns the links of a DAG-PB block.
   static List<Cid> ofDagPb(byte[] block) throws IOException {
-    List<Cid> links = new ArrayList<>();
+    return sizedOfDagPb(block).stream().map(Sized::cid).toList();
+  }
+
+  /// Returns the links of a DAG-PB block with their sizes, which are 0 if absent.
+  static List<Sized> sizedOfDagPb(byte[] block) throws IOException {
+    List<Sized> links = new ArrayList<>();
     for (ByteBuffer link : fields(ByteBuffer.wrap(block), LINK)) {
+      List<ByteBuffer> sizes = fields(link.duplicate(), SIZE);
+      long bytes = sizes.isEmpty() ? 0 : varint(sizes.getFirst());
       for (ByteBuffer hash : fields(link, HASH)) {
         byte[] cid = new byte[hash.remaining()];
         hash.get(cid);
         try {
-          links.add(Cid.of(cid));
+          links.add(new Sized(Cid.of(cid), bytes));
         } catch (ProblemException e) {
           throw new IOException("a link is not a CID", e);
         }
@@ -47,6 +60,7 @@ final class BlockLinks {
     List<ByteBuffer> found = new ArrayList<>();
     while (message.hasRemaining()) {
       long tag = varint(message);
+      int start = message.position();
       long value = varint(message);
       if ((tag & 7) == 2 && value >= 0 && value <= message.remaining()) {
         if (tag == wanted) {
@@ -55,6 +69,8 @@ final class BlockLinks {
         message.position(message.position() + (int) value);
       } else if ((tag & 7) != 0) {
         throw new IOException("the block is not valid DAG-PB");
+      } else if (tag == wanted) {
+        found.add(message.slice(start, message.position() - start));
       }
     }
     return found;

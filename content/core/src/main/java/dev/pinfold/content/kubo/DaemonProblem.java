@@ -65,6 +65,12 @@ public final class DaemonProblem {
     return text(failure).equals("json: unsupported value: NaN");
   }
 
+  /// Returns whether the daemon could not write because its file system is full.
+  public static boolean isDiskFull(ProblemException failure) {
+    String said = text(failure);
+    return said.endsWith("no space left on device") || said.endsWith("disk quota exceeded");
+  }
+
   /// Returns whether a failure has the given code.
   public static boolean is(ProblemException failure, String code) {
     return failure.problem().code().equals(code);

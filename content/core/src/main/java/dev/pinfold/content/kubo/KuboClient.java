@@ -104,6 +104,15 @@ public final class KuboClient implements AutoCloseable {
     return new RepoStat(number(answer.path("RepoSize")), number(answer.path("StorageMax")));
   }
 
+  /// Returns the daemon's `IPFS_PATH`, or an empty string if it is not set. `repo/stat` also has
+  /// the path, but only after it has listed every block.
+  public String ipfsPath() {
+    return rpc.object(RpcCall.of("diag/sys"), Deadline.in(timeouts.quick()))
+        .path("environment")
+        .path("IPFS_PATH")
+        .asText();
+  }
+
   /// Pins a CID and fetches its missing blocks. Fails with `daemon_timeout` if there is no progress
   /// for [KuboTimeouts#pinStall()].
   ///

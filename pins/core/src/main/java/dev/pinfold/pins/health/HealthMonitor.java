@@ -73,6 +73,10 @@ public final class HealthMonitor implements AutoCloseable {
 
   private volatile @Nullable TableUpdater updater;
   private volatile boolean enabled = true;
+
+  /// The counted peers as of the last step that left no work.
+  private volatile Set<String> settledPeers = Set.of();
+
   private volatile Counts counts = new Counts(Map.of(), false, null, null, 0);
 
   private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
@@ -120,6 +124,11 @@ public final class HealthMonitor implements AutoCloseable {
     return counts;
   }
 
+  /// Returns whether the counts reflect every outage so far. They may lag behind changes of pins.
+  public boolean hasCountedPeers() {
+    return counted.get().containsAll(settledPeers);
+  }
+
   /// Does a limited amount of work, and returns whether more is waiting.
   public synchronized boolean step() {
     if (!enabled) {
@@ -151,6 +160,7 @@ public final class HealthMonitor implements AutoCloseable {
   }
 
   private boolean advance() {
+    Set<String> live = counted.get();
     String active = history.get();
     TableUpdater running = updater;
     if (running == null || !active.equals(followedHistory)) {
@@ -172,6 +182,9 @@ public final class HealthMonitor implements AutoCloseable {
             null,
             misplacedSince,
             versionBase + running.table().availabilityChanges());
+    if (!more) {
+      settledPeers = live;
+    }
     return more;
   }
 

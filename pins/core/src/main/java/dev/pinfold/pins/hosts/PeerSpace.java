@@ -21,6 +21,9 @@ public final class PeerSpace {
   /// How long a failed write overrides the free space that an older agent reports.
   private static final Duration EXHAUSTED_FOR = Duration.ofMinutes(10);
 
+  /// Longer than the default backoff of a waiting pin.
+  private static final Duration REJECTED_FOR = Duration.ofMinutes(70);
+
   /// The details that an agent reports if it guards its disk.
   ///
   /// @param storageMax the daemon's limit
@@ -33,6 +36,7 @@ public final class PeerSpace {
   private long used = UNKNOWN;
   private @Nullable Disk disk;
   private @Nullable Instant exhausted;
+  private @Nullable Instant rejected;
   private PeerBytes correction = PeerBytes.NONE;
   private @Nullable PeerBytes counted;
   private long pinnedAtReport;
@@ -61,11 +65,25 @@ public final class PeerSpace {
             || Duration.between(exhausted, at).abs().compareTo(EXHAUSTED_FOR) > 0)) {
       exhausted = null;
     }
+    if (rejected != null
+        && (repoBytes < used || Duration.between(rejected, at).abs().compareTo(REJECTED_FOR) > 0)) {
+      rejected = null;
+    }
     free = exhausted == null ? freeBytes : 0;
     used = repoBytes;
     disk = details;
     pinnedAtReport = pinnedBytes();
     updateRoom();
+  }
+
+  /// Records that a pin did not fit into the free space.
+  public synchronized void reject(Instant at) {
+    rejected = at;
+  }
+
+  /// Returns whether a pin was recently [rejected][#reject], and no space has been freed since.
+  public synchronized boolean hasRejected() {
+    return rejected != null;
   }
 
   /// Records that a write has failed for lack of space.

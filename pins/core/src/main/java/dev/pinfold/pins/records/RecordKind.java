@@ -99,6 +99,20 @@ public enum RecordKind {
       Transfer.omitted(
           "It lasts until the next heartbeat, and a waiting unpin repeats its request."),
       "PinChecks"),
+  FLEET_SPACE(
+      "fleet-space",
+      Transfer.omitted("The new store has exact counters, and starts its own forecast and lease."),
+      "CollectionScheduler",
+      "GrowthHistory",
+      "Recounts"),
+  PEER_COLLECTIONS(
+      "peer-collections",
+      Transfer.omitted("Without the record, a peer above the watermark collects once more."),
+      "CollectionScheduler"),
+  PEER_RECOUNTS(
+      "peer-recounts",
+      Transfer.omitted("It corrects the counters of this particular store."),
+      "Recounts"),
   ROSTERS("rosters", Transfer.omitted("Running servers register again within seconds."), "Roster"),
   SELFTEST("selftest", Transfer.omitted("Only the CQL self-test reads it."), "Scenarios"),
   SESSIONS(

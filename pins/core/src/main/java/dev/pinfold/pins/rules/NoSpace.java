@@ -61,7 +61,12 @@ public final class NoSpace {
     return pin.with(placements, PlacementRules.status(pin, placements), now, version);
   }
 
-  public static boolean isTooLarge(Placement placement) {
+  /// Returns whether freeing space could remedy an error.
+  public static boolean isTemporary(String error) {
+    return isError(error) && !error.startsWith(TOO_LARGE);
+  }
+
+  private static boolean isTooLarge(Placement placement) {
     return hasFailed(placement) && placement.error().startsWith(TOO_LARGE);
   }
 }

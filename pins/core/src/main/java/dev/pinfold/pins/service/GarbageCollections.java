@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the garbage collections requested from IPFS peers until their agents report a result.
@@ -150,6 +151,13 @@ public final class GarbageCollections {
     return outcome == null
         ? null
         : new Outcome(outcome.removed(), freed(asked.key()), outcome.error());
+  }
+
+  /// Returns whether a collection is pending on one of the selected peers.
+  public boolean isPending(Predicate<String> peers) {
+    look();
+    return known.values().stream()
+        .anyMatch(asked -> asked.outcome() == null && peers.test(asked.peer()));
   }
 
   /// Returns the number of collections that have finished at this server, for [#await].

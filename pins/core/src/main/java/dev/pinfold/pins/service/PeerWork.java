@@ -19,6 +19,7 @@ import dev.pinfold.pins.rules.DirectRules;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.rules.SurplusRule;
+import dev.pinfold.pins.space.FleetSpace;
 import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.DeniedWork;
 import dev.pinfold.pins.work.FairQueue;
@@ -59,6 +60,7 @@ public final class PeerWork {
   private final Leases leases;
   private final ReportFilter filter;
   private final DeniedWork denied;
+  private final FleetSpace space;
   private final SizeDisputes sizeDisputes;
   private final FetchLimits fetchLimits;
   private final RootMeasurements roots;
@@ -115,9 +117,16 @@ public final class PeerWork {
     this.settings = settings;
     this.sweeps = sweeps;
     this.mark = mark;
+    this.space =
+        new FleetSpace(peers.fleet(mark), store, writer, peers.registry(), wiring.health(), clock);
     this.denied = new DeniedWork(store, service::isDenied);
     this.clock = clock;
     this.filter = new ReportFilter(store, this::mayHaveLeftovers, this::onlyMeasures);
+  }
+
+  /// Returns the disk space of the fleet.
+  public FleetSpace space() {
+    return space;
   }
 
   /// Returns the marker that suspends unpins after a restore.
@@ -199,8 +208,7 @@ public final class PeerWork {
     while (true) {
       long seen = arrivals.count(peer);
       boolean idle = store.isIdle(peer);
-      List<Pin> work =
-          idle ? List.of() : denied.allowed(peer, due(peer, turn, wanted), this::acknowledge);
+      List<Pin> work = idle ? List.of() : allowed(peer, due(peer, turn, wanted));
       if (!work.isEmpty() || !await(peer, seen, idle, end)) {
         return work;
       }
@@ -230,7 +238,7 @@ public final class PeerWork {
           queue.select(new FairQueue.Poll(turn, wanted, perGroup, !mark.holdsUnpins(), gate, now));
       gate.finish();
       if (!work.isEmpty()) {
-        return denied.allowed(peer, work, this::acknowledge);
+        return allowed(peer, work);
       }
       if (!queue.hasMore()) {
         // Asking the store costs a seek over the queue's deleted entries, so it is done only after
@@ -242,6 +250,10 @@ public final class PeerWork {
         }
       }
     }
+  }
+
+  private List<Pin> allowed(String peer, List<Pin> work) {
+    return space.allowed(peer, denied.allowed(peer, work, this::acknowledge), this::acknowledge);
   }
 
   private UnpinGate gate(String peer, Instant now) {
@@ -341,6 +353,7 @@ public final class PeerWork {
   public List<Outcome> acknowledge(List<Command.Acknowledge> reports) {
     Instant now = clock.instant();
     List<Command.Acknowledge> told = filter.measured(denied.screened(reports), now);
+    told.forEach(space::observe);
     Set<String> roomy = new HashSet<>();
     List<Outcome> outcomes =
         fetchLimits.acknowledge(

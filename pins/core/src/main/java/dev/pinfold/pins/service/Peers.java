@@ -22,6 +22,7 @@ import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.hosts.PeerView;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.space.FleetSpace;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -442,13 +443,19 @@ public final class Peers {
   }
 
   /// Records that a peer's daemon has failed to write for lack of space.
-  synchronized void markFull(String id) {
+  private synchronized void markFull(String id) {
     space(id).exhaust(now());
     changes++;
   }
 
-  Instant lastUncountedWrite() {
-    return uncounted;
+  FleetSpace.Fleet fleet(RestoreMark mark) {
+    return new FleetSpace.Fleet(
+        () -> List.copyOf(peers.keySet()),
+        this::space,
+        this::isAvailable,
+        this::markFull,
+        () -> uncounted,
+        mark::holdsUnpins);
   }
 
   HostState host(Peer peer) {
@@ -518,6 +525,8 @@ public final class Peers {
       RecordKind.REMOVED_PEERS.put(registry, id, json.toString().getBytes(StandardCharsets.UTF_8));
       RecordKind.PEERS.remove(registry, id);
       RecordKind.PEER_SCRUBS.remove(registry, id);
+      RecordKind.PEER_COLLECTIONS.remove(registry, id);
+      RecordKind.PEER_RECOUNTS.remove(registry, id);
       RecordKind.PEER_CORRUPT_BLOCKS.remove(registry, id);
       modes.update(id, _ -> PeerModes.Setting.ACTIVE);
       forget(id);

@@ -96,6 +96,7 @@ public record Services(
         sessions::forget,
         work.restoreMark()::step,
         work.sizeDisputes()::step,
+        work.space()::step,
         departures::step,
         history::step,
         health()::step);

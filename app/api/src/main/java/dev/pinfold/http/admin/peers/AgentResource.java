@@ -87,7 +87,7 @@ public final class AgentResource {
     Members body = Members.body(exchange);
     Heartbeat heartbeat = Heartbeat.read(peer, body, clock.instant());
     Duration interval = work.heartbeat(heartbeat.peer(), heartbeat.host());
-    String collection = collections.heartbeat(peer, heartbeat.collection());
+    String collection = collection(peer, heartbeat.collection());
     // Agents of protocol version 1 neither run checks nor connect their daemons.
     Heartbeat.Swarm swarm = heartbeat.swarm();
     PinChecks.Pending checks = swarm == null ? null : work.takeChecks(peer);
@@ -120,6 +120,22 @@ public final class AgentResource {
               }
               json.endObject();
             }));
+  }
+
+  /// Returns the id of the collection that a peer should run. An operator's request comes first.
+  private @Nullable String collection(String peer, GarbageCollections.@Nullable Told told) {
+    String requested = collections.heartbeat(peer, told);
+    GarbageCollections.Outcome outcome = told == null ? null : told.outcome();
+    String scheduled =
+        work.space()
+            .collections()
+            .heartbeat(
+                peer,
+                told == null ? "" : told.id(),
+                outcome == null ? null : outcome.error(),
+                !collections.isPending(
+                    id -> peers.find(id) instanceof Peer known && peers.isAlive(known)));
+    return requested == null ? scheduled : requested;
   }
 
   /// Writes the neighbors, unless the agent already has this version of the list.

@@ -4,6 +4,7 @@ import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.pins.hosts.HostReport;
+import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.service.DaemonMesh;
 import dev.pinfold.pins.service.GarbageCollections.Outcome;
 import dev.pinfold.pins.service.GarbageCollections.Told;
@@ -61,7 +62,8 @@ record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, @Nullabl
             body.required("session", NAME_CHARS_MAX),
             version.substring(0, Math.min(VERSION_CHARS_MAX, version.length())),
             swarm != null,
-            confirmation(body.object())),
+            confirmation(body.object()),
+            disk(body.object())),
         collection(body.object()),
         swarm);
   }
@@ -76,6 +78,19 @@ record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, @Nullabl
         fields.number("generation", 0, 0, Long.MAX_VALUE),
         fields.number("id", 0, 0, Long.MAX_VALUE),
         fields.number("synced", 0, 0, Long.MAX_VALUE));
+  }
+
+  private static PeerSpace.@Nullable Disk disk(JsonObject body) {
+    JsonValue value = body.optional("disk");
+    if (value == null) {
+      return null;
+    }
+    Members fields = Members.of(value.asObject());
+    return new PeerSpace.Disk(
+        fields.number("storage_max", 0, 0, Long.MAX_VALUE),
+        fields.number("reserve_bytes", 0, 0, Long.MAX_VALUE),
+        fields.bool("file_system", false),
+        (int) fields.number("inodes_percent", 0, 0, 100));
   }
 
   private static @Nullable Swarm swarm(JsonObject body) {

@@ -1,0 +1,264 @@
+package dev.pinfold.pins.space;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.hosts.PeerSpace;
+import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Schedules garbage collections on the peers above a watermark, one at a time.
+///
+/// A peer acquires the fleet's only lease with a heartbeat, and renews it while it collects. The
+/// lease is a registry record, so it holds across servers and failovers.
+///
+/// Thread-safe.
+public final class CollectionScheduler {
+  /// The start of the id of a scheduled collection. It is part of the agent protocol.
+  private static final String PREFIX = "auto-";
+
+  private static final String LEASE = "collection";
+  private static final Duration LEASE_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration RENEW_AFTER = Duration.ofMinutes(1);
+
+  /// The timeout of a collection, and the interval on a peer that seems to have no new garbage.
+  private static final Duration DAY = Duration.ofDays(1);
+
+  private static final Duration REST_MIN = Duration.ofSeconds(30);
+  private static final Duration REST_AFTER_FAILURE = Duration.ofMinutes(10);
+
+  /// A collection blocks pins, so a peer rests for this multiple of its duration.
+  private static final int REST_FACTOR = 10;
+
+  /// The end of a peer's last scheduled collection.
+  ///
+  /// @param error empty after a success
+  /// @param rest the time until the next one may start
+  /// @param baseline the difference between the used and the pinned bytes that is not garbage. It
+  ///     consists of shared blocks, unmeasured pins, and pins that Pinfold does not manage
+  public record Result(Instant at, String error, Duration rest, long baseline) {}
+
+  private record Lease(String peer, Instant started, Instant renewed) {
+    String id() {
+      return PREFIX + started.toEpochMilli();
+    }
+
+    byte[] encode() {
+      return RecordJson.write(
+          JsonNodeFactory.instance
+              .objectNode()
+              .put("peer", peer)
+              .put("started", started.toEpochMilli())
+              .put("renewed", renewed.toEpochMilli()));
+    }
+
+    static @Nullable Lease decode(byte @Nullable [] record) {
+      if (record == null) {
+        return null;
+      }
+      JsonNode json = RecordJson.read(record);
+      return new Lease(json.path("peer").asText(), time(json, "started"), time(json, "renewed"));
+    }
+  }
+
+  private final Registry registry;
+  private final FleetSpace.Fleet fleet;
+  private final HealthMonitor health;
+  private final Clock clock;
+  private volatile int watermark;
+
+  CollectionScheduler(
+      Registry registry, FleetSpace.Fleet fleet, HealthMonitor health, Clock clock) {
+    this.registry = registry;
+    this.fleet = fleet;
+    this.health = health;
+    this.clock = clock;
+  }
+
+  /// Sets the used percentage from which a peer collects. The default, 0, schedules nothing.
+  public void setWatermark(int percent) {
+    watermark = percent;
+  }
+
+  public int watermark() {
+    return watermark;
+  }
+
+  /// Returns why unpinned blocks may still be needed, or null if they can be collected.
+  public @Nullable String suspension() {
+    if (fleet.holdsUnpins().getAsBoolean()) {
+      return "unpins are held after a restore";
+    }
+    if (!health.isEnabled()) {
+      return fleet.peers().get().stream().allMatch(fleet.available())
+          ? null
+          : "a peer is down, and this server does not count unavailable pins";
+    }
+    HealthMonitor.Counts counts = health.counts();
+    if (counts.of(PinHealth.UNAVAILABLE) > 0) {
+      return "some pins are unavailable, and unpinned blocks may be their last copy";
+    }
+    return counts.pins().isEmpty() || counts.failure() != null || !health.hasCountedPeers()
+        ? "the server is still counting unavailable pins"
+        : null;
+  }
+
+  /// Processes a heartbeat, and returns the id of the collection that the peer should run, or null.
+  ///
+  /// @param reported the id of the agent's last collection, or an empty string
+  /// @param error its result, which is empty for a success; null while it runs
+  /// @param mayStart false while an operator's collection is pending on any peer
+  public @Nullable String heartbeat(
+      String peer, String reported, @Nullable String error, boolean mayStart) {
+    boolean wanted = watermark > 0 && needsSpace(peer, watermark) && fleet.available().test(peer);
+    if (!wanted && !reported.startsWith(PREFIX)) {
+      return null;
+    }
+    Lease lease = lease();
+    if (lease != null && lease.peer().equals(peer) && lease.id().equals(reported)) {
+      if (error != null) {
+        finish(lease, error);
+        return null;
+      }
+      if (age(lease.renewed()).compareTo(RENEW_AFTER) > 0) {
+        lease = replace(lease, new Lease(peer, lease.started(), clock.instant()));
+      }
+    }
+    if (lease != null && isExpired(lease)) {
+      finish(lease, "the agent did not report the end of the collection");
+      return null;
+    }
+    if (watermark == 0 || suspension() != null) {
+      return null;
+    }
+    if (lease == null && wanted && mayStart && isDue(peer)) {
+      lease = replace(null, new Lease(peer, clock.instant(), clock.instant()));
+    }
+    return lease != null && lease.peer().equals(peer) ? lease.id() : null;
+  }
+
+  /// Returns whether a peer is above a used percentage, or has recently rejected a pin as too large
+  /// for its free space.
+  public boolean needsSpace(String peer, int percent) {
+    PeerSpace space = fleet.spaces().apply(peer);
+    return space.usedPercent() >= percent || space.hasRejected();
+  }
+
+  private boolean isDue(String peer) {
+    Result last = last(peer);
+    if (last == null) {
+      return true;
+    }
+    long threshold = fleet.spaces().apply(peer).capacityBytes() / 100;
+    long growth = excess(peer) - last.baseline();
+    if (growth < -threshold) {
+      // Pins were measured after the collection, and would otherwise hide as much garbage.
+      store(peer, new Result(last.at(), last.error(), last.rest(), excess(peer)));
+    }
+    Duration age = age(last.at());
+    return age.compareTo(last.rest()) >= 0
+        && (growth > threshold || !last.error().isEmpty() || age.compareTo(DAY) >= 0);
+  }
+
+  private void finish(Lease lease, String error) {
+    String peer = lease.peer();
+    if (fleet.peers().get().contains(peer)) {
+      long rest =
+          Math.clamp(
+              age(lease.started()).toMillis() * REST_FACTOR,
+              (error.isEmpty() ? REST_MIN : REST_AFTER_FAILURE).toMillis(),
+              DAY.toMillis());
+      store(
+          peer,
+          new Result(
+              clock.instant(),
+              error,
+              Duration.ofMillis(rest),
+              error.isEmpty() ? excess(peer) : baseline(peer)));
+    }
+    replace(lease, null);
+  }
+
+  /// Replaces the lease unless another server has changed it, and returns the stored one.
+  private @Nullable Lease replace(@Nullable Lease expected, @Nullable Lease next) {
+    byte[] record = next == null ? null : next.encode();
+    return Lease.decode(
+        RecordKind.FLEET_SPACE.update(
+            registry,
+            LEASE,
+            stored -> Objects.equals(Lease.decode(stored), expected) ? record : stored));
+  }
+
+  private @Nullable Lease lease() {
+    return Lease.decode(RecordKind.FLEET_SPACE.get(registry, LEASE));
+  }
+
+  private boolean isExpired(Lease lease) {
+    return age(lease.renewed()).compareTo(LEASE_TIMEOUT) > 0
+        || age(lease.started()).compareTo(DAY) > 0;
+  }
+
+  /// Returns the peer that is running a scheduled collection, or null.
+  public @Nullable String running() {
+    Lease lease = lease();
+    return lease == null || isExpired(lease) ? null : lease.peer();
+  }
+
+  /// Estimates the bytes that a collection would free on a peer.
+  public long garbageBytes(String peer) {
+    return Math.max(0, excess(peer) - baseline(peer));
+  }
+
+  private long excess(String peer) {
+    PeerSpace space = fleet.spaces().apply(peer);
+    return space.usedBytes() - space.pinnedBytes();
+  }
+
+  private long baseline(String peer) {
+    Result last = last(peer);
+    return last == null ? 0 : last.baseline();
+  }
+
+  /// Returns null if no scheduled collection has ended on the peer.
+  public @Nullable Result last(String peer) {
+    byte[] record = RecordKind.PEER_COLLECTIONS.get(registry, peer);
+    if (record == null) {
+      return null;
+    }
+    JsonNode json = RecordJson.read(record);
+    return new Result(
+        time(json, "at"),
+        json.path("error").asText(),
+        Duration.ofMillis(json.path("rest").asLong()),
+        json.path("baseline").asLong());
+  }
+
+  private void store(String peer, Result result) {
+    RecordKind.PEER_COLLECTIONS.put(
+        registry,
+        peer,
+        RecordJson.write(
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("at", result.at().toEpochMilli())
+                .put("error", result.error())
+                .put("rest", result.rest().toMillis())
+                .put("baseline", result.baseline())));
+  }
+
+  /// The time may come from a clock that was ahead.
+  private Duration age(Instant time) {
+    return Duration.between(time, clock.instant()).abs();
+  }
+
+  private static Instant time(JsonNode json, String field) {
+    return Instant.ofEpochMilli(json.path(field).asLong());
+  }
+}

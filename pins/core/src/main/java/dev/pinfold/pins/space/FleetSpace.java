@@ -1,0 +1,153 @@
+package dev.pinfold.pins.space;
+
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.Placement;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.hosts.PeerSpace;
+import dev.pinfold.pins.rules.DirectRules;
+import dev.pinfold.pins.rules.NoSpace;
+import dev.pinfold.pins.work.PinWriter;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// The disk space of all peers, and its background work. Thread-safe.
+public final class FleetSpace {
+  private static final Duration CHECK_EVERY = Duration.ofMinutes(1);
+
+  /// A forecast beyond this number of days is omitted.
+  private static final int HORIZON_DAYS = 3_650;
+
+  /// The state of the peers.
+  ///
+  /// @param available selects the peers whose agent and daemon are up
+  /// @param markFull records that a peer's daemon has failed to write
+  /// @param olderWrite the last heartbeat that a version without [PeerBytes] has stored
+  public record Fleet(
+      Supplier<List<String>> peers,
+      Function<String, PeerSpace> spaces,
+      Predicate<String> available,
+      Consumer<String> markFull,
+      Supplier<Instant> olderWrite,
+      BooleanSupplier holdsUnpins) {}
+
+  /// The fleet's growth.
+  ///
+  /// @param full when the peers have no free space left; null if that is not in sight
+  public record Forecast(long bytesPerDay, @Nullable Instant full) {}
+
+  private final Fleet fleet;
+  private final Clock clock;
+  private final Recounts recounts;
+  private final WaitingPins waiting;
+  private final GrowthHistory growth;
+  private final CollectionScheduler collections;
+  private Instant checked = Instant.EPOCH;
+
+  public FleetSpace(
+      Fleet fleet,
+      PinStore store,
+      PinWriter writer,
+      Registry registry,
+      HealthMonitor health,
+      Clock clock) {
+    this.fleet = fleet;
+    this.clock = clock;
+    this.recounts = new Recounts(store, registry, fleet.spaces(), clock);
+    this.waiting = new WaitingPins(store, writer, fleet.spaces());
+    this.growth = new GrowthHistory(registry, clock);
+    this.collections = new CollectionScheduler(registry, fleet, health, clock);
+  }
+
+  public CollectionScheduler collections() {
+    return collections;
+  }
+
+  /// Runs a step of the background work, and returns whether there is more.
+  public synchronized boolean step() {
+    List<String> peers = fleet.peers().get();
+    Instant now = clock.instant();
+    if (Duration.between(checked, now).abs().compareTo(CHECK_EVERY) >= 0) {
+      recounts.check(peers, fleet.olderWrite().get());
+      long used = total(PeerSpace::usedBytes);
+      if (used > 0) {
+        growth.record(used);
+      }
+      checked = now;
+    }
+    waiting.check(peers);
+    waiting.step();
+    return recounts.step();
+  }
+
+  /// Returns the work that a peer may start, and passes a failure for each other item to `fail`. An
+  /// older agent would fetch onto a full disk. A current one can still pin local content.
+  public List<Pin> allowed(String peer, List<Pin> work, Consumer<List<Command.Acknowledge>> fail) {
+    PeerSpace space = fleet.spaces().apply(peer);
+    if (!space.isFull() || space.disk() != null) {
+      return work;
+    }
+    List<Pin> allowed = new ArrayList<>();
+    List<Command.Acknowledge> failures = new ArrayList<>();
+    for (Pin pin : work) {
+      Placement placement = Objects.requireNonNull(pin.placements().get(peer));
+      if (placement.status().intent() == PinIntent.HELD && !DirectRules.isNarrowing(pin)) {
+        failures.add(
+            new Command.Acknowledge(
+                pin.cid(), peer, placement.epoch(), Command.Observation.FAILED, NoSpace.FULL, 0));
+      } else {
+        allowed.add(pin);
+      }
+    }
+    if (!failures.isEmpty()) {
+      fail.accept(failures);
+    }
+    return allowed;
+  }
+
+  /// Records what a report says about its own peer's disk.
+  public void observe(Command.Acknowledge report) {
+    if (report.observation() == Command.Observation.FAILED && NoSpace.isTemporary(report.error())) {
+      fleet.spaces().apply(report.peer()).reject(clock.instant());
+      if (NoSpace.isFailedWrite(report.error())) {
+        fleet.markFull().accept(report.peer());
+      }
+    }
+  }
+
+  /// Sums a size over the peers that report it. The sum saturates.
+  public long total(ToLongFunction<PeerSpace> bytes) {
+    return fleet.peers().get().stream()
+        .map(fleet.spaces())
+        .mapToLong(bytes)
+        .reduce(0, (sum, each) -> sum + Math.clamp(each, 0, Long.MAX_VALUE - sum));
+  }
+
+  /// Returns null during the fleet's first hours.
+  public @Nullable Forecast forecast() {
+    Long perDay = growth.bytesPerDay();
+    if (perDay == null) {
+      return null;
+    }
+    double days = (double) total(PeerSpace::freeBytes) / perDay;
+    return new Forecast(
+        perDay,
+        perDay <= 0 || days > HORIZON_DAYS
+            ? null
+            : clock.instant().plusSeconds((long) (days * Duration.ofDays(1).toSeconds())));
+  }
+}

@@ -1,0 +1,154 @@
+package dev.pinfold.pins.space;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.PinDigests;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.hosts.PeerSpace;
+import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.usage.PeerBytes;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Corrects the [PeerBytes] of a store to which an older version has written.
+///
+/// It reads one peer's pins at a time, and records their difference from the counters. The counters
+/// stay as they are, so several servers can do this at once. A result is approximate if the peer's
+/// pins changed meanwhile; it is then repeated when the peer is idle.
+///
+/// Used by one thread.
+final class Recounts {
+  private static final String UNCOUNTED = "uncounted";
+  private static final int PAGE = 1_000;
+  private static final Duration REPEAT_AFTER = Duration.ofHours(1);
+
+  private static final class Scan {
+    final String peer;
+    final PeerBytes before;
+    final long uncounted;
+    PeerBytes found = PeerBytes.NONE;
+    @Nullable Cid after;
+
+    Scan(String peer, PeerBytes before, long uncounted) {
+      this.peer = peer;
+      this.before = before;
+      this.uncounted = uncounted;
+    }
+  }
+
+  private final PinStore store;
+  private final Registry registry;
+  private final Function<String, PeerSpace> spaces;
+  private final Clock clock;
+
+  /// The counters of the peers that seemed wrong at the last check.
+  private final Map<String, PeerBytes> suspects = new HashMap<>();
+
+  private final Set<String> due = new LinkedHashSet<>();
+  private long uncounted;
+  private @Nullable Scan scan;
+
+  Recounts(PinStore store, Registry registry, Function<String, PeerSpace> spaces, Clock clock) {
+    this.store = store;
+    this.registry = registry;
+    this.spaces = spaces;
+    this.clock = clock;
+  }
+
+  /// Applies the recorded corrections, and finds the peers that need a recount.
+  ///
+  /// @param olderWrite the last write of an older version that this server has seen
+  void check(List<String> peers, Instant olderWrite) {
+    byte[] mark = RecordKind.FLEET_SPACE.get(registry, UNCOUNTED);
+    uncounted = mark == null ? 0 : RecordJson.read(mark).path("at").asLong();
+    if (olderWrite.toEpochMilli() > uncounted) {
+      uncounted = olderWrite.toEpochMilli();
+      RecordKind.FLEET_SPACE.put(
+          registry,
+          UNCOUNTED,
+          RecordJson.write(JsonNodeFactory.instance.objectNode().put("at", uncounted)));
+    }
+    Map<String, JsonNode> records = new HashMap<>();
+    RecordKind.PEER_RECOUNTS.forEach(
+        registry, (peer, json) -> records.put(peer, RecordJson.read(json)));
+    suspects.keySet().retainAll(Set.copyOf(peers));
+    due.clear();
+    for (String peer : peers) {
+      if (needsRecount(peer, records.getOrDefault(peer, JsonNodeFactory.instance.missingNode()))) {
+        due.add(peer);
+      }
+    }
+  }
+
+  private boolean needsRecount(String peer, JsonNode record) {
+    PeerBytes correction =
+        new PeerBytes(
+            record.path("correction").valueStream().mapToLong(JsonNode::asLong).toArray());
+    PeerSpace space = spaces.apply(peer);
+    space.correct(correction);
+    PeerBytes stored = space.refresh(store, peer);
+    if (record.path("uncounted").asLong() < uncounted) {
+      return true;
+    }
+    long replicas = store.placementCounts(peer).getOrDefault(PlacementStatus.PINNED, 0L);
+    if (record.path("exact").asBoolean(true) && stored.plus(correction).replicas() == replicas) {
+      suspects.remove(peer);
+      return false;
+    }
+    // The two counters are not read atomically, so only those of an idle peer are comparable.
+    return stored.equals(suspects.put(peer, stored))
+        && Math.abs(clock.millis() - record.path("at").asLong()) > REPEAT_AFTER.toMillis();
+  }
+
+  /// Reads one page, and returns whether there are more.
+  boolean step() {
+    if (scan == null) {
+      if (due.isEmpty()) {
+        return false;
+      }
+      String peer = due.iterator().next();
+      scan = new Scan(peer, store.peerBytes(peer), uncounted);
+    }
+    PinStore.PinPage page = store.placed(scan.peer, PinDigests.allBuckets(), scan.after, PAGE);
+    PeerBytes found = scan.found.plus(PeerBytes.of(scan.peer, page.pins()));
+    String next = page.next();
+    if (next == null) {
+      finish(scan, found);
+      scan = null;
+    } else {
+      scan.found = found;
+      scan.after = Cid.parse(next);
+    }
+    return true;
+  }
+
+  private void finish(Scan done, PeerBytes found) {
+    PeerSpace space = spaces.apply(done.peer);
+    PeerBytes stored = space.refresh(store, done.peer);
+    PeerBytes correction = found.minus(stored);
+    ObjectNode record =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("at", clock.millis())
+            .put("uncounted", done.uncounted)
+            .put("exact", stored.equals(done.before));
+    Arrays.stream(correction.values()).forEach(record.putArray("correction")::add);
+    RecordKind.PEER_RECOUNTS.put(registry, done.peer, RecordJson.write(record));
+    space.correct(correction);
+    due.remove(done.peer);
+  }
+}

@@ -1,0 +1,86 @@
+package dev.pinfold.pins.space;
+
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.hosts.PeerSpace;
+import dev.pinfold.pins.rules.NoSpace;
+import dev.pinfold.pins.work.PinWriter;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Requeues the placements that failed for lack of space when their peer has more. Without this,
+/// they would wait for their backoff. Used by one thread.
+final class WaitingPins {
+  private static final int PAGE = 500;
+
+  private final PinStore store;
+  private final PinWriter writer;
+  private final Function<String, PeerSpace> spaces;
+
+  /// The lowest free space of each peer since its placements were last requeued.
+  private final Map<String, Long> lowest = new HashMap<>();
+
+  private final Set<String> due = new LinkedHashSet<>();
+  private @Nullable String token;
+
+  WaitingPins(PinStore store, PinWriter writer, Function<String, PeerSpace> spaces) {
+    this.store = store;
+    this.writer = writer;
+    this.spaces = spaces;
+  }
+
+  /// Finds the peers that have gained a hundredth of their capacity.
+  void check(List<String> peers) {
+    lowest.keySet().retainAll(Set.copyOf(peers));
+    for (String peer : peers) {
+      PeerSpace space = spaces.apply(peer);
+      long free = space.freeBytes();
+      long low = lowest.getOrDefault(peer, 0L);
+      boolean gained = free - low > space.capacityBytes() / 100;
+      if (gained && store.placementCounts(peer).getOrDefault(PlacementStatus.FAILED, 0L) > 0) {
+        due.add(peer);
+      }
+      lowest.put(peer, gained ? free : Math.clamp(free, 0, low));
+    }
+  }
+
+  /// Requeues one page. The caller's pace limits how many can fail again.
+  void step() {
+    if (due.isEmpty()) {
+      return;
+    }
+    String peer = due.iterator().next();
+    PeerSpace space = spaces.apply(peer);
+    // After a failure the scan restarts, because the token may belong to another store.
+    String from = token;
+    token = null;
+    PinStore.PinPage page = store.unsettled(peer, Set.of(PlacementStatus.FAILED), PAGE, from);
+    List<Submission> retries =
+        page.pins().stream()
+            .filter(
+                pin ->
+                    isWaiting(pin.placements().get(peer))
+                        && space.fits(PeerSpace.bytesOf(pin, spaces)))
+            .map(pin -> Submission.of(new Command.Recover(pin.cid(), peer)))
+            .toList();
+    if (!retries.isEmpty()) {
+      writer.apply(retries);
+    }
+    token = space.isFull() ? null : page.next();
+    if (token == null) {
+      due.remove(peer);
+    }
+  }
+
+  private static boolean isWaiting(@Nullable Placement placement) {
+    return placement != null && NoSpace.hasFailed(placement) && placement.due() != null;
+  }
+}
