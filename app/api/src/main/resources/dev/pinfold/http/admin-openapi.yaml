@@ -1188,6 +1188,67 @@ paths:
                 $ref: "#/components/schemas/Problem"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/capacity:
+    get:
+      operationId: getCapacity
+      tags: [peers]
+      summary: Show the peers' disk space, its forecast and scheduled garbage collection
+      responses:
+        "200":
+          description: The totals, and all peers.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  capacity_bytes: {type: integer}
+                  used_bytes: {type: integer}
+                  free_bytes: {type: integer}
+                  allocated_bytes: {type: integer}
+                  growth_bytes_per_day: {type: integer, description: Absent until there are three hourly samples.}
+                  full_at: {type: [string, "null"], format: date-time}
+                  gc:
+                    type: object
+                    properties:
+                      watermark_percent: {type: integer, description: 0 if scheduled collection is off.}
+                      running: {type: [string, "null"], description: The peer that is collecting.}
+                      suspended: {type: [string, "null"], description: The reason why no collection starts.}
+                  peers:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        id: {type: string}
+                        name: {type: string}
+                        space:
+                          $ref: "#/components/schemas/PeerSpace"
+                        garbage_bytes: {type: integer, description: An estimate.}
+                        last_gc:
+                          type: object
+                          description: The end of the last scheduled collection.
+                          properties:
+                            at: {type: string, format: date-time}
+                            error: {type: string}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/peers/{peer}/gc:
+    parameters:
+      - $ref: "#/components/parameters/peer"
+    post:
+      operationId: collectGarbage
+      tags: [peers]
+      summary: Start a garbage collection on one peer
+      responses:
+        "202":
+          description: The collection was requested, or was already pending.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  id: {type: string}
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/peers/{peer}/scrub:
     parameters:
       - $ref: "#/components/parameters/peer"
@@ -3994,6 +4055,22 @@ components:
         queue:
           type: integer
           description: The number of the peer's unfinished placements.
+        space:
+          $ref: "#/components/schemas/PeerSpace"
+    PeerSpace:
+      type: object
+      description: A size that the peer does not report is -1.
+      properties:
+        capacity_bytes: {type: integer, description: The used plus the free space.}
+        used_bytes: {type: integer}
+        free_bytes: {type: integer, description: The free space outside the reserve.}
+        room_bytes: {type: integer, description: The free space less the assigned bytes.}
+        allocated_bytes: {type: integer, description: The known size of the stored and pending pins.}
+        pending_bytes: {type: integer}
+        used_percent: {type: integer, description: The higher of the shares of used bytes and inodes.}
+        full: {type: boolean}
+        reserve_bytes: {type: integer}
+        file_system_measured: {type: boolean}
     Heartbeat:
       type: object
       required: [session, ipfs]
@@ -4024,6 +4101,14 @@ components:
             version: {type: string}
             free_bytes: {type: integer, minimum: -1}
             repo_bytes: {type: integer, minimum: -1}
+        disk:
+          type: object
+          description: Sent by an agent that keeps its fetches within the free space.
+          properties:
+            storage_max: {type: integer, minimum: 0}
+            reserve_bytes: {type: integer, minimum: 0}
+            file_system: {type: boolean}
+            inodes_percent: {type: integer, minimum: 0, maximum: 100}
         in_flight:
           type: object
           description: The work that the agent is processing. The server does not store it.

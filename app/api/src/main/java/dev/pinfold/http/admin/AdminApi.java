@@ -22,6 +22,7 @@ import dev.pinfold.http.admin.owners.OwnersResource;
 import dev.pinfold.http.admin.owners.TokensResource;
 import dev.pinfold.http.admin.owners.UsageResource;
 import dev.pinfold.http.admin.peers.AgentResource;
+import dev.pinfold.http.admin.peers.CapacityResource;
 import dev.pinfold.http.admin.peers.PeersResource;
 import dev.pinfold.http.admin.peers.ScrubResource;
 import dev.pinfold.http.admin.pins.BulkResource;
@@ -97,6 +98,8 @@ public final class AdminApi {
           .add("GET /v1/peers/{peer}/placements", PEER_READ, RETRY, a -> a.agent::placements)
           .add("GET /v1/peers/{peer}/digests", PEER_READ, RETRY, a -> a.agent::digests)
           .add("POST /v1/peers/{peer}/drift", PEER_PIN, RETRY, REPORTS, a -> a.agent::drift)
+          .add("GET /v1/capacity", READ, RETRY, a -> a.capacity::get)
+          .add("POST /v1/peers/{peer}/gc", ADMINISTER, ONCE, NONE, a -> a.capacity::collect)
           .add("GET /v1/peers/{peer}/scrub", PEER_READ, RETRY, a -> a.scrubs::get)
           .add("PUT /v1/peers/{peer}/scrub", PEER_PIN, RETRY, kib(256), a -> a.scrubs::report)
           .add("POST /v1/peers/{peer}/scrub", ADMINISTER, RETRY, NONE, a -> a.scrubs::request)
@@ -165,6 +168,7 @@ public final class AdminApi {
   private final PeersResource peers;
   private final AgentResource agent;
   private final ScrubResource scrubs;
+  private final CapacityResource capacity;
   private final PinsResource pins;
   private final RetryingResource retrying;
   private final OwnedPinsResource owned;
@@ -214,6 +218,7 @@ public final class AdminApi {
         new PeersResource(services.peers(), services.sweeps(), store, services.health(), audit);
     this.agent =
         new AgentResource(services.work(), services.collections(), services.peers(), store, clock);
+    this.capacity = new CapacityResource(services);
     this.scrubs = new ScrubResource(services.peers());
     this.pins = new PinsResource(services);
     this.retrying = new RetryingResource(services);

@@ -26,9 +26,6 @@ record AlertsResource(
 
   private static final int TOLD_MAX = 50;
 
-  /// A peer is nearly full when less than 1/FULL of its space is free.
-  private static final int FULL = 20;
-
   /// Every move has a surplus replica for a while.
   private static final Duration MISPLACED_GRACE = Duration.ofHours(1);
 
@@ -40,6 +37,11 @@ record AlertsResource(
     alerts.addAll(ofParts.get());
     ofMove(alerts);
     ofPeers(alerts);
+    services
+        .work()
+        .space()
+        .alerts()
+        .forEach(each -> alerts.add(new Alert("peers", each.name(), each.peer(), each.message())));
     services
         .work()
         .sizeDisputes()
@@ -114,8 +116,6 @@ record AlertsResource(
         alerts.add(new Alert("peers", "daemon_down", peer.id(), peer.error()));
       } else if (!services.peers().isAlive(peer)) {
         alerts.add(new Alert("peers", "peer_silent", peer.id(), ""));
-      } else if (peer.freeBytes() >= 0 && peer.freeBytes() < peer.repoBytes() / (FULL - 1)) {
-        alerts.add(new Alert("peers", "peer_full", peer.id(), ""));
       }
     }
   }

@@ -35,6 +35,7 @@ public final class UploadAdmission implements AutoCloseable {
   private final BooleanSupplier wanted;
   private final UploadQuotas.Reservation reservation;
   private final Uploads.Upload upload;
+  private final UploadSpace space;
   private final Map<Cid, Long> sizes = new HashMap<>();
 
   /// Admits an upload. The caller must close the result.
@@ -50,6 +51,7 @@ public final class UploadAdmission implements AutoCloseable {
     this.wanted = wanted;
     this.reservation = uploads.quotas().admit(current);
     this.upload = uploads.begin();
+    this.space = upload.space();
   }
 
   Uploads.Upload temporaryPins() {
@@ -59,6 +61,12 @@ public final class UploadAdmission implements AutoCloseable {
   /// Reserves quota for the content that is known so far.
   void reserve(long totalBytes) {
     reservation.growTo(totalBytes);
+  }
+
+  /// Reserves quota and disk space for the content that has arrived so far.
+  void receive(long totalBytes) {
+    reserve(totalBytes);
+    space.growTo(totalBytes);
   }
 
   /// Rejects a file or block that is on the denylist.
@@ -142,6 +150,7 @@ public final class UploadAdmission implements AutoCloseable {
   @Override
   public void close() {
     reservation.close();
+    space.close();
     upload.close();
   }
 }

@@ -166,7 +166,7 @@ final class UploadRun implements AutoCloseable {
     LongConsumer count =
         bytes -> {
           contentBytes += bytes;
-          admission.reserve(contentBytes);
+          admission.receive(contentBytes);
         };
     if (command.format() != Format.CARS) {
       new CountingStream(content, count).transferTo(out);

@@ -16,6 +16,7 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SurplusRule;
@@ -37,6 +38,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
@@ -80,6 +82,7 @@ public final class Uploads implements AutoCloseable {
   private final IpfsDaemon daemon;
   private final UploadQuotas quotas;
   private final Spool spool;
+  private final AtomicLong runningBytes = new AtomicLong();
   private final Clock clock;
 
   /// The number of running uploads that contain each root.
@@ -212,6 +215,17 @@ public final class Uploads implements AutoCloseable {
       activeNames.add(name);
       record(key(NAME_KEY, daemonId, name));
       return name;
+    }
+
+    /// Returns an empty share of the daemon's disk, which the caller must close.
+    UploadSpace space() {
+      return new UploadSpace(
+          peers.all().stream()
+              .filter(peer -> peer.ipfsId().equals(daemonId) && peers.isAlive(peer))
+              .map(peer -> peers.space(peer.id()))
+              .findFirst()
+              .orElseGet(PeerSpace::new),
+          runningBytes);
     }
 
     /// Notes a root that the daemon has pinned or is about to pin.

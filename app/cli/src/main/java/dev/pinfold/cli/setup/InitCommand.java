@@ -110,7 +110,7 @@ public final class InitCommand implements Callable<Integer> {
     List<String> certificate =
         tls ? server.writeCertificate(List.copyOf(all), Instant.now()) : List.of();
     Map<String, String> asked = overrides();
-    Map<String, String> more = migrated == null ? new LinkedHashMap<>() : server.write(migrated);
+    Map<String, String> more = migrated == null ? selfHealing() : server.write(migrated);
     boolean ownCertificate = more.containsKey("cluster.tls.certificate-file");
     more.putAll(asked);
     Map<String, String> keys = server.keys(certificate, more);
@@ -130,6 +130,14 @@ public final class InitCommand implements Callable<Integer> {
     String name = new ProfileFile(profiles).add(profile, String.valueOf(folder.getFileName()));
     tell(new Written(file, server, config, reached.getFirst(), profiles, name, migrated));
     return ExitCode.DONE.number();
+  }
+
+  /// Returns the settings that are off by default, because older configurations lack them.
+  private static Map<String, String> selfHealing() {
+    Map<String, String> keys = new LinkedHashMap<>();
+    keys.put("reallocate-after", "30m");
+    keys.put("gc.watermark", "80");
+    return keys;
   }
 
   /// Returns the file with the CLI's credentials for the cluster API, or null if it needs none.
@@ -290,6 +298,16 @@ public final class InitCommand implements Callable<Integer> {
     String authority = ProgramName.quoted(made.server().authority());
     List<String> lines = new ArrayList<>();
     lines.add("Wrote " + made.file() + ". The secrets next to it are readable only by you.");
+    if (made.config().service().reallocateAfter().isZero()) {
+      lines.add("Reallocation is off. Set reallocate-after to replace lost replicas.");
+    }
+    int watermark = made.config().allocation().gcWatermark();
+    lines.add(
+        watermark == 0
+            ? "Scheduled garbage collection is off. Set gc.watermark to enable it."
+            : "Peers delete all unpinned blocks when they are "
+                + watermark
+                + "% full (gc.watermark).");
     lines.add("");
     lines.add("Next, on this machine:");
     if (!made.profile().equals("default")) {

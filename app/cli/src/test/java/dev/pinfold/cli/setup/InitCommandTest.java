@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,9 @@ class InitCommandTest {
             "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
       }
     }
+    NodeConfig written = NodeConfig.read(configuration, Map.of(), Map.of());
+    assertEquals(Duration.ofMinutes(30), written.service().reallocateAfter());
+    assertEquals(80, written.allocation().gcWatermark());
     CommandRun early = run("wait", "--timeout", "0");
     assertEquals(5, early.code());
     assertTrue(early.err().contains("after 0 seconds: "), early.err());
@@ -71,6 +75,7 @@ class InitCommandTest {
       assertEquals(new CommandRun(0, "", ""), run("wait"));
       assertEquals(new CommandRun(0, "", ""), run("pin", "ls"));
       assertEquals("cluster\n", run("owner", "ls", "-o", "name").out());
+      assertTrue(run("peer", "df", "--json").out().contains("\"watermark_percent\":80"));
       Path token = directory.resolve("agent.token");
       String[] create = {
         "token", "create", "--join", "--expire-in", "24h", "--to", token.toString()

@@ -6,12 +6,14 @@ import java.util.Set;
 ///
 /// @param onlyTo the IDs of the eligible peers; empty if all peers are eligible
 /// @param neverTo the IDs of the excluded peers
-public record AllocationConfig(Set<String> onlyTo, Set<String> neverTo) {
+/// @param gcWatermark the used percentage from which a peer collects garbage; 0 for never
+public record AllocationConfig(Set<String> onlyTo, Set<String> neverTo, int gcWatermark) {
 
   static AllocationConfig read(ConfigReader reader) {
     return new AllocationConfig(
         Set.copyOf(reader.get(Settings.ALLOCATE_ONLY_TO)),
-        Set.copyOf(reader.get(Settings.ALLOCATE_NEVER_TO)));
+        Set.copyOf(reader.get(Settings.ALLOCATE_NEVER_TO)),
+        Math.toIntExact(reader.get(Settings.GC_WATERMARK)));
   }
 
   /// Returns whether the peer may be chosen.

@@ -281,6 +281,13 @@ final class Settings {
           "0s",
           "How long a peer may be down before its pins are reallocated to other peers. 0s"
               + " disables reallocation.");
+  static final Setting<Long> GC_WATERMARK =
+      KEYS.define(
+          "gc.watermark",
+          ValueTypes.number(0, 100),
+          "0",
+          "Percentage of used space from which a peer collects garbage, one peer at a time. 0"
+              + " disables scheduled collection.");
   static final Setting<Duration> LEASE =
       KEYS.define(
           "lease",

@@ -101,7 +101,9 @@ public final class KuboCheck {
         "choose a limit below the size of the disk, " + set("Datastore.StorageMax SIZE");
     if (limit.isEmpty()) {
       return Finding.warning(
-          STORAGE, "Datastore.StorageMax is not set, so the peer never counts as full", advice);
+          STORAGE,
+          "Datastore.StorageMax is not set, so only its file system limits the peer",
+          advice);
     }
     return limit.equals(STORAGE_DEFAULT)
         ? Finding.warning(

@@ -12,6 +12,7 @@ import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.metrics.HealthMetrics;
 import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.metrics.SpaceMetrics;
 import dev.pinfold.node.metrics.SpoolMetrics;
 import dev.pinfold.node.metrics.UsageMetrics;
 import dev.pinfold.node.part.Components;
@@ -117,6 +118,8 @@ public record Leader(
     if (health.isEnabled()) {
       closing.add("metrics", metrics.offer(new HealthMetrics(health)));
     }
+    closing.add(
+        "metrics", metrics.offer(new SpaceMetrics(services.peers(), services.work().space())));
     Housekeeping housekeeping = services.housekeeping();
     closing.add("housekeeping", housekeeping::close);
     housekeeping.start();

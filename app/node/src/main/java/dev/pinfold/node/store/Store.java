@@ -74,6 +74,7 @@ public record Store(
       services.health().disable();
     }
     services.peers().restrictAllocation(config.allocation()::allows);
+    services.work().space().collections().setWatermark(config.allocation().gcWatermark());
     serving.onSwitch(services.work()::storeSwitched);
     return new Store(config, backends, mover, pins, services, caches.buckets(), caches.alerts());
   }

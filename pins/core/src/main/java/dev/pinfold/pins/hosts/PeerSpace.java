@@ -133,8 +133,7 @@ public final class PeerSpace {
   }
 
   private void updateRoom() {
-    room =
-        free < 0 ? UNKNOWN : Math.max(0, free - pendingBytes() - (pinnedBytes() - pinnedAtReport));
+    room = free < 0 ? UNKNOWN : Math.max(0, unusedBytes() - pendingBytes());
   }
 
   /// Returns the free space outside the reserve, or [#UNKNOWN].
@@ -145,6 +144,11 @@ public final class PeerSpace {
   /// Returns the free space less the bytes that are assigned and not yet reported, or [#UNKNOWN].
   public long room() {
     return room;
+  }
+
+  /// Returns the free space less the pins that were completed since it was reported, or [#UNKNOWN].
+  public synchronized long unusedBytes() {
+    return free < 0 ? UNKNOWN : Math.max(0, free - (pinnedBytes() - pinnedAtReport));
   }
 
   public boolean isFull() {

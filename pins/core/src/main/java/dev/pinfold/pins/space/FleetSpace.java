@@ -150,4 +150,16 @@ public final class FleetSpace {
             ? null
             : clock.instant().plusSeconds((long) (days * Duration.ofDays(1).toSeconds())));
   }
+
+  /// Returns the firing alerts. A peer that is down has its own alert instead.
+  public List<SpaceAlerts.Firing> alerts() {
+    List<SpaceAlerts.Firing> alerts =
+        new ArrayList<>(SpaceAlerts.ofForecast(forecast(), clock.instant()));
+    fleet.peers().get().stream()
+        .filter(fleet.available())
+        .forEach(
+            peer ->
+                alerts.addAll(SpaceAlerts.ofPeer(peer, fleet.spaces().apply(peer), collections)));
+    return alerts;
+  }
 }

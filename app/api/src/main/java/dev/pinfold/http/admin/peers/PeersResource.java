@@ -142,6 +142,7 @@ public final class PeersResource {
         .number("free_bytes", peer.freeBytes())
         .number("repo_bytes", peer.repoBytes())
         .endObject();
+    CapacityResource.print(peers.space(peer.id()), json);
     PinJson.counts(counts, json);
     json.number("queue", queue).endObject();
   }

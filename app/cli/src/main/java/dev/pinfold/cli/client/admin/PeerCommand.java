@@ -43,6 +43,8 @@ public final class PeerCommand {
         new Subcommands()
             .with("ls", Ls::new)
             .with("pins", Pins::new)
+            .with("df", PeerDfCommand::new)
+            .with("gc", PeerGcCommand::new)
             .with("scrub", PeerScrubCommand::new)
             .with("rm", Rm::new);
     return CommandGroup.commandLine(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.usage.PeerBytes;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,6 +39,8 @@ class CountDeltasTest {
             new long[] {0, 0, 1, 0, 0, 0, 1},
             CountSubject.peer("a"),
             new long[] {0, 0, 1, 0, 0, 0, 0},
+            CountSubject.peerBytes("a"),
+            new PeerBytes(new long[] {1}).values(),
             CountSubject.peer("b"),
             new long[] {0, 0, 0, 0, 0, 0, 1},
             CountSubject.owner(1),
@@ -58,6 +61,8 @@ class CountDeltasTest {
             new long[] {0, 0, -1, 0, 0, 0, -1},
             CountSubject.peer("a"),
             new long[] {0, 0, -1, 0, 0, 0, 0},
+            CountSubject.peerBytes("a"),
+            new PeerBytes(new long[] {-1}).values(),
             CountSubject.peer("b"),
             new long[] {0, 0, 0, 0, 0, 0, -1},
             CountSubject.owner(1),
@@ -89,7 +94,9 @@ class CountDeltasTest {
             CountSubject.PLACEMENTS,
             new long[] {-1, 0, 1, 0, 0, 0, 0},
             CountSubject.peer("a"),
-            new long[] {-1, 0, 1, 0, 0, 0, 0}),
+            new long[] {-1, 0, 1, 0, 0, 0, 0},
+            CountSubject.peerBytes("a"),
+            new PeerBytes(new long[] {1}).values()),
         before,
         after);
     assertTrue(CountDeltas.of(after, after).isEmpty());

@@ -1,0 +1,79 @@
+package dev.pinfold.http.admin.peers;
+
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.admin.support.Parameters;
+import dev.pinfold.http.json.Json;
+import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.model.Rfc3339;
+import dev.pinfold.pins.hosts.PeerSpace;
+import dev.pinfold.pins.service.Peer;
+import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.space.CollectionScheduler;
+import dev.pinfold.pins.space.FleetSpace;
+import java.time.Instant;
+
+/// Serves the peers' disk space, and starts the garbage collection of one peer.
+public record CapacityResource(Services services) {
+  public void get(Exchange exchange) {
+    Parameters.of(exchange);
+    exchange.json(Json.document(this::printFleet));
+  }
+
+  private void printFleet(JsonWriter json) {
+    FleetSpace fleet = services.work().space();
+    json.beginObject()
+        .number("capacity_bytes", fleet.total(PeerSpace::capacityBytes))
+        .number("used_bytes", fleet.total(PeerSpace::usedBytes))
+        .number("free_bytes", fleet.total(PeerSpace::freeBytes))
+        .number("allocated_bytes", fleet.total(PeerSpace::allocatedBytes));
+    FleetSpace.Forecast forecast = fleet.forecast();
+    if (forecast != null) {
+      Instant full = forecast.full();
+      json.number("growth_bytes_per_day", forecast.bytesPerDay())
+          .text("full_at", full == null ? null : Rfc3339.format(full));
+    }
+    CollectionScheduler collections = fleet.collections();
+    json.beginObject("gc")
+        .number("watermark_percent", collections.watermark())
+        .text("running", collections.running())
+        .text("suspended", collections.watermark() == 0 ? null : collections.suspension())
+        .endObject()
+        .beginArray("peers");
+    for (Peer peer : services.peers().all()) {
+      json.beginObject().text("id", peer.id()).text("name", peer.name());
+      print(services.peers().space(peer.id()), json);
+      json.number("garbage_bytes", collections.garbageBytes(peer.id()));
+      CollectionScheduler.Result last = collections.last(peer.id());
+      if (last != null) {
+        json.beginObject("last_gc")
+            .text("at", Rfc3339.format(last.at()))
+            .text("error", last.error())
+            .endObject();
+      }
+      json.endObject();
+    }
+    json.endArray().endObject();
+  }
+
+  static void print(PeerSpace space, JsonWriter json) {
+    PeerSpace.Disk disk = space.disk();
+    json.beginObject("space")
+        .number("capacity_bytes", space.capacityBytes())
+        .number("used_bytes", space.usedBytes())
+        .number("free_bytes", space.freeBytes())
+        .number("room_bytes", space.room())
+        .number("allocated_bytes", space.allocatedBytes())
+        .number("pending_bytes", space.pendingBytes())
+        .number("used_percent", space.usedPercent())
+        .bool("full", space.isFull())
+        .number("reserve_bytes", disk == null ? 0 : disk.reserveBytes())
+        .bool("file_system_measured", disk != null && disk.fileSystem())
+        .endObject();
+  }
+
+  public void collect(Exchange exchange) {
+    Parameters.of(exchange);
+    String id = services.collections().ask(PeersResource.known(exchange, services.peers()));
+    exchange.status(202).json(Json.document(json -> json.beginObject().text("id", id).endObject()));
+  }
+}

@@ -1,0 +1,287 @@
+package dev.pinfold.pins.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.hosts.PeerSpace;
+import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.space.CollectionScheduler;
+import dev.pinfold.pins.space.FleetSpace;
+import dev.pinfold.pins.space.SpaceAlerts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Every peer has a capacity of 1,000 bytes.
+class FleetSpaceTest {
+  private static final Cid CID = Stage.cid(1);
+  private static final String TOO_LARGE = "not enough disk space: the content is too large";
+
+  @TempDir Path directory;
+  private Stage stage;
+
+  @BeforeEach
+  void open() {
+    stage = new Stage(directory);
+  }
+
+  @AfterEach
+  void close() {
+    stage.close();
+  }
+
+  private void used(String id, long bytes) {
+    stage.work.heartbeat(
+        new Peer(
+            id,
+            id,
+            "ipfs-" + id,
+            List.of(),
+            "",
+            1_000 - bytes,
+            bytes,
+            Map.of(),
+            "1",
+            Stage.START,
+            Stage.START),
+        "session");
+  }
+
+  private void want(int factor) {
+    stage.want(
+        stage.owners.ensure("alice"),
+        CID,
+        PinSpec.DEFAULT.toBuilder().replication(factor, factor).build());
+  }
+
+  private Placement on(String peer) {
+    return Objects.requireNonNull(stage.pin(CID).placements().get(peer), peer);
+  }
+
+  private void report(String peer, String error, long size) {
+    stage.work.acknowledge(
+        List.of(
+            new Command.Acknowledge(
+                CID,
+                peer,
+                on(peer).epoch(),
+                error.isEmpty() ? Observation.PINNED : Observation.FAILED,
+                error,
+                size)));
+  }
+
+  private PeerSpace space(String peer) {
+    PeerSpace space = stage.peers.space(peer);
+    space.refresh(stage.store, peer);
+    return space;
+  }
+
+  private void settle() {
+    while (stage.work.space().step() || stage.service.wiring().health().step()) {
+      // Each step is one page.
+    }
+  }
+
+  private CollectionScheduler scheduler() {
+    settle();
+    stage.work.space().collections().setWatermark(80);
+    return stage.work.space().collections();
+  }
+
+  private @Nullable String offered(String peer) {
+    return scheduler().heartbeat(peer, "", null, true);
+  }
+
+  private List<String> alerts() {
+    return stage.work.space().alerts().stream().map(SpaceAlerts.Firing::name).toList();
+  }
+
+  @Test
+  void roomExcludesAssignedBytesUntilAHeartbeatIncludesThem() {
+    used("a", 0);
+    used("b", 0);
+    want(2);
+    report("a", "", 300);
+    assertEquals(700, space("b").room());
+    report("b", "", 300);
+    assertEquals(700, space("b").room());
+    used("b", 300);
+    assertEquals(700, space("b").room());
+    assertEquals(300, space("b").allocatedBytes());
+  }
+
+  @Test
+  void hugeFalseSizeUsesNoRoomOnOtherPeers() {
+    used("a", 0);
+    used("b", 0);
+    want(2);
+    report("a", "", 1L << 50);
+    assertEquals(1_000, space("b").room());
+    assertEquals(0, PeerSpace.bytesOf(stage.pin(CID), stage.peers::space));
+  }
+
+  @Test
+  void failedWriteOfAnOlderAgentFillsThePeerAndMovesThePin() {
+    used("a", 0);
+    used("b", 500);
+    want(1);
+    report("a", "write /blocks/temp-1: no space left on device", 0);
+    used("a", 0);
+    assertTrue(space("a").isFull());
+    assertEquals(PlacementStatus.QUEUED, on("b").status());
+  }
+
+  @Test
+  void pinOnAllPeersWaitsOnAFullPeerUntilItHasSpace() throws InterruptedException {
+    used("a", 1_000);
+    want(-1);
+    for (int i = 0; i < 25; i++) {
+      assertEquals(List.of(), stage.work.work("a", 10, Duration.ZERO));
+      stage.clock.advance(Duration.ofHours(1));
+    }
+    assertEquals(25, on("a").attempts());
+    assertEquals(PinStatus.QUEUED, stage.pin(CID).status());
+    used("a", 0);
+    settle();
+    assertEquals(PlacementStatus.QUEUED, on("a").status());
+  }
+
+  @Test
+  void oversizedPinFailsOnlyWhenEveryPeerHasRejectedIt() {
+    used("a", 0);
+    used("b", 100);
+    used("c", 200);
+    want(1);
+    for (String peer : List.of("a", "b", "c")) {
+      assertEquals(PinStatus.QUEUED, stage.pin(CID).status());
+      report(peer, TOO_LARGE, 0);
+      assertFalse(space(peer).isFull());
+    }
+    assertEquals(PinStatus.FAILED, stage.pin(CID).status());
+  }
+
+  @Test
+  void recountCorrectsTheCountersAfterEachRollback() {
+    used("a", 0);
+    want(1);
+    report("a", "", 300);
+    for (int i = 0; i < 2; i++) {
+      stage.clock.advance(Duration.ofMinutes(1));
+      used("a", 300);
+      stage.database.transact(
+          stage.database.access(),
+          transaction -> {
+            transaction.add("peer-bytes/a/1", -70);
+            return true;
+          });
+      RecordKind.PEERS.update(
+          stage.registry,
+          "a",
+          json -> RecordJson.write(RecordJson.read(Objects.requireNonNull(json)).without("disk")));
+      stage = stage.reopen();
+      settle();
+      assertEquals(300, space("a").allocatedBytes());
+    }
+  }
+
+  @Test
+  void collectionRunsOnOnePeerAtATimeAcrossARestart() {
+    used("a", 900);
+    used("b", 900);
+    used("c", 790);
+    assertNull(offered("c"));
+    String id = Objects.requireNonNull(offered("a"));
+    stage = stage.reopen();
+    assertNull(offered("b"));
+    assertEquals(id, offered("a"));
+    assertNull(scheduler().heartbeat("a", id, "", true));
+    assertNull(scheduler().heartbeat("b", "", null, false));
+    assertNotNull(offered("b"));
+  }
+
+  @Test
+  void collectionIsRepeatedOnlyForNewGarbage() {
+    used("a", 900);
+    assertNull(scheduler().heartbeat("a", Objects.requireNonNull(offered("a")), "", true));
+    stage.clock.advance(Duration.ofHours(1));
+    used("a", 900);
+    assertNull(offered("a"));
+    used("a", 950);
+    assertNotNull(offered("a"));
+  }
+
+  @Test
+  void leaseOfASilentPeerExpires() {
+    used("a", 900);
+    assertNotNull(offered("a"));
+    stage.clock.advance(Duration.ofMinutes(11));
+    used("b", 900);
+    assertNull(offered("b"));
+    assertNotNull(offered("b"));
+  }
+
+  @Test
+  void collectionWaitsWhileUnpinsAreHeld() {
+    used("a", 900);
+    RestoreMark.set(stage.registry, Stage.START);
+    stage = stage.reopen();
+    assertNull(offered("a"));
+    stage.work.restoreMark().releaseUnpins();
+    assertNotNull(offered("a"));
+  }
+
+  @Test
+  void collectionIsWithdrawnWhenAPinBecomesUnavailable() {
+    used("a", 900);
+    used("b", 0);
+    want(1);
+    report("b", "", 100);
+    assertNotNull(offered("a"));
+    stage.daemonDown("b");
+    assertNull(stage.work.space().collections().heartbeat("a", "", null, true));
+    assertNull(offered("a"));
+    assertTrue(alerts().contains("peer_garbage"));
+  }
+
+  @Test
+  void garbageAlertFiresOnlyWithoutScheduledCollection() {
+    used("a", 849);
+    assertEquals(List.of(), alerts());
+    used("a", 850);
+    assertEquals(List.of("peer_nearly_full", "peer_garbage"), alerts());
+    scheduler();
+    assertEquals(List.of("peer_nearly_full"), alerts());
+  }
+
+  @Test
+  void forecastExtrapolatesTheGrowthAcrossARestart() {
+    for (int day = 1; day <= 3; day++) {
+      stage.clock.advance(Duration.ofDays(1));
+      used("a", 100L * day);
+      settle();
+    }
+    stage = stage.reopen();
+    assertEquals(
+        new FleetSpace.Forecast(100, Stage.START.plus(Duration.ofDays(10))),
+        stage.work.space().forecast());
+    assertEquals(List.of("fleet_filling"), alerts());
+  }
+}
