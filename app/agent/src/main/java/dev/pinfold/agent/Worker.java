@@ -256,8 +256,6 @@ final class Worker {
     }
     if (DaemonProblem.isDiskFull(failure)) {
       disk.writeFailed();
-      failed(run, DiskBudget.NO_SPACE + "the daemon's file system is full");
-      return null;
     }
     boolean unreachable = DaemonProblem.is(failure, ErrorCodes.DAEMON_UNREACHABLE);
     if (unreachable) {

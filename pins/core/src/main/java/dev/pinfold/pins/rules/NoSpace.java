@@ -24,7 +24,7 @@ public final class NoSpace {
 
   private NoSpace() {}
 
-  /// Returns whether an error is a daemon's own report of a full disk, which older agents pass on.
+  /// Returns whether an error is a daemon's own report of a full disk, which its agent passes on.
   public static boolean isFailedWrite(String error) {
     return error.endsWith("no space left on device") || error.endsWith("disk quota exceeded");
   }

@@ -17,6 +17,7 @@ import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.usage.PeerBytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -471,5 +472,20 @@ abstract class PlacementsContract extends ContractSection {
     assertEquals(1, store.placementCounts("b").get(PlacementStatus.QUEUED));
     assertEquals(2, store.placementCounts(null).get(PlacementStatus.QUEUED));
     assertEquals(0, store.placementCounts("c").get(PlacementStatus.QUEUED));
+  }
+
+  @Test
+  void bytesOfAPeerFollowItsPlacements() {
+    done(keyed(ALICE, CID, Samples.EVERYWHERE, Samples.on("a", "b")));
+    done(
+        new Command.Acknowledge(
+            CID, "a", placement(CID, "a").epoch(), Observation.PINNED, "", 300));
+    assertEquals(300, store.peerBytes("a").pinned());
+    assertEquals(300, store.peerBytes("b").pending(1_000));
+    assertEquals(0, store.peerBytes("b").pending(100));
+    done(told(CID, "b", Observation.PINNED));
+    assertEquals(store.peerBytes("a"), store.peerBytes("b"));
+    done(new Command.Assign(CID, Samples.on("a"), null, null));
+    assertEquals(PeerBytes.NONE, store.peerBytes("b"));
   }
 }

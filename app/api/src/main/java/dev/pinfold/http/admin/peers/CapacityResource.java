@@ -74,6 +74,9 @@ public record CapacityResource(Services services) {
   public void collect(Exchange exchange) {
     Parameters.of(exchange);
     String id = services.collections().ask(PeersResource.known(exchange, services.peers()));
-    exchange.status(202).json(Json.document(json -> json.beginObject().text("id", id).endObject()));
+    exchange.answer(
+        202,
+        "application/json",
+        Json.document(json -> json.beginObject().text("id", id).endObject()));
   }
 }
