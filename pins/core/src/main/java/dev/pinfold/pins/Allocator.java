@@ -2,6 +2,7 @@ package dev.pinfold.pins;
 
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Pin;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +38,43 @@ public interface Allocator {
   @Deprecated
   default List<String> allocate(List<String> current, int min, int max, List<String> preferred) {
     return allocate(new Demand(current, Set.of(), Set.of(), min, max, preferred, true));
+  }
+
+  /// Returns the peers for the requests of one storage class. A maximum of -1 asks for all eligible
+  /// peers. The default ignores the constraints.
+  default List<String> allocate(Demand demand, Constraints constraints) {
+    return demand.max() < 0 ? everyone() : allocate(demand);
+  }
+
+  /// Returns the disk space that a new replica of a pin needs; 0 if it is unknown.
+  default long bytesOf(Pin pin) {
+    return pin.size();
+  }
+
+  /// Returns the peer from which this allocator moves a replica, or null.
+  default @Nullable String moveSource() {
+    return null;
+  }
+
+  /// The inputs of an allocation besides its [Demand].
+  ///
+  /// @param storageClass the class to choose from; empty for all peers
+  /// @param bytes the size of the content; 0 if it is unknown
+  /// @param hints peers that probably have some of the blocks. Unlike preferred peers, they are
+  ///     chosen only if the spread is as good
+  /// @param leaving the source of a directed move, or null
+  /// @param improving whether to add peers to a pin that has enough, for a better spread or because
+  ///     it should be on all peers
+  /// @param outOfSpace the number of peers that have failed for lack of disk space
+  record Constraints(
+      String storageClass,
+      long bytes,
+      List<String> hints,
+      @Nullable String leaving,
+      boolean improving,
+      int outOfSpace) {
+
+    public static final Constraints NONE = new Constraints("", 0, List.of(), null, true, 0);
   }
 
   /// Peers for a pin that all of them should hold.

@@ -26,15 +26,22 @@ public final class Confirmations {
 
   private final Map<String, Host> hosts;
   private final Set<String> counted;
+  private final Topology topology;
 
   /// @param hosts the live peers by id
-  public Confirmations(Map<String, Host> hosts) {
+  public Confirmations(Map<String, Host> hosts, Topology topology) {
+    this.topology = topology;
     this.hosts = Map.copyOf(hosts);
     this.counted =
         hosts.entrySet().stream()
             .filter(entry -> entry.getValue().counted())
             .map(Map.Entry::getKey)
             .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /// Returns the classes, failure domains and modes of the peers at the time of the snapshot.
+  public Topology topology() {
+    return topology;
   }
 
   /// Returns the peers whose pinned placements count for the health of pins. A restart of an agent

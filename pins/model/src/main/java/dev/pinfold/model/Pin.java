@@ -149,7 +149,7 @@ public record Pin(
     return spec.metadata().isEmpty() && spec.origins().isEmpty() ? this : with(spec.abridged());
   }
 
-  private Pin with(PinSpec other) {
+  Pin with(PinSpec other) {
     return new Pin(
         cid,
         other,

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param replicationMax the target number of copies: 0 for the server's default, -1 for all peers
 /// @param shardSize the shard size in bytes of content that IPFS Cluster sharded; only stored and
 ///     returned
-/// @param userAllocations the preferred peers
+/// @param userAllocations the preferred peers. Entries that start with `@` are reserved for the
+///     storage class and other notes of the server
 /// @param expireAt when the request expires; null for never
 /// @param pinUpdate the CID of an earlier version that shares blocks with this one
 /// @param origins multiaddresses of nodes that provide the content

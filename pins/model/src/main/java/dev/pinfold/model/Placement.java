@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param observed when `status` last changed, or when the replica was checked before an unpin
 /// elsewhere
 /// @param due the earliest time of the next attempt; null if the work is complete, or if the peer
-///     has used up its attempts and waits for a recover
+///     has used up its attempts and waits for a recover, or is outside the pin's storage classes
 public record Placement(
     PlacementStatus status,
     long epoch,
@@ -51,7 +51,7 @@ public record Placement(
   /// has done so.
   public String waitReason() {
     return switch (status) {
-      case QUEUED -> "queued for the peer's agent";
+      case QUEUED -> due == null ? error : "queued for the peer's agent";
       case PINNING -> error.isEmpty() ? "in progress" : error;
       case FAILED ->
           error

@@ -6,6 +6,7 @@ import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinsetEntry;
 import java.time.Instant;
@@ -48,7 +49,9 @@ public final class ClusterJson {
         .text("name", spec.name())
         .text("mode", spec.mode().word())
         .number("shard_size", spec.shardSize())
-        .texts("user_allocations", spec.userAllocations().isEmpty() ? null : spec.userAllocations())
+        .texts(
+            "user_allocations",
+            PlacementNotes.preferred(spec).isEmpty() ? null : PlacementNotes.preferred(spec))
         .text("expire_at", expireAt == null ? NEVER : Rfc3339.format(expireAt));
     if (made || pin.hasMetadata()) {
       json.beginObject("metadata");

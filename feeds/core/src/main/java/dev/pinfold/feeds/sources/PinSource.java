@@ -8,6 +8,7 @@ import dev.pinfold.feeds.Source;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.PinBatches;
@@ -155,7 +156,7 @@ public final class PinSource implements Source {
               only.id(),
               pin.cid(),
               only.keyed(),
-              pin.spec(),
+              PlacementNotes.leadingSpec(pin),
               pin.created(),
               pin.status(),
               pin.version()));

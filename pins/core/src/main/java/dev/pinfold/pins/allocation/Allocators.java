@@ -1,37 +1,116 @@
 package dev.pinfold.pins.allocation;
 
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Confirmations;
+import dev.pinfold.pins.rules.PlacementRules;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Adapts an allocator to the peers that already have the content.
+/// Adapts an allocator to the circumstances of one command.
 public final class Allocators {
 
   private Allocators() {}
 
-  /// Prefers the peers that already have some of the blocks, unless the owner prefers others or the
-  /// pin already has peers.
+  private abstract static class Adapter implements Allocator {
+    private final Allocator delegate;
+
+    Adapter(Allocator delegate) {
+      this.delegate = delegate;
+    }
+
+    @Override
+    public abstract List<String> allocate(Demand demand, Constraints constraints);
+
+    @Override
+    public List<String> allocate(Demand demand) {
+      return allocate(demand, Constraints.NONE);
+    }
+
+    @Override
+    public @Nullable Confirmations confirmations() {
+      return delegate.confirmations();
+    }
+
+    @Override
+    public List<String> everyone() {
+      return delegate.everyone();
+    }
+
+    @Override
+    public long bytesOf(Pin pin) {
+      return delegate.bytesOf(pin);
+    }
+  }
+
+  /// Favors the peers that already have some of the blocks, as far as the spread allows.
   public static Allocator preferring(Allocator allocator, List<String> holders) {
-    return new Allocator() {
+    return new Adapter(allocator) {
       @Override
-      public List<String> allocate(Demand demand) {
+      public List<String> allocate(Demand demand, Constraints given) {
+        // A hint would outrank the source of a running move.
         return allocator.allocate(
-            demand.preferred().isEmpty() && demand.current().isEmpty()
-                ? demand.preferring(holders)
-                : demand);
-      }
-
-      @Override
-      public @Nullable Confirmations confirmations() {
-        return allocator.confirmations();
-      }
-
-      @Override
-      public List<String> everyone() {
-        return allocator.everyone();
+            demand, given.leaving() == null ? hinting(given, holders) : given);
       }
     };
+  }
+
+  private static Allocator.Constraints hinting(Allocator.Constraints given, List<String> hints) {
+    return new Allocator.Constraints(
+        given.storageClass(),
+        given.bytes(),
+        hints,
+        given.leaving(),
+        given.improving(),
+        given.outOfSpace());
+  }
+
+  /// Allocates for content whose size is known before the pin records it.
+  public static Allocator sized(Allocator allocator, long bytes) {
+    return new Adapter(allocator) {
+      @Override
+      public List<String> allocate(Demand demand, Constraints given) {
+        return allocator.allocate(demand, given);
+      }
+
+      @Override
+      public long bytesOf(Pin pin) {
+        return Math.max(bytes, allocator.bytesOf(pin));
+      }
+    };
+  }
+
+  /// Moves one replica; check it with [#mayMove] first. The pin records the source, so that later
+  /// allocations complete the move.
+  public static Allocator moving(Allocator allocator, String from, String to) {
+    return new Adapter(allocator) {
+      @Override
+      public List<String> allocate(Demand demand, Constraints given) {
+        return allocator.allocate(demand, hinting(given, List.of(to)));
+      }
+
+      @Override
+      public String moveSource() {
+        return from;
+      }
+    };
+  }
+
+  /// Returns whether [#moving] would replace exactly this replica. It does not if the content does
+  /// not fit, or if the move conflicts with a class, a preference, the spread or another move.
+  public static boolean mayMove(Candidates candidates, Pin pin, String from, String to) {
+    if (PlacementNotes.leaving(pin) != null || pin.placements().containsKey(to)) {
+      return false;
+    }
+    Pin after =
+        PlacementRules.preview(
+            pin, moving(new BalancedAllocator(candidates, _ -> false, true), from, to));
+    return from.equals(PlacementNotes.leaving(after))
+        && after.allocations().contains(to)
+        && after.allocations().size() == pin.allocations().size() + 1;
   }
 
   /// Takes the peers that a pin had elsewhere for its own if it has none here, also those that are
@@ -39,23 +118,27 @@ public final class Allocators {
   ///
   /// @param moving whether those peers also replace the ones that the pin has here
   public static Allocator importing(Allocator allocator, List<String> holders, boolean moving) {
-    return new Allocator() {
+    return new Adapter(allocator) {
       @Override
-      public List<String> allocate(Demand demand) {
+      public List<String> allocate(Demand demand, Constraints constraints) {
         Demand here = demand.lenient();
-        boolean replaced = here.current().isEmpty() || (moving && !holders.isEmpty());
-        return allocator.allocate(replaced ? here.on(holders) : here);
+        if (holders.isEmpty() || here.max() < 0 || !(moving || here.current().isEmpty())) {
+          return allocator.allocate(here, constraints);
+        }
+        Set<String> peers = new LinkedHashSet<>(allocator.allocate(here.on(holders), constraints));
+        // A holder that is not chosen remains a source until its replica has been copied.
+        for (String holder : holders) {
+          if (holders.stream().filter(peers::contains).count() < here.max()) {
+            peers.add(holder);
+          }
+        }
+        return List.copyOf(peers);
       }
 
       @Override
       public @Nullable Confirmations confirmations() {
         // The other system has already moved the content.
         return moving && !holders.isEmpty() ? null : allocator.confirmations();
-      }
-
-      @Override
-      public List<String> everyone() {
-        return allocator.everyone();
       }
     };
   }

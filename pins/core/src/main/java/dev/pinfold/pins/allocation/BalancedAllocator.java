@@ -3,17 +3,20 @@ package dev.pinfold.pins.allocation;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Confirmations;
+import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.hosts.PeerSpace;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
-/// Allocates peers like IPFS Cluster's balanced allocator. It spreads copies evenly over the values
-/// of the configured tags and prefers the peers with the most free space per queued pin.
+/// Allocates peers like IPFS Cluster's balanced allocator, within a storage class. It spreads
+/// replicas evenly over failure domains and prefers the most free space per queued pin.
 ///
 /// It keeps a pin at its maximum replication factor:
 ///
@@ -22,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// 2. Lost peers stay allocated, so they still have their copies when they return. They are listed
 ///    last, so that their substitutes remain the first choices.
 /// 3. A peer that has used up its attempts is replaced, at most as often as the maximum factor.
-/// 4. Surplus peers are omitted. [dev.pinfold.pins.rules.SurplusRule] decides when they unpin.
+/// 4. Surplus peers, draining peers and peers outside the class are omitted.
+///    [dev.pinfold.pins.rules.SurplusRule] decides when they unpin.
 ///
 /// An instance serves one command. Thread-safe.
 public final class BalancedAllocator implements Allocator {
@@ -32,18 +36,39 @@ public final class BalancedAllocator implements Allocator {
 
   private final Candidates candidates;
 
-  /// Peers that were drawn for the command, in their order: asked again, it draws the same.
-  private final List<String> drawn = new ArrayList<>();
+  private final Predicate<String> busy;
+  private final boolean dryRun;
 
-  private Candidates.@Nullable Draw draw;
+  /// The peers that this command has added. A retry chooses them again, and counts them once.
+  private final Set<String> drawn = new LinkedHashSet<>();
+
+  private final Set<String> deferred = new HashSet<>();
 
   public BalancedAllocator(Candidates candidates) {
+    this(candidates, _ -> false, false);
+  }
+
+  /// @param busy selects the peers that get no new replica now. If only they give the best spread,
+  ///     the replica is [#deferred]
+  /// @param dryRun whether to leave the peers' queues and disk space unchanged
+  public BalancedAllocator(Candidates candidates, Predicate<String> busy, boolean dryRun) {
     this.candidates = candidates;
+    this.busy = busy;
+    this.dryRun = dryRun;
+  }
+
+  /// Returns the peers that would have received a replica if they were not busy.
+  public synchronized Set<String> deferred() {
+    return Set.copyOf(deferred);
   }
 
   @Override
   public List<String> everyone() {
-    List<String> everyone = candidates.everyone();
+    Topology topology = candidates.topology();
+    return checkLimit(topology.pool("").members().stream().filter(topology::isActive).toList());
+  }
+
+  private static List<String> checkLimit(List<String> everyone) {
     if (everyone.size() > PEERS_OF_PIN_MAX) {
       throw new ProblemException(
           Problem.of(
@@ -64,87 +89,76 @@ public final class BalancedAllocator implements Allocator {
   }
 
   @Override
+  public long bytesOf(Pin pin) {
+    return PeerSpace.bytesOf(pin, candidates::space);
+  }
+
+  @Override
   public List<String> allocate(Demand demand) {
-    List<String> current = demand.current();
-    List<String> present = new ArrayList<>();
-    int away = 0;
-    for (String peer : current) {
-      if (!demand.failed().contains(peer)) {
-        if (candidates.isKept(peer)) {
-          present.add(peer);
-        } else {
-          away++;
-        }
-      }
-    }
-    int counted = present.size() < demand.min() ? 0 : away;
-    Set<String> chosen = firstChoices(demand, present);
-    int room = Math.min(demand.max() - counted, PEERS_OF_PIN_MAX) - chosen.size();
-    if (demand.failed().size() <= demand.max()) {
-      draw(chosen, current, room);
-    }
-    if (demand.strict() && chosen.size() + counted < demand.min()) {
-      throw notEnough(demand, present.size());
-    }
-    if (chosen.size() + counted < demand.max()) {
-      candidates.missAbsent();
-    }
-    return ordered(demand, chosen);
+    return allocate(demand, Constraints.NONE);
   }
 
-  /// Preferred peers, then those that hold the pin, then its others.
-  private Set<String> firstChoices(Demand demand, List<String> present) {
-    Set<String> chosen = new LinkedHashSet<>();
-    for (String peer : demand.preferred()) {
-      if (present.contains(peer) && (demand.pinned().contains(peer) || candidates.isAlive(peer))) {
-        add(chosen, peer, demand.max());
+  @Override
+  public synchronized List<String> allocate(Demand demand, Constraints constraints) {
+    Topology.Pool pool = candidates.topology().pool(constraints.storageClass());
+    if (demand.max() < 0) {
+      return allMembers(pool, demand, constraints);
+    }
+    Selection selection = new Selection(candidates, demand, constraints, drawn, busy);
+    Set<String> chosen = selection.choose();
+    int count = chosen.size() + selection.lostCounted();
+    if (demand.strict() && count < demand.min()) {
+      throw notEnough(demand, selection.assigned(), selection.available());
+    }
+    if (count < demand.max()) {
+      candidates.missAbsent(
+          peer -> pool.contains(peer) && !(chosen.contains(peer) && candidates.isAlive(peer)),
+          constraints.bytes());
+    } else {
+      Set<List<String>> better = pool.betterPaths(chosen);
+      if (!better.isEmpty()) {
+        candidates.missAbsent(
+            peer -> better.contains(pool.path(peer)) && !chosen.contains(peer),
+            constraints.bytes());
       }
     }
-    for (String peer : demand.preferred()) {
-      if (candidates.canTake(peer) && !demand.current().contains(peer)) {
-        add(chosen, peer, demand.max());
+    chosen.removeIf(peer -> !demand.current().contains(peer) && defer(peer));
+    for (String peer : chosen) {
+      if (!demand.current().contains(peer) && drawn.add(peer) && !dryRun) {
+        candidates.tree(constraints.storageClass()).enqueue(peer);
+        candidates.space(peer).reserve(constraints.bytes());
       }
     }
-    for (String peer : present) {
-      if (demand.pinned().contains(peer)) {
-        add(chosen, peer, demand.max());
-      }
-    }
-    for (String peer : present) {
-      add(chosen, peer, demand.max());
-    }
-    return chosen;
+    return ordered(demand, chosen, pool);
   }
 
-  private static void add(Set<String> chosen, String peer, int max) {
-    if (chosen.size() < max) {
-      chosen.add(peer);
+  /// Includes the members that are down or full, whose placements wait. A member that is not active
+  /// only keeps its placement.
+  private List<String> allMembers(Topology.Pool pool, Demand demand, Constraints constraints) {
+    Topology topology = candidates.topology();
+    Set<String> current = Set.copyOf(demand.current());
+    List<String> peers = new ArrayList<>();
+    for (String peer : pool.members()) {
+      if (current.contains(peer)
+          || (constraints.improving() && topology.isActive(peer) && !defer(peer))) {
+        peers.add(peer);
+      }
     }
+    candidates.missAbsent(
+        peer -> !topology.isActive(peer) && pool.contains(peer) && !peers.contains(peer), 0);
+    return checkLimit(peers);
   }
 
-  /// Adds up to `count` candidates that the pin is not on.
-  private synchronized void draw(Set<String> chosen, List<String> current, int count) {
-    int left = count;
-    for (int i = 0; left > 0; i++) {
-      if (i == drawn.size()) {
-        if (draw == null) {
-          draw = candidates.draw();
-        }
-        String next = draw.next();
-        if (next == null) {
-          return;
-        }
-        drawn.add(next);
-      }
-      String peer = drawn.get(i);
-      if (!current.contains(peer) && chosen.add(peer)) {
-        left--;
-      }
+  private boolean defer(String peer) {
+    boolean waits = !drawn.contains(peer) && busy.test(peer);
+    if (waits) {
+      deferred.add(peer);
     }
+    return waits;
   }
 
   /// Returns the chosen peers, the first choice first, and then the lost ones.
-  private List<String> ordered(Demand demand, Set<String> chosen) {
+  private List<String> ordered(Demand demand, Set<String> chosen, Topology.Pool pool) {
     if (demand.preferred().isEmpty() && demand.current().isEmpty()) {
       return List.copyOf(chosen);
     }
@@ -157,14 +171,16 @@ public final class BalancedAllocator implements Allocator {
     }
     demand.current().stream().filter(chosen::contains).forEach(ordered::add);
     ordered.addAll(chosen);
-    demand.current().stream().filter(peer -> !candidates.isKept(peer)).forEach(ordered::add);
+    demand.current().stream()
+        .filter(peer -> !candidates.isKept(peer) && pool.allows(peer))
+        .forEach(ordered::add);
     return List.copyOf(ordered);
   }
 
-  private ProblemException notEnough(Demand demand, int present) {
+  private static ProblemException notEnough(Demand demand, int present, int available) {
     int needed = demand.min() - present;
     int wanted = demand.max() - present;
-    int available = candidates.countWithout(new HashSet<>(demand.current()));
+
     return new ProblemException(
         Problem.of(
                 Problem.Kind.UNAVAILABLE,

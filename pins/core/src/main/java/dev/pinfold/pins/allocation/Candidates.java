@@ -1,158 +1,91 @@
 package dev.pinfold.pins.allocation;
 
 import dev.pinfold.pins.Confirmations;
+import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.hosts.PeerView;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
-/// A snapshot of the peers for allocation. The eligible peers are the leaves of a tree with one
-/// level per balancing tag. A peer is not eligible if it has no free space or lacks one of the
-/// tags.
+/// A snapshot of the peers for allocation. A peer is eligible for a storage class if it is up,
+/// active and not full, and has the tags of the class and of `allocate-by`.
 ///
 /// Thread-safe.
 public final class Candidates {
 
-  /// The most shares that a draw compares at each level: those with the most free space.
-  private static final int COMPARED_MAX = 64;
+  /// A peer that cannot accept pins.
+  ///
+  /// @param full true if it lacks disk space; false if it is down or not active
+  /// @param bytes the room that a full peer needs
+  public record Absence(String peer, boolean full, long bytes) {}
 
-  private final List<String> everyone;
-
-  private final Predicate<String> kept;
-
-  private final Set<String> alive = new HashSet<>();
-  private final Set<String> able = new HashSet<>();
-  private final List<Absence> absent;
-  private final Consumer<List<Absence>> missing;
-  private final Share root;
   private final Confirmations confirmations;
+  private final Predicate<String> kept;
+  private final Function<String, AtomicLong> queue;
+  private final Function<String, PeerSpace> spaces;
+  private final Consumer<List<Absence>> missing;
+  private final Set<String> alive = new HashSet<>();
+  private final List<PeerView> able = new ArrayList<>();
+  private final List<Absence> absent = new ArrayList<>();
+  private final Map<String, DomainTree> trees = new ConcurrentHashMap<>();
 
-  /// @param tags the tags to balance over, most important first
   /// @param alive the peers whose agent and daemon are up
-  /// @param eligible tests whether the operator allows a peer to be chosen
+  /// @param eligible tests whether the configuration allows a peer to be chosen
   /// @param kept tests whether a peer keeps its pins, because it is not lost or is expected to join
   /// @param queue returns a peer's number of queued pins
-  /// @param missing receives the unavailable and full peers when a pin gets too few peers
+  /// @param missing receives the absent peers that would have improved an allocation
   public Candidates(
-      List<String> tags,
-      Collection<String> everyone,
       Collection<? extends PeerView> alive,
       Confirmations confirmations,
       Predicate<String> eligible,
       Predicate<String> kept,
       Function<String, AtomicLong> queue,
+      Function<String, PeerSpace> spaces,
       Consumer<List<Absence>> missing) {
-    this.everyone = everyone.stream().sorted().toList();
-    this.kept = kept;
     this.confirmations = confirmations;
-    List<PeerView> able = new ArrayList<>();
-    for (PeerView peer : alive) {
-      this.alive.add(peer.id());
-      if (eligible.test(peer.id())
-          && peer.freeBytes() != 0
-          && peer.tags().keySet().containsAll(tags)) {
-        able.add(peer);
-        this.able.add(peer.id());
-      }
-    }
-    List<Absence> absent = new ArrayList<>();
-    this.everyone.stream()
-        .filter(peer -> !this.alive.contains(peer))
-        .forEach(peer -> absent.add(new Absence(peer, false)));
-    alive.stream()
-        .filter(peer -> peer.freeBytes() == 0)
-        .forEach(peer -> absent.add(new Absence(peer.id(), true)));
-    this.absent = List.copyOf(absent);
+    this.kept = kept;
+    this.queue = queue;
+    this.spaces = spaces;
     this.missing = missing;
-    // A peer that does not tell its room has its share, as one with the least.
-    long least =
-        able.stream().mapToLong(PeerView::freeBytes).filter(free -> free > 0).min().orElse(1);
-    this.root = share(tags, able, least, queue);
-  }
-
-  /// A peer that cannot accept pins.
-  ///
-  /// @param full true if it has no free space; false if its agent or daemon is down
-  public record Absence(String peer, boolean full) {}
-
-  /// A peer, or the peers with one value of a tag.
-  private static final class Share {
-    private final @Nullable String peer;
-    private final List<Share> parts;
-    private final int size;
-    private final double free;
-
-    /// Pins that wait, with those that were drawn since.
-    private final AtomicLong queue;
-
-    Share(String peer, double free, AtomicLong queue) {
-      this.peer = peer;
-      this.parts = List.of();
-      this.size = 1;
-      this.free = free;
-      this.queue = queue;
-    }
-
-    Share(List<Share> parts) {
-      this.peer = null;
-      this.parts = parts;
-      this.size = parts.stream().mapToInt(part -> part.size).sum();
-      this.free = parts.stream().mapToDouble(part -> part.free).sum();
-      this.queue = new AtomicLong(parts.stream().mapToLong(part -> part.queue.get()).sum());
-    }
-
-    double freeForEach() {
-      return free / (1 + queue.get());
-    }
-  }
-
-  private static Share share(
-      List<String> tags, List<PeerView> peers, long least, Function<String, AtomicLong> queue) {
-    List<Share> parts = new ArrayList<>();
-    if (tags.isEmpty()) {
-      peers.stream()
-          .sorted(Comparator.comparing(PeerView::id))
-          .forEach(
-              peer -> {
-                double free = peer.freeBytes() < 0 ? least : peer.freeBytes();
-                parts.add(new Share(peer.id(), free, queue.apply(peer.id())));
-              });
-    } else {
-      Map<String, List<PeerView>> byValue = new TreeMap<>();
-      for (PeerView peer : peers) {
-        byValue
-            .computeIfAbsent(peer.tags().getOrDefault(tags.getFirst(), ""), _ -> new ArrayList<>())
-            .add(peer);
+    Topology topology = confirmations.topology();
+    for (PeerView peer : alive) {
+      String id = peer.id();
+      this.alive.add(id);
+      if (eligible.test(id) && topology.isActive(id) && !topology.isFull(id)) {
+        able.add(peer);
       }
-      byValue
-          .values()
-          .forEach(some -> parts.add(share(tags.subList(1, tags.size()), some, least, queue)));
     }
-    // Queues grow meanwhile, which a sort must not see.
-    Map<Share, Double> weights = new HashMap<>();
-    parts.forEach(part -> weights.put(part, part.freeForEach()));
-    parts.sort(Comparator.comparing(weights::get, Comparator.reverseOrder()));
-    return new Share(parts);
-  }
-
-  /// All peers that are known, by id.
-  public List<String> everyone() {
-    return everyone;
+    topology
+        .nodes()
+        .forEach(
+            (id, node) -> {
+              boolean away = !this.alive.contains(id) || !node.active();
+              if (away || node.full()) {
+                absent.add(new Absence(id, !away, 0));
+              }
+            });
   }
 
   public Confirmations confirmations() {
     return confirmations;
+  }
+
+  Topology topology() {
+    return confirmations.topology();
+  }
+
+  PeerSpace space(String peer) {
+    return spaces.apply(peer);
   }
 
   boolean isKept(String peer) {
@@ -163,75 +96,33 @@ public final class Candidates {
     return alive.contains(peer);
   }
 
-  boolean canTake(String peer) {
-    return able.contains(peer);
+  /// Returns the peers that can receive new replicas of a class.
+  public Set<String> eligible(String storageClass) {
+    return Collections.unmodifiableSet(tree(storageClass).peers());
   }
 
-  /// Notes that a pin is not on as many peers as it should be: those that cannot take it now might.
-  void missAbsent() {
-    if (!absent.isEmpty()) {
-      missing.accept(absent);
-    }
+  DomainTree tree(String storageClass) {
+    return trees.computeIfAbsent(
+        storageClass,
+        name -> {
+          Topology.Pool pool = topology().pool(name);
+          return new DomainTree(
+              pool,
+              able.stream().filter(peer -> pool.tagged().contains(peer.id())).toList(),
+              queue);
+        });
   }
 
-  int countWithout(Set<String> some) {
-    return (int) able.stream().filter(peer -> !some.contains(peer)).count();
-  }
-
-  Draw draw() {
-    return new Draw();
-  }
-
-  /// Draws peers for one pin. Used by one thread at a time.
-  final class Draw {
-
-    /// The number of peers drawn from each share.
-    private final Map<Share, Integer> taken = new HashMap<>();
-
-    /// The next peer, or null if all have been drawn. It counts as handed one pin more.
-    @Nullable String next() {
-      if (taken.getOrDefault(root, 0) == root.size) {
-        return null;
+  /// Reports the absent or too small peers that a pin needs, so that their return revisits it.
+  void missAbsent(Predicate<String> useful, long bytes) {
+    List<Absence> missed = new ArrayList<>(absent);
+    for (int i = 0; bytes > 0 && i < able.size(); i++) {
+      String peer = able.get(i).id();
+      if (!space(peer).fits(bytes)) {
+        missed.add(new Absence(peer, true, bytes));
       }
-      Share share = root;
-      take(share);
-      while (share.peer == null) {
-        share = next(share);
-        take(share);
-      }
-      return share.peer;
     }
-
-    private void take(Share share) {
-      taken.merge(share, 1, Integer::sum);
-      share.queue.incrementAndGet();
-    }
-
-    /// The part that has given the fewest peers, and of those the one with the most free space for
-    /// each pin.
-    private Share next(Share share) {
-      Share best = null;
-      int fewest = 0;
-      int compared = 0;
-      for (Share part : share.parts) {
-        int given = taken.getOrDefault(part, 0);
-        if (given == part.size) {
-          continue;
-        }
-        if (best == null
-            || given < fewest
-            || (given == fewest && part.freeForEach() > best.freeForEach())) {
-          best = part;
-          fewest = given;
-        }
-        if (++compared == COMPARED_MAX) {
-          break;
-        }
-      }
-      if (best == null) {
-        throw new IllegalStateException("a share has remaining peers, but none of its parts does");
-      }
-      return best;
-    }
+    missed.removeIf(absence -> !useful.test(absence.peer()));
+    missing.accept(missed);
   }
 }

@@ -8,6 +8,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinDigests;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Topology;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -69,6 +70,7 @@ public final class HealthMonitor implements AutoCloseable {
 
   private final PinStore store;
   private final Supplier<Set<String>> counted;
+  private final Supplier<Topology> topology;
   private final Clock clock;
 
   private volatile @Nullable TableUpdater updater;
@@ -88,7 +90,9 @@ public final class HealthMonitor implements AutoCloseable {
   private long versionBase;
 
   /// @param counted supplies an immutable set of the peers whose replicas count
-  public HealthMonitor(PinStore store, Supplier<Set<String>> counted, Clock clock) {
+  public HealthMonitor(
+      PinStore store, Supplier<Set<String>> counted, Supplier<Topology> topology, Clock clock) {
+    this.topology = topology;
     this.store = store;
     this.counted = counted;
     this.clock = clock;
@@ -116,7 +120,7 @@ public final class HealthMonitor implements AutoCloseable {
 
   /// Judges one pin by the current state of the peers. This needs no previous step.
   public PinHealth of(Pin pin) {
-    return Replicas.read(pin, store).health(counted.get()::contains);
+    return Replicas.read(pin, store).health(counted.get()::contains, topology.get());
   }
 
   /// Returns the counts as of the last step, without blocking.
@@ -169,7 +173,7 @@ public final class HealthMonitor implements AutoCloseable {
       updater = running;
       followedHistory = active;
     }
-    boolean more = running.step(counted.get());
+    boolean more = running.step(counted.get(), topology.get());
     Map<PinHealth, Long> pins = running.isScanned() ? count(running) : Map.of();
     Instant misplacedSince =
         pins.getOrDefault(PinHealth.MISPLACED, 0L) == 0
@@ -224,7 +228,9 @@ public final class HealthMonitor implements AutoCloseable {
     Set<String> peers = counted.get();
     return new Page(
         pins.stream()
-            .filter(pin -> PinHealth.of(pin, peers::contains) == health)
+            .filter(
+                pin ->
+                    Replicas.of(pin, List.of()).health(peers::contains, topology.get()) == health)
             .map(Pin::cid)
             .toList(),
         pins.isEmpty() ? null : pins.getLast().cid());

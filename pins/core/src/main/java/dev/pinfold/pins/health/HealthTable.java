@@ -1,6 +1,7 @@
 package dev.pinfold.pins.health;
 
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Requirement;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// health, so a listing reads only leaves with a match.
 ///
 /// ```
-/// row = length:2 health:1 cidLength:1 cid since:8 stage:1 min:2 max:2 holders fetchers
+/// row = length:2 health:1 cidLength:1 cid since:8 stage:1 min:2 max:2 holders fetchers policy
+/// policy = count:2 (classNumber:2 min:2 max:2)... preferring:1
 /// holders, fetchers = count:2 peerNumber:2...
 /// ```
 ///
@@ -244,8 +246,22 @@ final class HealthTable implements AutoCloseable {
     long since = buffer.position(keyEnd(at)).getLong();
     Replicas replicas =
         new Replicas(
-            STAGES[buffer.get()], buffer.getChar(), buffer.getChar(), decodePeers(), decodePeers());
+            STAGES[buffer.get()],
+            buffer.getChar(),
+            buffer.getChar(),
+            decodePeers(),
+            decodePeers(),
+            decodeRequirements(),
+            buffer.get() != 0);
     return new Row(Cid.of(keyAt(at)), replicas, healthAt(at), since);
+  }
+
+  private List<Requirement> decodeRequirements() {
+    Requirement[] all = new Requirement[buffer.getChar()];
+    Arrays.setAll(
+        all,
+        _ -> new Requirement(peers.get(buffer.getChar()), buffer.getShort(), buffer.getShort()));
+    return Arrays.asList(all);
   }
 
   private List<String> decodePeers() {
@@ -257,8 +273,12 @@ final class HealthTable implements AutoCloseable {
   private byte[] encode(Row row) {
     byte[] key = row.cid().bytes();
     Replicas replicas = row.replicas();
-    int numbers = 4 + replicas.holders().size() + replicas.fetchers().size();
-    byte[] encoded = new byte[CID_OFFSET + key.length + Long.BYTES + 1 + Character.BYTES * numbers];
+    int numbers =
+        5
+            + 3 * replicas.requirements().size()
+            + replicas.holders().size()
+            + replicas.fetchers().size();
+    byte[] encoded = new byte[CID_OFFSET + key.length + Long.BYTES + 2 + Character.BYTES * numbers];
     ByteBuffer out =
         ByteBuffer.wrap(encoded)
             .putChar((char) encoded.length)
@@ -273,6 +293,14 @@ final class HealthTable implements AutoCloseable {
       out.putChar((char) ids.size());
       ids.forEach(id -> out.putChar((char) (int) peerNumbers.computeIfAbsent(id, this::addPeer)));
     }
+    out.putChar((char) replicas.requirements().size());
+    for (Requirement each : replicas.requirements()) {
+      // Class names share the dictionary of the peer ids.
+      out.putChar((char) (int) peerNumbers.computeIfAbsent(each.storageClass(), this::addPeer))
+          .putShort((short) Math.min(each.min(), Short.MAX_VALUE))
+          .putShort((short) Math.min(each.max(), Short.MAX_VALUE));
+    }
+    out.put((byte) (replicas.preferring() ? 1 : 0));
     return encoded;
   }
 

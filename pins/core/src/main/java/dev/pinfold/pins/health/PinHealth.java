@@ -1,6 +1,7 @@
 package dev.pinfold.pins.health;
 
 import dev.pinfold.model.Pin;
+import dev.pinfold.pins.Topology;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -11,7 +12,8 @@ public enum PinHealth {
   HEALTHY,
   /// The pin has a replica, but fewer than its minimum.
   UNDER_REPLICATED,
-  /// The pin has enough replicas, but more peers than its maximum store or fetch it.
+  /// The pin has enough replicas, but too many, poorly spread ones, or one on a peer that is
+  /// draining or outside its storage classes.
   MISPLACED,
   /// The content was stored, and has no replica that counts.
   UNAVAILABLE,
@@ -26,10 +28,11 @@ public enum PinHealth {
   }
 
   /// Judges a pin without its history. A pin without a pinned placement then counts as once stored
-  /// if it has a size. [HealthMonitor#of] also reads the history.
+  /// if it has a size. [HealthMonitor#of] also reads the history, and knows the peers' tags and
+  /// modes.
   ///
   /// @param counted selects the peers whose replicas count
   public static PinHealth of(Pin pin, Predicate<String> counted) {
-    return Replicas.of(pin, List.of()).health(counted);
+    return Replicas.of(pin, List.of()).health(counted, Topology.NONE);
   }
 }

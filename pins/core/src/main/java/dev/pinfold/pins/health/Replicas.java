@@ -4,10 +4,13 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.Requirement;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Topology;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,7 +26,16 @@ import java.util.stream.Collectors;
 /// @param min the number of required replicas; 0 if the pin needs none
 /// @param holders the peers with a pinned placement
 /// @param fetchers the other assigned peers that have attempts left
-record Replicas(Stage stage, int min, int max, List<String> holders, List<String> fetchers) {
+/// @param requirements the factors per storage class
+/// @param preferring whether the pin has preferred peers, which take precedence over its spread
+record Replicas(
+    Stage stage,
+    int min,
+    int max,
+    List<String> holders,
+    List<String> fetchers,
+    List<Requirement> requirements,
+    boolean preferring) {
 
   /// The longest expected time between the creation of a request's id and its first assignment.
   private static final long FIRST_ASSIGNMENT_MILLIS = 1_000;
@@ -41,7 +53,7 @@ record Replicas(Stage stage, int min, int max, List<String> holders, List<String
   /// The only rule that judges a pin's health.
   ///
   /// @param counted selects the peers whose replicas count
-  PinHealth health(Predicate<String> counted) {
+  PinHealth health(Predicate<String> counted, Topology topology) {
     if (min == 0) {
       return PinHealth.EXEMPT;
     }
@@ -50,18 +62,49 @@ record Replicas(Stage stage, int min, int max, List<String> holders, List<String
     if (copies == 0) {
       return stage == Stage.NEVER_STORED ? PinHealth.PENDING : PinHealth.UNAVAILABLE;
     }
-    if (copies < min) {
-      return stage == Stage.SPREADING && expected >= min
-          ? PinHealth.PENDING
-          : PinHealth.UNDER_REPLICATED;
+    boolean lacking = copies < min;
+    boolean arriving = expected >= min;
+    for (int i = 0; requirements.size() > 1 && i < requirements.size(); i++) {
+      Requirement requirement = requirements.get(i);
+      Topology.Pool pool = topology.pool(requirement.storageClass());
+      // A replica outside all classes is only misplaced. One of another class does not count.
+      Predicate<String> own =
+          counted.and(peer -> pool.contains(peer) || topology.isOutside(requirements, peer));
+      lacking |= count(holders, own) < requirement.min();
+      arriving &= count(holders, own) + count(fetchers, own) >= requirement.min();
     }
-    return expected > max ? PinHealth.MISPLACED : PinHealth.HEALTHY;
+    if (lacking) {
+      return stage == Stage.SPREADING && arriving ? PinHealth.PENDING : PinHealth.UNDER_REPLICATED;
+    }
+    return expected > max
+            || count(holders, counted.and(peer -> topology.mustLeave(requirements, peer))) > 0
+            || (!preferring && topology.hasDomains() && isPoorlySpread(counted, topology))
+        ? PinHealth.MISPLACED
+        : PinHealth.HEALTHY;
+  }
+
+  private boolean isPoorlySpread(Predicate<String> counted, Topology topology) {
+    for (Requirement requirement : requirements) {
+      Topology.Pool pool = topology.pool(requirement.storageClass());
+      List<String> peers = new ArrayList<>(holders);
+      peers.addAll(fetchers);
+      peers.removeIf(peer -> !pool.allows(peer));
+      if (peers.size() > requirement.max()) {
+        // A peer that is down represents its domain until it has a substitute.
+        peers.removeIf(counted.negate());
+      }
+      if (peers.size() <= requirement.max() && pool.isPoorlySpread(peers)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Returns whether a peer holds a needed replica, and no other replica counts.
   boolean dependsOn(String peer, Set<String> counted) {
     return holders.contains(peer)
-        && health(other -> !other.equals(peer) && counted.contains(other)) == PinHealth.UNAVAILABLE;
+        && health(other -> !other.equals(peer) && counted.contains(other), Topology.NONE)
+            == PinHealth.UNAVAILABLE;
   }
 
   private static int count(List<String> peers, Predicate<String> counted) {
@@ -80,7 +123,7 @@ record Replicas(Stage stage, int min, int max, List<String> holders, List<String
   /// @param history the pin's events, newest first
   static Replicas of(Pin pin, List<PinEvent> history) {
     if (pin.isReleased() || pin.isSharded()) {
-      return new Replicas(Stage.NEVER_STORED, 0, 0, List.of(), List.of());
+      return new Replicas(Stage.NEVER_STORED, 0, 0, List.of(), List.of(), List.of(), false);
     }
     List<String> holders = new ArrayList<>();
     List<String> fetchers = new ArrayList<>();
@@ -97,14 +140,17 @@ record Replicas(Stage stage, int min, int max, List<String> holders, List<String
       }
     }
     boolean everywhere = pin.replicationMin() < 0 || pin.replicationMax() < 0;
+    List<Requirement> requirements = Requirement.of(pin);
     Stage stored =
         everywhere || pin.status() != PinStatus.PINNED ? Stage.SPREADING : Stage.REPLICATED;
     return new Replicas(
         !holders.isEmpty() || wasStored(pin, history) ? stored : Stage.NEVER_STORED,
         Math.max(1, everywhere ? assigned : pin.replicationMin()),
-        Math.max(1, everywhere ? assigned : pin.replicationMax()),
+        Math.max(1, everywhere ? assigned : requirements.stream().mapToInt(Requirement::max).sum()),
         holders,
-        fetchers);
+        fetchers,
+        requirements,
+        !PlacementNotes.preferred(pin.spec()).isEmpty());
   }
 
   private static boolean needsHistory(Pin pin) {

@@ -6,6 +6,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinDigests;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.health.HealthTable.Row;
 import java.time.Clock;
 import java.util.List;
@@ -38,15 +39,18 @@ final class TableUpdater {
   private final Clock clock;
   private final long healthyMax;
 
-  /// The peers that ceased to count, each with the position in the listing of its pins.
+  /// The peers that ceased to count or have changed, each with the position in its pins.
   private final TreeMap<String, Optional<Cid>> departed = new TreeMap<>();
 
   private Set<String> counted = Set.of();
+  private Topology topology = Topology.NONE;
   private long position;
+  private boolean scanning = true;
   private @Nullable Cid scannedTo;
   private int scanPage = SCAN_PAGE_MIN;
   private long scanWindow;
   private boolean needsPass;
+  private boolean rescan;
 
   /// The next leaf of the pass that judges all rows again, or -1 between passes.
   private int nextLeaf = -1;
@@ -80,11 +84,15 @@ final class TableUpdater {
   ///
   /// @param peers the peers whose replicas count now
   /// @throws dev.pinfold.base.ProblemException `changes_gone` if a new table is needed
-  boolean step(Set<String> peers) {
+  boolean step(Set<String> peers, Topology next) {
+    if (!next.equals(topology)) {
+      adopt(next);
+    }
     if (!peers.equals(counted)) {
       if (!keepsHealthy) {
-        counted.forEach(peer -> departed.put(peer, Optional.empty()));
-        departed.keySet().removeAll(peers);
+        counted.stream()
+            .filter(peer -> !peers.contains(peer))
+            .forEach(peer -> departed.put(peer, Optional.empty()));
       }
       counted = peers;
       needsPass = true;
@@ -92,12 +100,34 @@ final class TableUpdater {
     judgeLeaves();
     boolean behind = followFeed();
     listDepartedPeer();
-    boolean scanning = scan();
+    boolean unscanned = scan();
     if (keepsHealthy && table.count(PinHealth.HEALTHY) > healthyMax) {
       keepsHealthy = false;
       needsPass = true;
     }
-    return behind || scanning || needsPass || nextLeaf >= 0 || !departed.isEmpty();
+    return behind || unscanned || needsPass || nextLeaf >= 0 || !departed.isEmpty();
+  }
+
+  /// Schedules the pins whose health a change of the topology can affect.
+  private void adopt(Topology next) {
+    boolean omitsPins = !keepsHealthy && (scanned || scannedTo != null);
+    needsPass = true;
+    if (omitsPins) {
+      rescan |= !next.classes().equals(topology.classes());
+      next.nodes()
+          .forEach(
+              (peer, node) -> {
+                Topology.Node old = topology.nodes().get(peer);
+                if (old == null
+                    || !old.tags().equals(node.tags())
+                    || old.draining() != node.draining()) {
+                  departed.put(peer, Optional.empty());
+                  // Another place in a failure domain can improve the spread of any pin.
+                  rescan |= next.hasDomains() && !node.draining();
+                }
+              });
+    }
+    topology = next;
   }
 
   /// A pass ends before the next one starts, so a flapping peer cannot starve the last leaves.
@@ -152,6 +182,11 @@ final class TableUpdater {
   /// Returns whether the scan should continue at once. A long scan reads one page per step and then
   /// rests, so that the other background tasks keep their pace.
   private boolean scan() {
+    if (rescan && !scanning) {
+      rescan = false;
+      scanning = true;
+      scannedTo = null;
+    }
     long now = clock.millis();
     if (Math.abs(now - scanWindow) >= 1_000) {
       scanWindow = now;
@@ -159,7 +194,7 @@ final class TableUpdater {
     if (!keepsHealthy && now - scanWindow >= SCAN_MILLIS) {
       return false;
     }
-    for (int read = 0; !scanned && read < (keepsHealthy ? FEED_PAGE : 1); ) {
+    for (int read = 0; scanning && read < (keepsHealthy ? FEED_PAGE : 1); ) {
       List<Pin> pins = store.page(scannedTo, scanPage);
       int largest = 1;
       for (Pin pin : pins) {
@@ -168,11 +203,14 @@ final class TableUpdater {
         largest = Math.max(largest, pin.heapBytes());
       }
       read += pins.size();
-      scanned = pins.size() < scanPage;
+      scanning = pins.size() == scanPage;
+      if (!scanning) {
+        scanned = true;
+      }
       // The scan is in hash order, so one page predicts the size of the next.
       scanPage = Math.clamp(MemoryPool.batchBytes() / largest, SCAN_PAGE_MIN, SCAN_PAGE_MAX);
     }
-    return !scanned;
+    return scanning;
   }
 
   private void put(Pin pin) {
@@ -181,9 +219,11 @@ final class TableUpdater {
   }
 
   private @Nullable Row judge(Cid cid, Replicas replicas, @Nullable Row before) {
-    PinHealth health = replicas.health(counted::contains);
+    PinHealth health = replicas.health(counted::contains, topology);
     // A row is needed if the return of a peer could change the health.
-    if (!keepsHealthy && health == PinHealth.HEALTHY && replicas.health(_ -> true) == health) {
+    if (!keepsHealthy
+        && health == PinHealth.HEALTHY
+        && replicas.health(_ -> true, topology) == health) {
       return null;
     }
     return new Row(

@@ -2,6 +2,7 @@ package dev.pinfold.pins.hosts;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.pins.Confirmations;
+import dev.pinfold.pins.Topology;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -88,7 +89,8 @@ public final class HostStates {
   /// Returns the confirmations of the live peers, with one peer per daemon.
   ///
   /// @param heard see [HostState#snapshot]
-  public Confirmations snapshot(Collection<? extends PeerView> live, Predicate<PeerView> heard) {
+  public Confirmations snapshot(
+      Collection<? extends PeerView> live, Predicate<PeerView> heard, Topology topology) {
     Map<String, Confirmations.Host> hosts = new HashMap<>();
     Set<String> daemons = new HashSet<>();
     for (Claim claim : live.stream().map(this::claim).sorted(EARLIEST).toList()) {
@@ -97,6 +99,6 @@ public final class HostStates {
         hosts.put(peer.id(), of(peer).snapshot(heard.test(peer)));
       }
     }
-    return new Confirmations(hosts);
+    return new Confirmations(hosts, topology);
   }
 }

@@ -35,8 +35,8 @@ public enum RecordKind {
   REMOVED_PEERS("removed-peers", Transfer.EXPORTED, "Peers"),
 
   // An awaited peer or a repeat turns into a sweep, so an export must read the sweeps last.
-  AWAITED_PEERS("awaited-peers", Transfer.EXPORTED, "Peers"),
-  AWAITED_ROOM("awaited-room", Transfer.EXPORTED, "Peers"),
+  AWAITED_PEERS("awaited-peers", Transfer.EXPORTED, "AwaitedPeers"),
+  AWAITED_ROOM("awaited-room", Transfer.EXPORTED, "AwaitedPeers"),
 
   /// The start time of each sweep that has yet to be restarted; see `Sweeps.beginTwice`.
   SWEEP_REPEATS("sweep-repeats", Transfer.EXPORTED, "Sweeps"),

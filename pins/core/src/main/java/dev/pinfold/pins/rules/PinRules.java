@@ -9,9 +9,13 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.model.Requirement;
+import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.rules.PlacementRules.Retry;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,6 +24,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine of a pin, which computes the change for each command. All stores use these
@@ -83,7 +88,7 @@ public final class PinRules {
     }
   }
 
-  private static Change assign(Pin pin, Command.Assign assign, Instant now, long version) {
+  static Change assign(Pin pin, Command.Assign assign, Instant now, long version) {
     checkVersion(assign.expectedVersion(), pin.version());
     List<PinEvent> events = new ArrayList<>();
     SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
@@ -112,8 +117,7 @@ public final class PinRules {
         PlacementRules.place(
             wanted.withAllocations(allocations).with(placements, pin.status(), now, version),
             assign.allocator(),
-            pin.spec().userAllocations(),
-            false,
+            null,
             Retry.NONE,
             now,
             version,
@@ -121,6 +125,7 @@ public final class PinRules {
     return after.placements().equals(pin.placements())
             && after.allocations().equals(pin.allocations())
             && after.status() == pin.status()
+            && after.spec().equals(pin.spec())
         ? unchanged(pin)
         : changed(pin, after, events);
   }
@@ -252,9 +257,16 @@ public final class PinRules {
   private static Change verify(@Nullable Pin pin, Command.Verify found, Instant now, long version) {
     String peer = found.peer();
     Placement placement = pin == null ? null : pin.placements().get(peer);
-    if (pin != null && placement == null && found.held() && isWantedByAll(pin)) {
+    List<String> allocations = pin == null ? List.of() : pin.allocations();
+    if (pin != null
+        && placement == null
+        && found.held()
+        && isWantedOn(pin, peer, found.allocator())) {
       // A new peer that has the content already, verified before the sweep assigned it.
       placement = Placement.assigned(PlacementStatus.QUEUED, version, now);
+      if (!pin.allocations().isEmpty()) {
+        allocations = Stream.concat(allocations.stream(), Stream.of(peer)).toList();
+      }
     }
     if (pin == null || placement == null) {
       return Change.nothing(pin, new Outcome.Stale(PinIntent.RELEASED, 0));
@@ -278,13 +290,21 @@ public final class PinRules {
     } else {
       return unchanged(pin);
     }
-    Pin after = pin.with(placements, PlacementRules.status(pin, placements), now, version);
+    Pin after =
+        pin.withAllocations(allocations)
+            .with(placements, PlacementRules.status(pin, placements), now, version);
     return changed(
         pin, PlacementRules.settle(after, found.allocator(), now, version, events), events);
   }
 
-  private static boolean isWantedByAll(Pin pin) {
-    return !pin.isReleased() && !pin.isSharded() && pin.replicationMin() < 0;
+  /// Returns whether a pin should be on all peers of a class that includes this one.
+  private static boolean isWantedOn(Pin pin, String peer, @Nullable Allocator allocator) {
+    Confirmations confirmations = allocator == null ? null : allocator.confirmations();
+    Topology topology = confirmations == null ? Topology.NONE : confirmations.topology();
+    return !pin.isSharded()
+        && Requirement.of(pin).stream()
+            .anyMatch(
+                each -> each.isEverywhere() && topology.pool(each.storageClass()).allows(peer));
   }
 
   // ---- changes and refusals

@@ -2,17 +2,23 @@ package dev.pinfold.pins.rules;
 
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.model.Requirement;
 import dev.pinfold.pins.Allocator;
+import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.Topology;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,7 +27,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Assigns a pin to the peers that its requests need and schedules an unpin on all other peers.
-final class PlacementRules {
+public final class PlacementRules {
+
+  private static final String OUTSIDE =
+      "the peer is outside the pin's storage class and does not fetch it";
 
   /// The start of the error of a failed repair. It is part of the agent protocol.
   private static final String DAMAGED = "the replica is damaged";
@@ -37,48 +46,68 @@ final class PlacementRules {
     ALL
   }
 
+  /// Returns the pin as a [dev.pinfold.pins.Command.Assign] would leave it. If that changes
+  /// nothing,
+  /// the result equals `pin`.
+  public static Pin preview(Pin pin, Allocator allocator) {
+    Command.Assign assign = new Command.Assign(pin.cid(), allocator, null, null);
+    return Objects.requireNonNullElse(
+        PinRules.assign(pin, assign, pin.updated(), pin.version() + 1).after(), pin);
+  }
+
+  /// Returns whether a peer has work that would create a replica outside all classes of a pin.
+  public static boolean fetchesOutside(Pin pin, String peer, Topology topology) {
+    Placement placement = pin.placements().get(peer);
+    return placement != null
+        && !pin.spec().userAllocations().isEmpty()
+        && isFetching(placement)
+        && topology.isOutside(Requirement.of(pin), peer);
+  }
+
+  private static boolean isFetching(Placement placement) {
+    return placement.status().intent() == PinIntent.HELD && placement.due() != null;
+  }
+
   /// The next version of a pin, with the placements that its requests ask for.
   ///
-  /// @param preferred peers to allocate first
-  /// @param strict whether too few peers are a problem
+  /// @param request the spec of the request that is being added or changed, or null. Unless it has
+  ///     a storage class, too few peers are a problem
   /// @param events receives one for each assignment that is made or withdrawn
   /// @throws dev.pinfold.base.ProblemException what the allocator throws
   static Pin place(
       Pin pin,
       Allocator allocator,
-      List<String> preferred,
-      boolean strict,
+      @Nullable PinSpec request,
       Retry retry,
       Instant now,
       long version,
       List<PinEvent> events) {
-    Collection<String> reconfirmed = List.of();
-    List<String> allocations = List.of();
-    Collection<String> wanted = List.of();
-    if (pin.isSharded()) {
-      allocations = nominalAllocations(pin, allocator);
-    } else if (!pin.isReleased()) {
-      if (pin.replicationMin() < 0 || pin.replicationMax() < 0) {
-        wanted = allocator.everyone();
-      } else {
-        Allocation allocation =
-            allocate(
-                retry == Retry.ALL ? requeued(pin, now, version) : pin,
-                allocator,
-                preferred,
-                strict,
-                retry);
-        allocations = allocation.peers();
-        reconfirmed = allocation.reconfirmed();
-        wanted = allocations;
-      }
-    }
+    Pin basis = retry == Retry.ALL ? requeued(pin, now, version) : pin;
+    return apply(
+        pin, allocate(basis, allocator, request, retry, true), retry, now, version, events);
+  }
+
+  private static Pin apply(
+      Pin pin,
+      Allocation allocation,
+      Retry retry,
+      Instant now,
+      long version,
+      List<PinEvent> events) {
+    List<String> wanted = allocation.peers();
     SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
     for (String peer : wanted) {
       Placement old = placements.get(peer);
-      if (old == null || isAssignedAgain(old.status(), retry) || reconfirmed.contains(peer)) {
+      boolean outside = allocation.outside().test(peer);
+      if (old == null
+          || isAssignedAgain(old.status(), retry)
+          || allocation.reconfirmed().contains(peer)
+          || (isSuspended(old) && !outside)) {
         placements.put(peer, Placement.assigned(PlacementStatus.QUEUED, version, now));
         events.add(PinEvent.on(peer, PinEvent.Kind.ASSIGNED, "", now));
+      }
+      if (outside) {
+        placements.computeIfPresent(peer, (_, own) -> isFetching(own) ? suspended(own, now) : own);
       }
     }
     dueNow(placements, now);
@@ -89,52 +118,124 @@ final class PlacementRules {
         events.add(PinEvent.on(peer, PinEvent.Kind.UNASSIGNED, "", now));
       }
     }
-    return pin.withAllocations(allocations).with(placements, status(pin, placements), now, version);
+    return PlacementNotes.withLeaving(pin, allocation.leaving())
+        .withAllocations(allocation.listed())
+        .with(placements, status(pin, placements), now, version);
+  }
+
+  /// Removes a placement from its peer's queue. It is not unpinned yet, because the daemon may have
+  /// the only copy without having reported it.
+  private static Placement suspended(Placement placement, Instant now) {
+    return new Placement(
+        PlacementStatus.QUEUED, placement.epoch(), 0, OUTSIDE, placement.assigned(), now, null);
+  }
+
+  private static boolean isSuspended(Placement placement) {
+    return placement.status() == PlacementStatus.QUEUED && placement.due() == null;
   }
 
   /// @param peers the chosen peers, followed by the surplus ones that cannot be released yet
+  /// @param listed the value for [Pin#allocations]
   /// @param reconfirmed see [SurplusRule#toReconfirm]
-  private record Allocation(List<String> peers, List<String> reconfirmed) {}
+  /// @param outside selects the peers that belong to no class of the pin
+  /// @param leaving the source of a directed move that is not complete, or null
+  private record Allocation(
+      List<String> peers,
+      List<String> listed,
+      List<String> reconfirmed,
+      Predicate<String> outside,
+      @Nullable String leaving) {}
 
   private static Allocation allocate(
-      Pin pin, Allocator allocator, List<String> preferred, boolean strict, Retry retry) {
-    Confirmations confirmations = pin.placements().isEmpty() ? null : allocator.confirmations();
-    List<String> current = current(pin);
-    int max = Math.max(1, pin.replicationMax());
-    if (confirmations != null) {
-      current = union(current, SurplusRule.reclaimed(pin, confirmations));
-      if (current.size() > max) {
-        current =
-            union(
-                SurplusRule.confirmed(
-                    pin, SurplusRule.hashingFirst(current, confirmations), confirmations),
-                current);
+      Pin pin, Allocator allocator, @Nullable PinSpec request, Retry retry, boolean improving) {
+    if (pin.isSharded() || pin.isReleased()) {
+      List<String> listed = pin.isSharded() ? nominalAllocations(pin, allocator) : List.of();
+      return new Allocation(List.of(), listed, List.of(), _ -> false, null);
+    }
+    List<Requirement> requirements = Requirement.of(pin);
+    Confirmations confirmations = allocator.confirmations();
+    List<String> current = confirmations == null ? current(pin) : ranked(pin, confirmations);
+    String leaving =
+        allocator.moveSource() == null ? PlacementNotes.leaving(pin) : allocator.moveSource();
+    Set<String> pinned = peers(pin, PlacementRules::isPinned);
+    // Content that exceeds its quota would exceed it on a substitute too.
+    Set<String> failed =
+        retry == Retry.NONE && !OverQuota.hasFailed(pin)
+            ? peers(pin, PlacementRules::needsSubstitute)
+            : Set.of();
+    List<String> chosen = List.of();
+    for (Requirement requirement : requirements) {
+      String name = requirement.storageClass();
+      List<String> preferred = union(preferred(pin.spec(), name), preferred(request, name));
+      if (confirmations != null && !preferred.isEmpty() && current.size() > requirement.max()) {
         preferred = SurplusRule.hashingFirst(preferred, confirmations);
       }
+      boolean strict = name.isEmpty() && request != null && PlacementNotes.label(request) == null;
+      // The peers of the previous classes come first, so that overlapping classes share replicas.
+      Allocator.Demand demand =
+          new Allocator.Demand(
+              union(chosen, current),
+              pinned,
+              failed,
+              requirement.min(),
+              requirement.max(),
+              preferred,
+              strict);
+      chosen =
+          union(
+              chosen,
+              allocator.allocate(
+                  demand,
+                  new Allocator.Constraints(
+                      name,
+                      allocator.bytesOf(pin),
+                      List.of(),
+                      leaving,
+                      improving,
+                      peers(pin, NoSpace::hasFailed).size())));
     }
-    List<String> chosen =
-        allocator.allocate(
-            new Allocator.Demand(
-                current,
-                peers(pin, PlacementRules::isPinned),
-                // Content that exceeds its quota would exceed it on a substitute too.
-                retry == Retry.NONE && !OverQuota.hasFailed(pin)
-                    ? peers(pin, PlacementRules::needsSubstitute)
-                    : Set.of(),
-                Math.max(1, pin.replicationMin()),
-                max,
-                preferred,
-                strict));
-    if (confirmations == null) {
-      return new Allocation(chosen, List.of());
-    }
-    List<String> retained = SurplusRule.retained(pin, current, chosen, confirmations);
+    List<String> retained =
+        confirmations == null
+            ? List.of()
+            : SurplusRule.retained(pin, current, chosen, confirmations);
+    List<String> peers = union(chosen, retained);
+    Requirement first = requirements.getFirst();
     return new Allocation(
-        union(chosen, retained),
-        retained.isEmpty() ? List.of() : SurplusRule.toReconfirm(pin, chosen, confirmations));
+        peers,
+        first.storageClass().isEmpty() && first.isEverywhere() ? List.of() : peers,
+        confirmations == null || retained.isEmpty()
+            ? List.of()
+            : SurplusRule.toReconfirm(pin, chosen, retained, confirmations),
+        peer -> confirmations != null && confirmations.topology().isOutside(requirements, peer),
+        leaving != null && retained.contains(leaving) ? leaving : null);
+  }
+
+  /// Returns the assigned peers and those whose unpin must be cancelled. If they may be too many,
+  /// the confirmed replicas come first.
+  private static List<String> ranked(Pin pin, Confirmations confirmations) {
+    if (pin.placements().isEmpty()) {
+      return current(pin);
+    }
+    List<String> current = union(current(pin), SurplusRule.reclaimed(pin, confirmations));
+    return current.size() <= pin.replicationMax()
+        ? current
+        : union(
+            SurplusRule.confirmed(
+                pin, SurplusRule.hashingFirst(current, confirmations), confirmations),
+            current);
+  }
+
+  /// A request's preference has no effect on the replicas of other classes.
+  private static List<String> preferred(@Nullable PinSpec spec, String storageClass) {
+    return spec != null && PlacementNotes.className(spec).equals(storageClass)
+        ? PlacementNotes.preferred(spec)
+        : List.of();
   }
 
   private static List<String> union(List<String> first, List<String> second) {
+    if (first.isEmpty()) {
+      return second;
+    }
     return second.isEmpty()
         ? first
         : Stream.concat(first.stream(), second.stream()).distinct().toList();
@@ -182,18 +283,33 @@ final class PlacementRules {
         };
   }
 
-  /// Reallocates a pin if a peer needs a substitute or the pin has too many peers.
+  /// Reallocates a pin if a peer needs a substitute or the pin may have too many peers. It starts
+  /// no
+  /// move for a better spread, which would retry a peer that has just failed.
   static Pin settle(
       Pin pin, @Nullable Allocator allocator, Instant now, long version, List<PinEvent> events) {
-    if (allocator == null
-        || pin.isReleased()
-        || pin.replicationMin() < 0
-        || (pin.allocations().size() <= pin.replicationMax()
-            && pin.placements().values().stream().noneMatch(PlacementRules::needsSubstitute))) {
+    if (allocator == null || pin.isReleased() || !needsReview(pin, allocator.confirmations())) {
       return pin;
     }
-    List<String> preferred = pin.spec().userAllocations();
-    return place(pin, allocator, preferred, false, Retry.NONE, now, version, events);
+    return apply(
+        pin, allocate(pin, allocator, null, Retry.NONE, false), Retry.NONE, now, version, events);
+  }
+
+  private static boolean needsReview(Pin pin, @Nullable Confirmations confirmations) {
+    List<Requirement> requirements = Requirement.of(pin);
+    boolean counted = !requirements.stream().allMatch(Requirement::isEverywhere);
+    if (counted && pin.allocations().size() > pin.replicationMax()) {
+      return true;
+    }
+    for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
+      if ((counted && needsSubstitute(entry.getValue()))
+          || (confirmations != null
+              && entry.getValue().status().intent() == PinIntent.HELD
+              && confirmations.topology().mustLeave(requirements, entry.getKey()))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// The peers of a pin, the first choice first. One that all peers should hold names none.
@@ -241,6 +357,22 @@ final class PlacementRules {
     if (pin.lead() != null && pin.isReleased()) {
       return PinStatus.FAILED;
     }
-    return OverQuota.status(placements.values(), Math.max(1, pin.replicationMin()), pin.status());
+    return OverQuota.status(placements.values(), needed(pin, placements), pin.status());
+  }
+
+  /// Returns the number of replicas with which a pin is pinned. A request with a class is accepted
+  /// even if it has too few peers, and must not delay the other requests then.
+  private static int needed(Pin pin, SortedMap<String, Placement> placements) {
+    int min = pin.replicationMin();
+    if (min > placements.size() && !PlacementNotes.labels(pin).isEmpty()) {
+      min =
+          pin.requests().stream()
+              .filter(RequestRef::isActive)
+              .mapToInt(RequestRef::replicationMin)
+              .filter(own -> own <= placements.size())
+              .max()
+              .orElse(min);
+    }
+    return Math.max(1, min);
   }
 }

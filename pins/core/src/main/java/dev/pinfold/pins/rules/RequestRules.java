@@ -9,6 +9,7 @@ import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
@@ -18,10 +19,8 @@ import dev.pinfold.pins.rules.PlacementRules.Retry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +82,7 @@ final class RequestRules {
         id.equals(RequestRef.leading(refs))
             ? found.withRequests(refs, spec, want.created())
             : found.withRequests(refs, found.spec(), found.created());
+    wanted = PlacementNotes.carry(found, wanted, id, PlacementNotes.label(spec));
     PinEvent.Kind kind = before == null ? PinEvent.Kind.REQUESTED : PinEvent.Kind.CHANGED;
     events.add(PinEvent.by(id.owner(), kind, now));
     // A new request is a reason to retry only if it names a source that was not tried yet, or if
@@ -95,9 +95,7 @@ final class RequestRules {
       wanted = Charges.isSingleBlock(pin) ? wanted : wanted.withSize(0);
       retry = Retry.ALL;
     }
-    Pin after =
-        PlacementRules.place(
-            wanted, want.allocator(), preferred(wanted, spec), true, retry, now, version, events);
+    Pin after = PlacementRules.place(wanted, want.allocator(), spec, retry, now, version, events);
     PinRequest request =
         new PinRequest(id, want.cid(), want.keyed(), spec, want.created(), after.status(), version);
     return new Change(
@@ -128,16 +126,6 @@ final class RequestRules {
 
   private static boolean isLarge(PinSpec spec) {
     return spec.heapBytes() > SMALL_BYTES;
-  }
-
-  /// The peers that the leading request prefers, then those of this one.
-  private static List<String> preferred(Pin wanted, PinSpec spec) {
-    if (wanted.spec().userAllocations().isEmpty() && spec.userAllocations().isEmpty()) {
-      return List.of();
-    }
-    Set<String> preferred = new LinkedHashSet<>(wanted.spec().userAllocations());
-    preferred.addAll(spec.userAllocations());
-    return List.copyOf(preferred);
   }
 
   /// The requests with the one that is made or changed, in the order of their ids.
@@ -204,6 +192,7 @@ final class RequestRules {
       PinRequest next = Objects.requireNonNull(requests.apply(lead));
       left = pin.withRequests(refs, next.spec(), next.created());
     }
+    left = PlacementNotes.carry(pin, left, mine.id(), null);
     if (left.isReleased() && left.mode() != pin.mode()) {
       // The mode now comes from a rejected request, and no longer says what was measured.
       left = left.withSize(0);
@@ -212,15 +201,7 @@ final class RequestRules {
     PinEvent.Kind kind = expiredBy == null ? PinEvent.Kind.RELEASED : PinEvent.Kind.EXPIRED;
     events.add(new PinEvent(now, kind, release.owner(), "", request.id().toString()));
     Pin after =
-        PlacementRules.place(
-            left,
-            release.allocator(),
-            left.spec().userAllocations(),
-            false,
-            Retry.NONE,
-            now,
-            version,
-            events);
+        PlacementRules.place(left, release.allocator(), null, Retry.NONE, now, version, events);
     return new Change(
         pin,
         PinRules.unlessGone(after),
@@ -256,7 +237,11 @@ final class RequestRules {
     RequestId lead = Objects.requireNonNull(RequestRef.leading(refs));
     PinRequest leading = lead.equals(id) ? request : Objects.requireNonNull(requests.apply(lead));
     Pin after =
-        pin.withRequests(refs, leading.spec(), leading.created())
+        PlacementNotes.carry(
+                pin,
+                pin.withRequests(refs, leading.spec(), leading.created()),
+                id,
+                PlacementNotes.label(request.spec()))
             .with(pin.placements(), pin.status(), now, version);
     PinRequest made =
         new PinRequest(

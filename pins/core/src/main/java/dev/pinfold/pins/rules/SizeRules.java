@@ -140,8 +140,7 @@ public final class SizeRules {
         PlacementRules.place(
             left,
             Objects.requireNonNull(verdict.allocator()),
-            left.spec().userAllocations(),
-            false,
+            null,
             PlacementRules.Retry.NONE,
             now,
             version,

@@ -4,16 +4,20 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.Requirement;
 import dev.pinfold.pins.Confirmations;
+import dev.pinfold.pins.Topology;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
-/// Decides whether a peer may unpin content that is still wanted. It may only if the pin has as
-/// many confirmed replicas on other peers as its maximum replication factor.
+/// Decides whether a peer may unpin content that is still wanted. It may only if each storage class
+/// of the pin has as many confirmed replicas on other peers as its maximum replication factor.
 ///
 /// The rule applies to placements of every status, because a daemon can have content that it has
 /// not reported. It is checked when an unpin is scheduled, and again when the unpin is handed out,
@@ -48,18 +52,19 @@ public final class SurplusRule {
     if (own == null || !isLeaving(pin, peer)) {
       return Verdict.PROCEED;
     }
-    if (isShort(pin, confirmations)) {
+    if (isNeeded(pin, peer, confirmations)) {
       return Verdict.KEEP;
     }
-    long durable =
+    List<String> durable =
         pin.placements().entrySet().stream()
             .filter(other -> confirmations.isConfirmed(other.getKey(), other.getValue()))
             .filter(
                 other ->
                     confirmations.isDurable(other.getKey(), other.getValue(), own.assigned(), now))
-            .count();
+            .map(Map.Entry::getKey)
+            .toList();
     // A peer that is not live may share its daemon with one of the others.
-    return durable >= needed(pin)
+    return suffice(durable, pin, peer, confirmations)
             && confirmations.isLive(peer)
             && toHash(pin, peer, confirmations, now).isEmpty()
         ? Verdict.PROCEED
@@ -72,19 +77,26 @@ public final class SurplusRule {
   public static List<String> toHash(
       Pin pin, String leaving, Confirmations confirmations, Instant now) {
     Instant decided = Objects.requireNonNull(pin.placements().get(leaving)).assigned();
-    int lacking = Math.max(1, pin.replicationMin());
-    List<String> unread = new ArrayList<>();
-    for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
-      String peer = entry.getKey();
-      if (confirmations.isConfirmed(peer, entry.getValue()) && !confirmations.isLegacy(peer)) {
-        if (confirmations.isFresh(peer, entry.getValue(), decided, now)) {
-          lacking--;
-        } else {
-          unread.add(peer);
+    Set<String> peers = new LinkedHashSet<>();
+    for (Requirement requirement : Requirement.of(pin)) {
+      Topology.Pool pool = confirmations.topology().pool(requirement.storageClass());
+      int lacking = requirement.min();
+      List<String> unread = new ArrayList<>();
+      for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
+        String peer = entry.getKey();
+        if (canReplace(pool, peer, leaving)
+            && confirmations.isConfirmed(peer, entry.getValue())
+            && !confirmations.isLegacy(peer)) {
+          if (confirmations.isFresh(peer, entry.getValue(), decided, now)) {
+            lacking--;
+          } else {
+            unread.add(peer);
+          }
         }
       }
+      peers.addAll(unread.subList(0, Math.clamp(lacking, 0, unread.size())));
     }
-    return unread.subList(0, Math.clamp(lacking, 0, unread.size()));
+    return List.copyOf(peers);
   }
 
   /// Returns whether any peer is scheduled to unpin a surplus replica.
@@ -112,28 +124,39 @@ public final class SurplusRule {
 
   /// Returns the live peers whose scheduled unpins have lost their justification.
   static List<String> reclaimed(Pin pin, Confirmations confirmations) {
-    List<String> leaving =
-        pin.placements().keySet().stream()
-            .filter(peer -> isLeaving(pin, peer) && confirmations.isLive(peer))
-            .toList();
-    return leaving.isEmpty() || isShort(pin, confirmations) ? leaving : List.of();
+    return pin.placements().keySet().stream()
+        .filter(peer -> isLeaving(pin, peer) && confirmations.isLive(peer))
+        .filter(peer -> isNeeded(pin, peer, confirmations))
+        .toList();
   }
 
   /// Returns those of the `current` peers that must keep the pin although they were not chosen.
   static List<String> retained(
       Pin pin, List<String> current, List<String> chosen, Confirmations confirmations) {
+    if (current.isEmpty()) {
+      return current;
+    }
     List<String> surplus = current.stream().filter(peer -> !chosen.contains(peer)).toList();
     if (surplus.isEmpty()) {
       return surplus;
     }
-    int lacking = Math.max(0, needed(pin) - confirmed(pin, chosen, confirmations).size());
-    List<String> spare = confirmed(pin, surplus, confirmations);
-    return spare.size() < lacking ? surplus : spare.subList(0, lacking);
+    List<String> keepers = confirmed(pin, current, confirmations);
+    List<String> retained = new ArrayList<>();
+    for (String peer : surplus.reversed()) {
+      List<String> others = keepers.stream().filter(other -> !other.equals(peer)).toList();
+      if (suffice(others, pin, peer, confirmations)) {
+        keepers = others;
+      } else {
+        retained.addFirst(peer);
+      }
+    }
+    return retained;
   }
 
   /// Returns the chosen peers that have to confirm their replicas by pinning them again, because
   /// their agents have no other means. One placement always stays pinned, so that the pin does.
-  static List<String> toReconfirm(Pin pin, List<String> chosen, Confirmations confirmations) {
+  static List<String> toReconfirm(
+      Pin pin, List<String> chosen, List<String> retained, Confirmations confirmations) {
     List<String> pinned = new ArrayList<>();
     for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
       if (entry.getValue().status() == PlacementStatus.PINNED
@@ -142,7 +165,7 @@ public final class SurplusRule {
       }
     }
     List<String> ready = chosen.stream().filter(pinned::contains).toList();
-    if (ready.size() < needed(pin)) {
+    if (retained.stream().noneMatch(peer -> suffice(ready, pin, peer, confirmations))) {
       return List.of();
     }
     return ready.stream()
@@ -165,14 +188,55 @@ public final class SurplusRule {
         .toList();
   }
 
-  private static boolean isShort(Pin pin, Confirmations confirmations) {
-    return confirmed(pin, List.copyOf(pin.placements().keySet()), confirmations).size()
-        < needed(pin);
+  private static boolean isNeeded(Pin pin, String leaving, Confirmations confirmations) {
+    List<String> keepers = confirmed(pin, List.copyOf(pin.placements().keySet()), confirmations);
+    return !suffice(keepers, pin, leaving, confirmations);
   }
 
-  /// A pin on all peers has no surplus.
-  private static int needed(Pin pin) {
-    int max = pin.replicationMax();
-    return max < 0 ? Integer.MAX_VALUE : Math.max(1, max);
+  /// Returns whether the replicas of `keepers` let every class of a pin do without a peer. A class
+  /// that the configuration lacks releases nothing, because its peers are unknown.
+  private static boolean suffice(
+      List<String> keepers, Pin pin, String leaving, Confirmations confirmations) {
+    for (Requirement requirement : Requirement.of(pin)) {
+      Topology.Pool pool = confirmations.topology().pool(requirement.storageClass());
+      boolean replaced =
+          !requirement.isEverywhere()
+              && keepers.stream().filter(peer -> canReplace(pool, peer, leaving)).count()
+                  >= requirement.max();
+      boolean evacuated =
+          (requirement.isEverywhere() || !pool.allows(leaving))
+              && keepers.stream().filter(pool::allows).count()
+                  >= attainable(pin, requirement, confirmations);
+      if (!pool.isDefined() || !(replaced || evacuated)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// A replica outside a class never replaces one inside it.
+  private static boolean canReplace(Topology.Pool pool, String keeper, String leaving) {
+    return pool.contains(keeper) || !pool.contains(leaving);
+  }
+
+  /// Returns the number of replicas that a class needs before a peer that has to leave is released.
+  /// It is below the maximum if the class has fewer peers, but never below the minimum.
+  private static long attainable(Pin pin, Requirement requirement, Confirmations confirmations) {
+    Topology.Pool pool = confirmations.topology().pool(requirement.storageClass());
+    return Math.max(
+        requirement.min(),
+        requirement.isEverywhere()
+            ? pool.members().stream().filter(peer -> canHold(pin, peer, confirmations)).count()
+            : Math.min(requirement.max(), pool.tagged().size()));
+  }
+
+  /// Returns whether a live peer has a pin or can be expected to get it.
+  private static boolean canHold(Pin pin, String peer, Confirmations confirmations) {
+    Placement placement = pin.placements().get(peer);
+    Topology topology = confirmations.topology();
+    return confirmations.isLive(peer)
+        && (placement != null && placement.due() == null
+            ? placement.status() == PlacementStatus.PINNED
+            : topology.isActive(peer) && !topology.isFull(peer));
   }
 }

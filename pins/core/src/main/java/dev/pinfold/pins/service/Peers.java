@@ -9,6 +9,9 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.StorageClass;
+import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.allocation.AwaitedPeers;
 import dev.pinfold.pins.allocation.BalancedAllocator;
 import dev.pinfold.pins.allocation.Candidates;
 import dev.pinfold.pins.allocation.Candidates.Absence;
@@ -51,7 +54,6 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class Peers {
 
-  private static final byte[] NOTHING = "{}".getBytes(StandardCharsets.UTF_8);
   private static final Duration KEEP_EVERY_MOST = Duration.ofMinutes(1);
 
   /// The most peers.
@@ -89,11 +91,9 @@ public final class Peers {
   /// Pins that each peer has yet to do, as last counted, with those that it was given since.
   private final ConcurrentHashMap<String, AtomicLong> queues = new ConcurrentHashMap<>();
 
-  /// Peers without which a pin got too few, and that are not recorded yet.
-  private final Set<Absence> missing = ConcurrentHashMap.newKeySet();
+  private final AwaitedPeers awaited;
 
-  /// Peers that are recorded as awaited. One that is back is taken out, as its record may be gone.
-  private final Set<Absence> awaited = ConcurrentHashMap.newKeySet();
+  private volatile Map<String, StorageClass> classes = Map.of();
 
   /// Incremented after every change of `peers`, under this object's lock.
   private volatile long changes;
@@ -109,6 +109,7 @@ public final class Peers {
     this.clock = clock;
     this.gracePeriod = new JoinGracePeriod(registry, clock);
     this.checks = new PinChecks(registry);
+    this.awaited = new AwaitedPeers(registry, this::isOver);
     this.modes = new PeerModes(registry);
     this.started = clock.instant();
     RecordKind.PEERS
@@ -581,36 +582,21 @@ public final class Peers {
   /// Records the peers that an allocator missed since the last call, so that their return begins a
   /// sweep.
   void recordMissing() {
-    for (Absence absence : List.copyOf(missing)) {
-      missing.remove(absence);
-      if (awaited.add(absence)) {
-        (absence.full() ? RecordKind.AWAITED_ROOM : RecordKind.AWAITED_PEERS)
-            .put(registry, absence.peer(), NOTHING);
-      }
-    }
+    awaited.store();
   }
 
   /// Returns whether a peer that pins were waiting for is back or has free space again, and clears
   /// the records of such peers.
   boolean takeReturned() {
-    Instant now = clock.instant();
-    boolean away = takeReturned(RecordKind.AWAITED_PEERS, peer -> isWell(peer, now));
-    boolean full =
-        takeReturned(RecordKind.AWAITED_ROOM, peer -> isWell(peer, now) && peer.freeBytes() != 0);
-    return away || full;
+    return awaited.takeReturned();
   }
 
-  private boolean takeReturned(RecordKind kind, Predicate<Peer> condition) {
-    boolean any = false;
-    for (String id : kind.list(registry, "", PEERS_MAX).keySet()) {
-      Peer peer = peers.get(id);
-      if (peer == null || condition.test(peer)) {
-        awaited.remove(new Absence(id, kind == RecordKind.AWAITED_ROOM));
-        kind.remove(registry, id);
-        any = true;
-      }
-    }
-    return any;
+  private boolean isOver(Absence absence) {
+    String id = absence.peer();
+    return !peers.containsKey(id)
+        || (isAvailable(id)
+            && mode(id) == PeerMode.ACTIVE
+            && (!absence.full() || space(id).fits(absence.bytes())));
   }
 
   /// Returns whether a peer is known, and its agent and daemon are up.
@@ -682,6 +668,22 @@ public final class Peers {
     changes++;
   }
 
+  /// Replaces the storage classes. All servers of a store need the same ones.
+  public synchronized void defineClasses(Map<String, StorageClass> defined) {
+    classes = Map.copyOf(defined);
+    changes++;
+  }
+
+  /// Returns the storage classes, failure domains and modes of the peers.
+  public Topology topology() {
+    return confirmations().topology();
+  }
+
+  /// Returns the snapshot from which allocators choose.
+  public Candidates candidates() {
+    return choice().candidates();
+  }
+
   /// An allocator for the peers as they are now, for one command.
   public Allocator allocator() {
     return new BalancedAllocator(choice().candidates());
@@ -704,8 +706,17 @@ public final class Peers {
     List<Peer> alive = new ArrayList<>();
     Map<String, Boolean> keeping = new HashMap<>();
     Map<String, String> outages = new HashMap<>();
+    Map<String, Topology.Node> nodes = new HashMap<>();
     Instant until = Instant.MAX;
     for (Peer peer : peers.values()) {
+      PeerMode mode = mode(peer.id());
+      nodes.put(
+          peer.id(),
+          new Topology.Node(
+              peer.tags(),
+              mode == PeerMode.ACTIVE,
+              mode == PeerMode.DRAINING,
+              space(peer.id()).isFull()));
       boolean lives = isAlive(peer, now);
       if (!lives) {
         outages.put(peer.id(), "the peer's agent has sent no heartbeat since " + peer.seen());
@@ -722,24 +733,22 @@ public final class Peers {
         until = next.isBefore(until) ? next : until;
       }
     }
-    // Another server may have taken their records.
-    awaited.removeIf(
-        absence ->
-            alive.stream()
-                .anyMatch(
-                    peer ->
-                        peer.id().equals(absence.peer())
-                            && (!absence.full() || peer.freeBytes() != 0)));
+    awaited.forgetReturned();
+    Choice last = choice;
+    Topology previous = last == null ? null : last.candidates().confirmations().topology();
+    Topology topology =
+        previous != null && previous.classes().equals(classes)
+            ? previous.with(nodes)
+            : new Topology(nodes, settings.allocateBy(), classes);
     Candidates candidates =
         new Candidates(
-            settings.allocateBy(),
-            keeping.keySet(),
             alive,
-            hosts.snapshot(alive, peer -> !peer.seen().plus(silence()).isBefore(now)),
+            hosts.snapshot(alive, peer -> !peer.seen().plus(silence()).isBefore(now), topology),
             eligible,
             id -> keeping.getOrDefault(id, patient),
             this::queue,
-            missing::addAll);
+            this::space,
+            awaited::miss);
     return new Choice(version, patient, now, until, candidates, new Outages(outages));
   }
 

@@ -100,7 +100,8 @@ public final class PinService {
             byteQuotas,
             new QuotaFailures(registry, clock),
             quotaEvents,
-            new HealthMonitor(store, () -> peers.confirmations().counted(), clock));
+            new HealthMonitor(
+                store, () -> peers.confirmations().counted(), peers::topology, clock));
   }
 
   /// The objects that all services of one store share.

@@ -5,6 +5,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.rules.SurplusRule;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,7 +18,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Applies the [SurplusRule] to the work that one poll would hand to a peer. Not thread-safe.
+/// Applies the [SurplusRule] to the work that one poll would hand to a peer, and withholds fetches
+/// outside a pin's storage classes. Not thread-safe.
 public final class UnpinGate {
 
   private final PinWriter writer;
@@ -54,16 +56,22 @@ public final class UnpinGate {
     if (sharesDaemon.test(peer)) {
       return false;
     }
+    Confirmations confirmations = confirmed.get();
+    if (PlacementRules.fetchesOutside(pin, peer, confirmations.topology())) {
+      needed.add(pin.cid());
+      return false;
+    }
     if (!SurplusRule.isLeaving(pin, peer)) {
       return true;
     }
-    Confirmations confirmations = confirmed.get();
     SurplusRule.Verdict verdict = SurplusRule.judge(pin, peer, confirmations, now);
     if (confirmations.isLive(peer)) {
       switch (verdict) {
         case KEEP -> needed.add(pin.cid());
         case WAIT -> {
-          awaited.addAll(pin.allocations());
+          pin.placements().keySet().stream()
+              .filter(other -> !SurplusRule.isLeaving(pin, other))
+              .forEach(awaited::add);
           for (String keeper : SurplusRule.toHash(pin, peer, confirmations, now)) {
             checks.computeIfAbsent(keeper, _ -> new ArrayList<>()).add(pin);
           }
@@ -74,7 +82,7 @@ public final class UnpinGate {
     return verdict == SurplusRule.Verdict.PROCEED;
   }
 
-  /// Cancels the unpins that have lost their justification, and asks for the awaited checks and
+  /// Cancels the work that has lost its justification, and asks for the awaited checks and
   /// syncs.
   public void finish() {
     checks.forEach(requestChecks);

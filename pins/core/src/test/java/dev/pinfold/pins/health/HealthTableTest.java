@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
+import dev.pinfold.model.Requirement;
 import dev.pinfold.pins.health.HealthTable.Row;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -34,7 +35,14 @@ class HealthTableTest {
     List<String> holders = PEERS.subList(0, random.nextInt(4) == 0 ? 997 : random.nextInt(4));
     return new Row(
         Cid.v1(Cid.RAW, Multihash.of(Multihash.IDENTITY, digest)),
-        new Replicas(Replicas.Stage.REPLICATED, 2, 3, holders, PEERS.subList(997, 1_000)),
+        new Replicas(
+            Replicas.Stage.REPLICATED,
+            2,
+            3,
+            holders,
+            PEERS.subList(997, 1_000),
+            List.of(new Requirement("eu", 2, 3), new Requirement("", 1, -1)),
+            true),
         PinHealth.values()[random.nextInt(PinHealth.values().length)],
         random.nextLong());
   }

@@ -172,7 +172,7 @@ final class PinDocument {
   static char[] lanes(PlacementStatus status) {
     return switch (status) {
       case PINNED -> new char[0];
-      case QUEUED -> new char[] {'0', '1', '2', '3'};
+      case QUEUED -> new char[] {'0', '1', '2', '3', Lane.GIVEN_UP};
       case PINNING -> new char[] {'0', '1', '2', '3', Lane.RETRY};
       case FAILED -> new char[] {Lane.RETRY, Lane.GIVEN_UP};
       case UNPIN_QUEUED, UNPINNING -> new char[] {Lane.RELEASE};

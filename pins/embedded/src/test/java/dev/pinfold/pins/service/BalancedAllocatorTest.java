@@ -9,9 +9,11 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Allocator.Demand;
 import dev.pinfold.pins.Confirmations;
+import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.allocation.BalancedAllocator;
 import dev.pinfold.pins.allocation.Candidates;
 import dev.pinfold.pins.allocation.Candidates.Absence;
+import dev.pinfold.pins.hosts.PeerSpace;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -36,14 +38,19 @@ class BalancedAllocatorTest {
   private Candidates candidates(List<String> tags, List<Peer> alive, Set<String> kept) {
     Set<String> known = new HashSet<>(kept);
     alive.forEach(peer -> known.add(peer.id()));
+    Map<String, Topology.Node> nodes = new TreeMap<>();
+    known.forEach(id -> nodes.put(id, new Topology.Node(Map.of(), true, false, false)));
+    alive.forEach(
+        peer ->
+            nodes.put(
+                peer.id(), new Topology.Node(peer.tags(), true, false, peer.freeBytes() == 0)));
     return new Candidates(
-        tags,
-        known,
         alive,
-        new Confirmations(Map.of()),
+        new Confirmations(Map.of(), new Topology(nodes, tags, Map.of())),
         _ -> true,
         kept::contains,
         id -> queues.computeIfAbsent(id, _ -> new AtomicLong()),
+        _ -> new PeerSpace(),
         missing::addAll);
   }
 
@@ -120,7 +127,7 @@ class BalancedAllocatorTest {
   void aFullPeerIsLeftOutOneThatDoesNotTellIsNot() {
     List<Peer> peers = List.of(Stage.peer("full", 0), Stage.peer("a", 5), Stage.peer("b", -1));
     assertEquals(List.of("a", "b"), of(List.of(), peers).allocate(fresh(1, 3)));
-    assertEquals(Set.of(new Absence("full", true)), missing);
+    assertEquals(Set.of(new Absence("full", true, 0)), missing);
     assertThrows(ProblemException.class, () -> of(List.of(), peers).allocate(fresh(3, 3)));
     assertEquals(
         List.of("full"), of(List.of(), peers).allocate(on(List.of("full"), 1, 1)), "but kept");

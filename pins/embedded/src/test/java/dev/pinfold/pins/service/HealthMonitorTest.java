@@ -18,6 +18,7 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.PinPage;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
 import java.nio.file.Path;
@@ -114,7 +115,8 @@ class HealthMonitorTest {
     stage.store.apply(commands).forEach(Outcome::orThrow);
     commands.replaceAll(want -> Submission.of(new Command.Verify(want.command().cid(), "a", true)));
     stage.store.apply(commands).forEach(Outcome::orThrow);
-    monitor = new HealthMonitor(new ObservedStore(), () -> counted, stage.clock);
+    monitor =
+        new HealthMonitor(new ObservedStore(), () -> counted, () -> Topology.NONE, stage.clock);
     monitor.configure(directory, cached, () -> history);
     assertEquals(pins, count(PinHealth.HEALTHY));
   }

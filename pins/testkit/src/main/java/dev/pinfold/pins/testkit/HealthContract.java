@@ -14,6 +14,7 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
 import java.nio.file.Path;
@@ -79,7 +80,8 @@ abstract class HealthContract extends ContractSection {
   }
 
   private HealthMonitor monitor(long cached) {
-    HealthMonitor monitor = new HealthMonitor(store, () -> Set.copyOf(counted), clock);
+    HealthMonitor monitor =
+        new HealthMonitor(store, () -> Set.copyOf(counted), () -> Topology.NONE, clock);
     monitor.configure(scratch, cached, () -> "");
     return monitor;
   }

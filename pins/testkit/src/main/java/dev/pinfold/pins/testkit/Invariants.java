@@ -12,6 +12,7 @@ import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
@@ -214,8 +215,13 @@ public final class Invariants {
       assertEquals(ref.replicationMax(), request.spec().replicationMax(), what);
     }
     assertTrue(request.version() <= pin.version(), what);
+    assertEquals(
+        PlacementNotes.label(request.spec()), PlacementNotes.labels(pin).get(ref.id()), what);
     if (ref.id().equals(pin.lead())) {
-      assertEquals(request.spec(), pin.spec(), "the leading request speaks for the pin");
+      assertEquals(
+          request.spec(),
+          PlacementNotes.leadingSpec(pin),
+          "the leading request speaks for the pin");
       assertEquals(request.created(), pin.created(), what);
     }
   }

@@ -218,7 +218,7 @@ public final class Entries {
   static int[] lanes(PlacementStatus status) {
     return switch (status) {
       case PINNED -> new int[0];
-      case QUEUED -> new int[] {0, 1, 2, 3};
+      case QUEUED -> new int[] {0, 1, 2, 3, GIVEN_UP};
       case PINNING -> new int[] {0, 1, 2, 3, RETRY};
       case FAILED -> new int[] {RETRY, GIVEN_UP};
       case UNPIN_QUEUED, UNPINNING -> new int[] {RELEASE};

@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins.rows;
 
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import java.util.Map;
@@ -38,7 +39,13 @@ public record Stored(@Nullable Pin pin, long version, long number, long leadVers
     return ref == null
         ? null
         : new PinRequest(
-            id, pin.cid(), ref.keyed(), pin.spec(), pin.created(), pin.statusOf(ref), leadVersion);
+            id,
+            pin.cid(),
+            ref.keyed(),
+            PlacementNotes.leadingSpec(pin),
+            pin.created(),
+            pin.statusOf(ref),
+            leadVersion);
   }
 
   /// The pin's reference to a request; null if the request is not on it.

@@ -1,0 +1,213 @@
+package dev.pinfold.pins;
+
+import dev.pinfold.model.Requirement;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The storage classes and failure domains of all known peers, whether they are up or down.
+/// Allocation, releases and health read the same snapshot. Immutable and thread-safe.
+public final class Topology {
+
+  /// A topology without known peers, in which every replica is well placed.
+  public static final Topology NONE = new Topology(Map.of(), List.of(), Map.of());
+
+  /// A known peer.
+  ///
+  /// @param active whether its mode allows new replicas
+  /// @param full whether it has run out of disk space
+  public record Node(Map<String, String> tags, boolean active, boolean draining, boolean full) {}
+
+  private final Map<String, Node> nodes;
+  private final List<String> allocateBy;
+  private final Map<String, StorageClass> classes;
+  private final boolean hasDomains;
+  private final Map<String, Pool> pools = new ConcurrentHashMap<>();
+
+  public Topology(
+      Map<String, Node> nodes, List<String> allocateBy, Map<String, StorageClass> classes) {
+    this.nodes = Map.copyOf(nodes);
+    this.allocateBy = List.copyOf(allocateBy);
+    this.classes = Map.copyOf(classes);
+    this.hasDomains =
+        !allocateBy.isEmpty()
+            || classes.values().stream()
+                .map(StorageClass::allocateBy)
+                .anyMatch(tags -> tags != null && !tags.isEmpty());
+  }
+
+  /// Returns the topology for other peers, which is this object if they are equal.
+  public Topology with(Map<String, Node> changed) {
+    return changed.equals(nodes) ? this : new Topology(changed, allocateBy, classes);
+  }
+
+  public Map<String, Node> nodes() {
+    return nodes;
+  }
+
+  public Map<String, StorageClass> classes() {
+    return classes;
+  }
+
+  /// Returns the peers of a class. The empty name selects all peers.
+  public Pool pool(String storageClass) {
+    return pools.computeIfAbsent(
+        storageClass,
+        name ->
+            new Pool(name.isEmpty() ? new StorageClass(Map.of(), 0, 0, null) : classes.get(name)));
+  }
+
+  public boolean isDraining(String peer) {
+    Node node = nodes.get(peer);
+    return node != null && node.draining();
+  }
+
+  public boolean isActive(String peer) {
+    Node node = nodes.get(peer);
+    return node != null && node.active();
+  }
+
+  public boolean isFull(String peer) {
+    Node node = nodes.get(peer);
+    return node != null && node.full();
+  }
+
+  /// Returns whether a peer belongs to the class of none of the requirements.
+  public boolean isOutside(List<Requirement> requirements, String peer) {
+    for (Requirement requirement : requirements) {
+      if (pool(requirement.storageClass()).contains(peer)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Returns whether a replica has to leave its peer.
+  public boolean mustLeave(List<Requirement> requirements, String peer) {
+    return isDraining(peer) || isOutside(requirements, peer);
+  }
+
+  /// Returns the `allocate-by` tags that a peer lacks, including those of its classes.
+  public SortedSet<String> missingTags(String peer) {
+    SortedSet<String> missing = new TreeSet<>();
+    Node node = nodes.get(peer);
+    if (node != null) {
+      Stream.concat(Stream.of(""), classes.keySet().stream())
+          .map(this::pool)
+          .filter(pool -> pool.contains(peer))
+          .forEach(pool -> missing.addAll(pool.levels));
+      missing.removeAll(node.tags().keySet());
+    }
+    return missing;
+  }
+
+  /// Returns whether any pins are spread over failure domains.
+  public boolean hasDomains() {
+    return hasDomains;
+  }
+
+  /// The peers of one storage class. A class that the configuration lacks has no known peers.
+  public final class Pool {
+
+    private final @Nullable StorageClass definition;
+    private final List<String> levels;
+    private final List<String> members;
+    private final Map<String, List<String>> paths = new HashMap<>();
+    private final Map<List<String>, Integer> peersByPath = new HashMap<>();
+
+    private Pool(@Nullable StorageClass definition) {
+      this.definition = definition;
+      this.levels =
+          definition == null
+              ? allocateBy
+              : Objects.requireNonNullElse(definition.allocateBy(), allocateBy);
+      this.members = nodes.keySet().stream().filter(this::allows).sorted().toList();
+      nodes.forEach(
+          (peer, node) -> {
+            if (allows(peer) && node.tags().keySet().containsAll(levels)) {
+              List<String> path = new ArrayList<>();
+              for (String level : levels) {
+                path.add((path.isEmpty() ? "" : path.getLast()) + '\0' + node.tags().get(level));
+              }
+              paths.put(peer, List.copyOf(path));
+              peersByPath.merge(path, 1, Integer::sum);
+            }
+          });
+    }
+
+    public boolean isDefined() {
+      return definition != null;
+    }
+
+    /// Returns whether a peer has the tags of the class. A peer that an import names counts until
+    /// it joins and reports its tags.
+    public boolean contains(String peer) {
+      Node node = nodes.get(peer);
+      return node == null
+          || (definition != null
+              && node.tags().entrySet().containsAll(definition.tags().entrySet()));
+    }
+
+    /// Returns whether a replica of the class may stay on a peer.
+    public boolean allows(String peer) {
+      return contains(peer) && !isDraining(peer);
+    }
+
+    /// Returns the known peers that the class [#allows], by id.
+    public List<String> members() {
+      return members;
+    }
+
+    /// Returns the members that have all `allocate-by` tags. Only they are chosen for a pin with a
+    /// replication factor.
+    public Set<String> tagged() {
+      return Collections.unmodifiableSet(paths.keySet());
+    }
+
+    /// Returns a member's failure domains, the widest first. A peer that lacks a tag has none, and
+    /// so shares none.
+    public List<String> path(String peer) {
+      return paths.getOrDefault(peer, List.of());
+    }
+
+    /// Returns whether moving one replica to another member would improve the spread.
+    public boolean isPoorlySpread(Collection<String> peers) {
+      return !betterPaths(peers).isEmpty();
+    }
+
+    /// Returns the paths with an unused member that would be better for one of the replicas.
+    public Set<List<String>> betterPaths(Collection<String> peers) {
+      if (levels.isEmpty()) {
+        return Set.of();
+      }
+      Spread spread = new Spread();
+      peers.forEach(peer -> spread.add(path(peer)));
+      Set<List<String>> better = new HashSet<>();
+      for (String peer : peers) {
+        List<String> own = path(peer);
+        spread.remove(own);
+        if (!spread.isVacant(own)) {
+          peersByPath.forEach(
+              (other, size) -> {
+                if (spread.compare(other, own) < 0 && spread.count(other.getLast()) < size) {
+                  better.add(other);
+                }
+              });
+        }
+        spread.add(own);
+      }
+      return better;
+    }
+  }
+}

@@ -1,0 +1,175 @@
+package dev.pinfold.pins.allocation;
+
+import dev.pinfold.pins.Allocator;
+import dev.pinfold.pins.Spread;
+import dev.pinfold.pins.Topology;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Selects the peers for one storage class of one pin, without side effects.
+///
+/// Preferred peers come first. Each further step picks the peer with the best [Spread]. Among
+/// equals the order is: holders, other assigned peers, hints, the source of a directed move, new
+/// peers. An assigned peer thus yields only to a strictly better one, so the result is stable.
+final class Selection {
+
+  /// The most failures for lack of space that do not count towards the limit on substitutes.
+  private static final int OUT_OF_SPACE_MAX = 8;
+
+  private final Candidates candidates;
+  private final Allocator.Demand demand;
+  private final Allocator.Constraints constraints;
+  private final Collection<String> drawn;
+  private final Predicate<String> busy;
+  private final Topology.Pool pool;
+  private final DomainTree tree;
+
+  private final Spread spread = new Spread();
+  private final Set<String> chosen = new LinkedHashSet<>();
+
+  /// The assigned peers that can keep the pin, holders first.
+  private final List<String> present = new ArrayList<>();
+
+  /// The number of lost peers that count towards the maximum.
+  private final int lostCounted;
+
+  /// @param drawn the peers that earlier attempts of the command have added
+  /// @param busy selects the new peers to choose only if no other has as good a spread
+  Selection(
+      Candidates candidates,
+      Allocator.Demand demand,
+      Allocator.Constraints constraints,
+      Collection<String> drawn,
+      Predicate<String> busy) {
+    this.candidates = candidates;
+    this.demand = demand;
+    this.constraints = constraints;
+    this.drawn = drawn;
+    this.busy = busy;
+    this.pool = candidates.topology().pool(constraints.storageClass());
+    this.tree = candidates.tree(constraints.storageClass());
+    int lost = 0;
+    boolean evacuating = false;
+    for (String peer : demand.current()) {
+      if (!pool.allows(peer)) {
+        evacuating = true;
+      } else if (!demand.failed().contains(peer)) {
+        if (!candidates.isKept(peer)) {
+          lost++;
+
+        } else {
+          present.add(peer);
+        }
+      }
+    }
+    present.sort(Comparator.comparing(peer -> !demand.pinned().contains(peer)));
+    // A lost peer cannot justify the release of a replica that has to leave.
+    this.lostCounted = evacuating || assigned() < demand.min() ? 0 : lost;
+  }
+
+  int assigned() {
+    return present.size();
+  }
+
+  int lostCounted() {
+    return lostCounted;
+  }
+
+  /// Counts the eligible peers that the pin is not on.
+  int available() {
+    return (int) tree.peers().stream().filter(this::canReceive).count();
+  }
+
+  /// Returns the chosen peers. Call it once.
+  Set<String> choose() {
+    int max = Math.min(demand.max(), BalancedAllocator.PEERS_OF_PIN_MAX);
+    for (String peer : demand.preferred()) {
+      if (present.contains(peer) && (demand.pinned().contains(peer) || candidates.isAlive(peer))) {
+        add(peer, max);
+      }
+    }
+    for (String peer : demand.preferred()) {
+      if (canReceive(peer)) {
+        add(peer, max);
+      }
+    }
+    int target = Math.min(max, Math.max(assigned() + added(), max - lostCounted));
+    boolean mayAdd =
+        demand.failed().stream().filter(pool::allows).count()
+            <= max + Math.min(constraints.outOfSpace(), OUT_OF_SPACE_MAX);
+    while (chosen.size() < target) {
+      String next = next(mayAdd && (constraints.improving() || present.size() + added() < target));
+      if (next == null) {
+        break;
+      }
+      add(next, target);
+    }
+
+    return chosen;
+  }
+
+  private int added() {
+    int count = 0;
+    for (String peer : chosen) {
+      count += present.contains(peer) ? 0 : 1;
+    }
+    return count;
+  }
+
+  private void add(String peer, int limit) {
+    if (chosen.size() < limit && chosen.add(peer)) {
+      spread.add(pool.path(peer));
+    }
+  }
+
+  private @Nullable String next(boolean mayAdd) {
+    String leaving = constraints.leaving();
+    String best = best(null, present, peer -> !peer.equals(leaving));
+    if (mayAdd) {
+      best = best(best, constraints.hints(), this::canReceive);
+    }
+    best = best(best, present, peer -> peer.equals(leaving));
+    if (mayAdd) {
+      best = best(best, drawn, this::canReceive);
+      best = search(best, busy.negate());
+      best = search(best, busy);
+    }
+    return best;
+  }
+
+  private @Nullable String best(
+      @Nullable String leader, Collection<String> peers, Predicate<String> usable) {
+    String best = leader;
+    for (String peer : peers) {
+      if (!chosen.contains(peer) && usable.test(peer) && beats(peer, best)) {
+        best = peer;
+      }
+    }
+    return best;
+  }
+
+  private @Nullable String search(@Nullable String leader, Predicate<String> usable) {
+    if (leader != null && spread.isVacant(pool.path(leader))) {
+      return leader;
+    }
+    String found =
+        tree.best(spread, peer -> usable.test(peer) && !chosen.contains(peer) && canReceive(peer));
+    return found != null && beats(found, leader) ? found : leader;
+  }
+
+  private boolean beats(String peer, @Nullable String other) {
+    return other == null || spread.compare(pool.path(peer), pool.path(other)) < 0;
+  }
+
+  private boolean canReceive(String peer) {
+    return tree.peers().contains(peer)
+        && !demand.current().contains(peer)
+        && (drawn.contains(peer) || candidates.space(peer).fits(constraints.bytes()));
+  }
+}
