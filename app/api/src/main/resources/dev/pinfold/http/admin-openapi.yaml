@@ -1410,6 +1410,164 @@ paths:
                     description: False if the server did not examine all pins of the peer.
         default:
           $ref: "#/components/responses/Problem"
+  /v1/peers/{peer}/mode:
+    parameters:
+      - $ref: "#/components/parameters/peer"
+    get:
+      operationId: getPeerMode
+      tags: [peers]
+      summary: Get a peer's mode and the progress of its drain
+      description: Poll this route until `drain.safe_to_remove` is true.
+      responses:
+        "200":
+          description: The current state.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/PeerMode"
+        default:
+          $ref: "#/components/responses/Problem"
+    put:
+      operationId: setPeerMode
+      tags: [peers]
+      summary: Cordon, drain, maintain or activate a peer
+      description: The mode `active` undoes the other three. Maintenance does not interrupt a drain.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [mode]
+              additionalProperties: false
+              properties:
+                mode: {type: string, enum: [active, cordoned, draining, maintenance]}
+                duration: {type: string, description: "Required for maintenance, from `1s` to `365d`."}
+      responses:
+        "200":
+          description: The current state.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/PeerMode"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/outage-impact:
+    get:
+      operationId: outageImpact
+      tags: [peers]
+      summary: List the pins that would be unavailable without some peers
+      description: Each page covers up to 50,000 pins of those peers. Add up the counts of all pages.
+      parameters:
+        - {name: peers, in: query, required: true, description: Comma-separated peer IDs., schema: {type: string}}
+        - {name: after, in: query, description: The field `next` of the previous page., schema: {type: string}}
+      responses:
+        "200":
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/OutageImpact"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/repair:
+    get:
+      operationId: getRepair
+      tags: [peers]
+      summary: Get the state of repairs
+      description: On CQL, only the server that runs the reconciler counts the transfers.
+      responses:
+        "200":
+          description: The current state.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Repair"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/repair/resume:
+    post:
+      operationId: resumeRepair
+      tags: [peers]
+      summary: Override the suspension of reallocation
+      description: Applies to the peers that are down now, until they return.
+      responses:
+        "200":
+          description: The current state.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Repair"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/rebalance:
+    get:
+      operationId: getRebalance
+      tags: [peers]
+      summary: Get the state of the last rebalance
+      description: Also returns the current load of the eligible peers.
+      responses:
+        "200":
+          description: The current state.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Rebalance"
+        default:
+          $ref: "#/components/responses/Problem"
+    put:
+      operationId: startRebalance
+      tags: [peers]
+      summary: Start a rebalance
+      description: If one is running, its settings are replaced.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                bytes_per_second: {type: integer, minimum: 0, default: 0, description: The rate limit; 0 for none.}
+                continuous: {type: boolean, default: false}
+      responses:
+        "200":
+          description: The current state.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Rebalance"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: stopRebalance
+      tags: [peers]
+      summary: Stop the rebalance
+      description: The moves in flight finish.
+      responses:
+        "200":
+          description: The current state.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Rebalance"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/rebalance/plan:
+    get:
+      operationId: planRebalance
+      tags: [peers]
+      summary: Compute a rebalance without moving anything
+      description: Reads at most 200,000 pins, and extrapolates beyond that.
+      responses:
+        "200":
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RebalancePlan"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/peers/{peer}/digests:
     parameters:
       - $ref: "#/components/parameters/peer"
@@ -4005,6 +4163,98 @@ components:
     PeerId:
       type: string
       pattern: "^[A-Za-z0-9._:-]{1,128}$"
+    PeerMode:
+      type: object
+      required: [peer, mode]
+      properties:
+        peer: {type: string}
+        mode: {type: string, enum: [active, cordoned, draining, maintenance]}
+        maintenance_until: {type: string, format: date-time}
+        drain:
+          $ref: "#/components/schemas/Drain"
+    Drain:
+      type: object
+      required: [state, safe_to_remove, started, replicas_total, replicas_left, obstacles]
+      properties:
+        state: {type: string, enum: [copying, blocked, safe]}
+        safe_to_remove: {type: boolean}
+        started: {type: string, format: date-time}
+        replicas_total: {type: integer}
+        replicas_left: {type: integer}
+        obstacles:
+          $ref: "#/components/schemas/Obstacles"
+    Obstacles:
+      type: array
+      description: The pins that cannot proceed, by reason.
+      items:
+        type: object
+        required: [reason, message, pins, example]
+        properties:
+          reason: {type: string, enum: [no_target, no_source, peer_down, suspended, transfer_failed, slow]}
+          message: {type: string}
+          pins: {type: integer}
+          example: {type: string, description: A CID with any details.}
+    OutageImpact:
+      type: object
+      required: [unavailable, under_replicated, cids]
+      properties:
+        unavailable: {type: integer}
+        under_replicated: {type: integer}
+        cids: {type: array, items: {type: string}, description: The unavailable pins.}
+        next: {type: string}
+    Repair:
+      type: object
+      required: [suspended, peers_down, sweeps, transfers, transfer_bytes, obstacles, limits]
+      properties:
+        suspended: {type: boolean}
+        peers_down: {type: array, items: {type: string}, description: The peers that cause the suspension.}
+        sweeps: {type: integer}
+        transfers: {type: integer}
+        transfer_bytes: {type: integer}
+        obstacles:
+          $ref: "#/components/schemas/Obstacles"
+        limits:
+          type: object
+          properties:
+            transfers: {type: integer}
+            bytes: {type: integer}
+            suspend_percent: {type: integer}
+    Rebalance:
+      type: object
+      required: [state, reason, continuous, bytes_per_second, moved_pins, moved_bytes, remaining_bytes, balanced, mean_utilization, peers]
+      properties:
+        state: {type: string, enum: [idle, running, paused, done, stopped]}
+        reason: {type: string}
+        continuous: {type: boolean}
+        bytes_per_second: {type: integer}
+        started: {type: string, format: date-time}
+        moved_pins: {type: integer}
+        moved_bytes: {type: integer}
+        remaining_bytes: {type: integer, description: An estimate.}
+        balanced: {type: boolean, description: Whether all eligible peers are within 10% of the mean.}
+        mean_utilization: {type: number}
+        peers:
+          $ref: "#/components/schemas/PeerLoads"
+    RebalancePlan:
+      type: object
+      required: [pins, bytes, exact, balanced, peers]
+      properties:
+        pins: {type: integer}
+        bytes: {type: integer}
+        exact: {type: boolean, description: False if the totals are extrapolated and the other fields show only the first moves.}
+        balanced: {type: boolean, description: Whether the peers are balanced after the planned moves.}
+        peers:
+          $ref: "#/components/schemas/PeerLoads"
+    PeerLoads:
+      type: array
+      items:
+        type: object
+        required: [id, capacity_bytes, allocated_bytes]
+        properties:
+          id: {type: string}
+          capacity_bytes: {type: integer}
+          allocated_bytes: {type: integer}
+          planned_bytes: {type: integer, description: Only in a plan.}
     Peer:
       type: object
       required: [id, name, alive, seen, joined, agent_version, tags, ipfs, placements, queue]
@@ -4012,6 +4262,10 @@ components:
         id:
           $ref: "#/components/schemas/PeerId"
         name: {type: string}
+        mode: {type: string, enum: [active, cordoned, draining, maintenance]}
+        maintenance_until: {type: string, format: date-time}
+        drain:
+          $ref: "#/components/schemas/Drain"
         alive:
           type: boolean
           description: Whether the peer's agent has sent a recent heartbeat.

@@ -145,8 +145,10 @@ class RouteRulesTest {
         admin PUT /v1/cluster/members/{name} WHOLE 4096 0
         admin PUT /v1/owners/{owner}/pins/{cid} WHOLE 262144 0
         admin PUT /v1/peers/{peer} WHOLE 262144 0
+        admin PUT /v1/peers/{peer}/mode WHOLE 4096 0
         admin PUT /v1/peers/{peer}/scrub WHOLE 262144 0
         admin PUT /v1/publications/{name} WHOLE 4096 0
+        admin PUT /v1/rebalance WHOLE 4096 0
         cluster POST /add STREAMED 0 0
         cluster POST /peers WHOLE 65536 0
         ipfs-proxy * * STREAMED 0 0
@@ -224,7 +226,9 @@ class RouteRulesTest {
         admin POST /v1/session
         admin PUT /v1/cluster/members/{name}
         admin PUT /v1/peers/{peer}
+        admin PUT /v1/peers/{peer}/mode
         admin PUT /v1/peers/{peer}/scrub
+        admin PUT /v1/rebalance
         cluster POST /token
         ipfs-proxy POST /api/v0/pin/ls
         ipfs-proxy POST /api/v0/pin/ls/{arg...}

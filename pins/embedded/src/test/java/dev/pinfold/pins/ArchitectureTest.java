@@ -122,6 +122,7 @@ class ArchitectureTest {
             "requests",
             "quotas",
             "space",
+            "reconcile",
             "service",
             "move",
             "state",

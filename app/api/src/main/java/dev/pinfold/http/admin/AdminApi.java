@@ -24,6 +24,8 @@ import dev.pinfold.http.admin.owners.UsageResource;
 import dev.pinfold.http.admin.peers.AgentResource;
 import dev.pinfold.http.admin.peers.CapacityResource;
 import dev.pinfold.http.admin.peers.PeersResource;
+import dev.pinfold.http.admin.peers.RebalanceResource;
+import dev.pinfold.http.admin.peers.RepairResource;
 import dev.pinfold.http.admin.peers.ScrubResource;
 import dev.pinfold.http.admin.pins.BulkResource;
 import dev.pinfold.http.admin.pins.ChangesResource;
@@ -90,6 +92,15 @@ public final class AdminApi {
           .add("GET /v1/peers", READ, RETRY, a -> a.peers::list)
           .add("GET /v1/peers/{peer}", READ, RETRY, a -> a.peers::get)
           .add("GET /v1/peers/{peer}/last-replicas", READ, RETRY, a -> a.peers::lastReplicas)
+          .add("GET /v1/peers/{peer}/mode", READ, RETRY, a -> a.repair::mode)
+          .add("PUT /v1/peers/{peer}/mode", ADMINISTER, RETRY, kib(4), a -> a.repair::setMode)
+          .add("GET /v1/outage-impact", READ, RETRY, a -> a.repair::impact)
+          .add("GET /v1/repair", READ, RETRY, a -> a.repair::status)
+          .add("POST /v1/repair/resume", ADMINISTER, ONCE, NONE, a -> a.repair::resume)
+          .add("GET /v1/rebalance", READ, RETRY, a -> a.rebalance::get)
+          .add("PUT /v1/rebalance", ADMINISTER, RETRY, kib(4), a -> a.rebalance::start)
+          .add("DELETE /v1/rebalance", ADMINISTER, ONCE, NONE, a -> a.rebalance::stop)
+          .add("GET /v1/rebalance/plan", READ, RETRY, a -> a.rebalance::plan)
           .add("PUT /v1/peers/{peer}", PEER_PIN, RETRY, kib(256), a -> a.agent::heartbeat)
           .add("DELETE /v1/peers/{peer}", ADMINISTER, ONCE, NONE, a -> a.peers::remove)
           .add("POST /v1/peers/{peer}/enrollment", JOIN, RETRY, kib(4), a -> a.tokens::enroll)
@@ -166,6 +177,8 @@ public final class AdminApi {
   private final TokensResource tokens;
   private final PublicationsResource publications;
   private final PeersResource peers;
+  private final RepairResource repair;
+  private final RebalanceResource rebalance;
   private final AgentResource agent;
   private final ScrubResource scrubs;
   private final CapacityResource capacity;
@@ -219,6 +232,8 @@ public final class AdminApi {
     this.agent =
         new AgentResource(services.work(), services.collections(), services.peers(), store, clock);
     this.capacity = new CapacityResource(services);
+    this.repair = new RepairResource(services, audit);
+    this.rebalance = new RebalanceResource(services.sweeps().reconciler().rebalancer(), audit);
     this.scrubs = new ScrubResource(services.peers());
     this.pins = new PinsResource(services);
     this.retrying = new RetryingResource(services);

@@ -9,6 +9,8 @@ import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.move.MoveStatus;
 import dev.pinfold.pins.move.Mover;
+import dev.pinfold.pins.reconcile.ModeChanges;
+import dev.pinfold.pins.reconcile.Reconciler;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Services;
 import java.time.Duration;
@@ -36,6 +38,7 @@ record AlertsResource(
     ofHealth(alerts);
     alerts.addAll(ofParts.get());
     ofMove(alerts);
+    ofReconciler(alerts);
     ofPeers(alerts);
     services
         .work()
@@ -95,6 +98,31 @@ record AlertsResource(
               "pin_health_unknown",
               "",
               "cannot count pins by health: " + counts.failure()));
+    }
+  }
+
+  private void ofReconciler(List<Alert> alerts) {
+    Reconciler reconciler = services.sweeps().reconciler();
+    int down = reconciler.status().suspended().size();
+    if (down > 0) {
+      alerts.add(
+          new Alert(
+              "peers",
+              "repair_suspended",
+              "",
+              down
+                  + " peers are down; if they will not return, run \"pinfold peer repair --resume\""));
+    }
+    for (Peer peer : services.peers().all()) {
+      ModeChanges.Drain drain = reconciler.modes().drain(peer.id());
+      if (drain != null && drain.state() == ModeChanges.DrainState.BLOCKED) {
+        alerts.add(
+            new Alert(
+                "peers",
+                "drain_blocked",
+                peer.id(),
+                drain.obstacles().getFirst().reason().message()));
+      }
     }
   }
 

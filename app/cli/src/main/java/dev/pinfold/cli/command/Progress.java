@@ -14,6 +14,8 @@ public final class Progress implements AutoCloseable {
 
   private static final String CLEAR_LINE = "\r\u001b[K";
 
+  private static final int BAR = 16;
+
   private final PrintWriter err;
   private final String what;
   private final long total;
@@ -59,6 +61,8 @@ public final class Progress implements AutoCloseable {
     if (whole > 0 && part > 0 && part <= whole) {
       long left = (long) (seconds * (whole - part) / part);
       line.append(String.format(", %d %%, %d:%02d left", 100 * part / whole, left / 60, left % 60));
+      int filled = (int) (BAR * part / whole);
+      line.insert(0, "[" + "#".repeat(filled) + "-".repeat(BAR - filled) + "] ");
     }
     TerminalStream.control(err, CLEAR_LINE);
     err.print(line);

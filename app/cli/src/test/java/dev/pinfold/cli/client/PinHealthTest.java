@@ -84,6 +84,37 @@ class PinHealthTest {
   }
 
   @Test
+  void peerCommands_noSparePeer_reportTheImpactAndTheBlockedDrain() throws Exception {
+    heartbeat("a", true);
+    heartbeat("b", true);
+    CommandRun impact = server.run("peer", "impact", "a");
+    assertEquals(List.of(1, SINGLE), List.of(impact.code(), impact.out().strip()));
+    assertEquals(0, server.run("peer", "impact", "b").code());
+    assertEquals(0, server.run("peer", "maintenance", "b", "--for", "2h").code());
+    assertEquals("maintenance", get("/v1/peers/b").path("mode").asText());
+
+    CommandRun drain = server.run("peer", "drain", "a", "--wait");
+    assertEquals(1, drain.code());
+    assertTrue(drain.err().contains("no other peer can accept"), drain.err());
+    assertTrue(get("/v1/alerts").findValuesAsText("name").contains("drain_blocked"));
+    assertTrue(server.run("peer", "ls").out().contains("drain blocked"));
+    assertEquals(0, server.run("peer", "uncordon", "a", "b").code());
+    assertEquals(List.of("active", "active"), get("/v1/peers").findValuesAsText("mode"));
+
+    heartbeat("c", true);
+    assertTrue(server.run("peer", "drain", "c", "--wait").out().contains("safe to remove"));
+    assertEquals(0, server.run("peer", "repair", "--resume").code());
+    assertEquals(0, server.run("peer", "rebalance", "--dry-run").code());
+    assertEquals(0, server.run("peer", "rebalance", "--rate", "1MB", "--wait").code());
+    assertEquals(2, server.run("peer", "rebalance", "--stop", "--continuous").code());
+    call("PUT", "/v1/peers/a/mode", "{\"mode\":\"maintenance\"}", 400);
+    call("PUT", "/v1/peers/a/mode", "{\"mode\":\"gone\"}", 400);
+    call("PUT", "/v1/peers/x/mode", "{\"mode\":\"cordoned\"}", 404);
+    call("GET", "/v1/outage-impact?peers=a&after=a/x", "", 400);
+    call("GET", "/v1/outage-impact", "", 400);
+  }
+
+  @Test
   void outageOfAHolderIsCountedListedAndAlerted() throws Exception {
     heartbeat("a", true);
     heartbeat("b", true);

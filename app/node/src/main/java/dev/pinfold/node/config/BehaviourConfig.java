@@ -1,6 +1,7 @@
 package dev.pinfold.node.config;
 
 import dev.pinfold.base.DurationText;
+import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.ServiceSettings;
 import java.time.Duration;
@@ -53,6 +54,13 @@ final class BehaviourConfig {
       reader.wrong(
           Settings.REPLICATION_MAX_PEERS, max + " is less than replication.min, " + min, "");
     }
+  }
+
+  static RepairLimits repair(ConfigReader reader) {
+    return new RepairLimits(
+        Math.toIntExact(reader.get(Settings.REPAIR_TRANSFERS)),
+        reader.get(Settings.REPAIR_BYTES),
+        Math.toIntExact(reader.get(Settings.REPAIR_SUSPEND_PERCENT)));
   }
 
   static RetryPolicy retry(ConfigReader reader) {

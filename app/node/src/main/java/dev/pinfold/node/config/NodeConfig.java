@@ -14,6 +14,7 @@ import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.config.value.TextFile;
 import dev.pinfold.node.config.value.UnsuitableValueException;
 import dev.pinfold.node.config.value.YamlText;
+import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.ServiceSettings;
 import java.io.IOException;
@@ -67,6 +68,7 @@ public record NodeConfig(
     MemoryConfig memory,
     long changesKept,
     boolean countHealth,
+    RepairLimits repair,
     LogConfig log,
     @Nullable BackupConfig backup,
     @Nullable ReplicatedConfig replicated,
@@ -188,6 +190,7 @@ public record NodeConfig(
             MemoryConfig.read(reader),
             reader.get(Settings.CHANGES_KEPT),
             reader.get(Settings.COUNT_HEALTH),
+            BehaviourConfig.repair(reader),
             LogConfig.read(reader),
             BackupConfig.read(reader, data, store == StoreKind.CQL),
             replicated,

@@ -303,6 +303,28 @@ final class Settings {
           "How long idempotency keys are remembered, so that a repeated operation is applied"
               + " only once.");
 
+  static final Setting<Long> REPAIR_TRANSFERS =
+      KEYS.define(
+          "repair.transfers",
+          ValueTypes.number(1, 1_000),
+          "128",
+          "Maximum number of repair copies that are queued or running on one peer. Drains and"
+              + " rebalancing use half of it.");
+  static final Setting<Long> REPAIR_BYTES =
+      KEYS.define(
+          "repair.bytes",
+          ValueTypes.size(1, 1L << 50),
+          "4GiB",
+          "Maximum size of the repair copies that are queued or running on one peer. A larger pin"
+              + " is copied alone.");
+  static final Setting<Long> REPAIR_SUSPEND_PERCENT =
+      KEYS.define(
+          "repair.suspend-percent",
+          ValueTypes.number(0, 100),
+          "25",
+          "Reallocation is suspended while more than this percentage of the peers, and at least"
+              + " three, are down. 100 disables the suspension.");
+
   static final Setting<Duration> RETRY_FIRST =
       KEYS.define(
           "retry.first",

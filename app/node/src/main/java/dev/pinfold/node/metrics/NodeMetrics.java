@@ -6,7 +6,6 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
-import dev.pinfold.pins.service.Sweeps;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
@@ -136,19 +135,6 @@ public final class NodeMetrics {
   /// @return an action that unregisters them; run it before closing the arguments
   public Runnable watch(PinStore pins, Peers peers, Owners owners, Mover mover) {
     return offer(new PinMetrics(pins, peers, owners, mover, store));
-  }
-
-  /// Registers the backlog of sweeps, and returns an action that unregisters it.
-  public Runnable watch(Sweeps sweeps) {
-    return offer(
-        () -> {
-          ScrapeBuilder scrape = new ScrapeBuilder();
-          scrape.gauge(
-              "pinfold_sweeps_pending",
-              "Running and waiting scans of all pins, as after a peer has joined or left.",
-              sweeps.pending());
-          return scrape.build();
-        });
   }
 
   /// Collects and encodes all metrics.

@@ -12,6 +12,7 @@ import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.metrics.HealthMetrics;
 import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.metrics.ReconcilerMetrics;
 import dev.pinfold.node.metrics.SpaceMetrics;
 import dev.pinfold.node.metrics.SpoolMetrics;
 import dev.pinfold.node.metrics.UsageMetrics;
@@ -83,7 +84,9 @@ public record Leader(
     readiness.check("store", store::unready);
     closing.add(
         "metrics", metrics.watch(store.pins(), services.peers(), services.owners(), store.mover()));
-    closing.add("sweep metrics", metrics.watch(services.sweeps()));
+    closing.add(
+        "metrics",
+        metrics.offer(new ReconcilerMetrics(services.sweeps().reconciler(), services.peers())));
     SettingsWatch.look(config.given(), config.member(), services.registry(), services.audit());
     ensureOwners(config, services);
     DocumentStore documents = openDocuments.get();

@@ -70,6 +70,7 @@ public record Store(
             clock,
             new SecureRandom());
     mark.set(services.work().restoreMark());
+    services.peers().limitRepairs(config.repair());
     if (!config.countHealth()) {
       services.health().disable();
     }

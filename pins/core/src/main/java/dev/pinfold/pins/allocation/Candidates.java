@@ -88,7 +88,7 @@ public final class Candidates {
     return spaces.apply(peer);
   }
 
-  boolean isKept(String peer) {
+  public boolean isKept(String peer) {
     return kept.test(peer);
   }
 

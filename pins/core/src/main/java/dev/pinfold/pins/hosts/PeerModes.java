@@ -23,9 +23,25 @@ public final class PeerModes {
   /// @param base the mode outside maintenance
   /// @param since when `base` was set
   /// @param until the deadline of the last maintenance, or the epoch
-  public record Setting(PeerMode base, Instant since, Instant until) {
+  /// @param replicas the number of the peer's replicas at `since`
+  /// @param writtenOff the [HostState#since] before an outage that must not suspend reallocation
+  public record Setting(
+      PeerMode base, Instant since, Instant until, long replicas, Instant writtenOff) {
 
-    public static final Setting ACTIVE = new Setting(PeerMode.ACTIVE, Instant.EPOCH, Instant.EPOCH);
+    public static final Setting ACTIVE =
+        new Setting(PeerMode.ACTIVE, Instant.EPOCH, Instant.EPOCH, 0, Instant.EPOCH);
+
+    public Setting withBase(PeerMode mode, Instant now, long held) {
+      return mode == base ? this : new Setting(mode, now, until, held, writtenOff);
+    }
+
+    public Setting withDeadline(Instant deadline) {
+      return new Setting(base, since, deadline, replicas, writtenOff);
+    }
+
+    public Setting withWrittenOff(Instant mark) {
+      return new Setting(base, since, until, replicas, mark);
+    }
 
     /// Returns the effective mode. Maintenance does not interrupt a drain.
     public PeerMode at(Instant now) {
@@ -68,7 +84,9 @@ public final class PeerModes {
                 .objectNode()
                 .put("mode", setting.base().word())
                 .put("since", setting.since().toEpochMilli())
-                .put("maintenance_until", setting.until().toEpochMilli()));
+                .put("maintenance_until", setting.until().toEpochMilli())
+                .put("replicas", setting.replicas())
+                .put("written_off", setting.writtenOff().toEpochMilli()));
   }
 
   private static Setting decode(byte @Nullable [] record) {
@@ -79,6 +97,8 @@ public final class PeerModes {
     return new Setting(
         PeerMode.valueOf(json.path("mode").asText().toUpperCase(Locale.ROOT)),
         Instant.ofEpochMilli(json.path("since").asLong()),
-        Instant.ofEpochMilli(json.path("maintenance_until").asLong()));
+        Instant.ofEpochMilli(json.path("maintenance_until").asLong()),
+        json.path("replicas").asLong(),
+        Instant.ofEpochMilli(json.path("written_off").asLong()));
   }
 }

@@ -38,9 +38,9 @@ public enum RecordKind {
   AWAITED_PEERS("awaited-peers", Transfer.EXPORTED, "AwaitedPeers"),
   AWAITED_ROOM("awaited-room", Transfer.EXPORTED, "AwaitedPeers"),
 
-  /// The start time of each sweep that has yet to be restarted; see `Sweeps.beginTwice`.
-  SWEEP_REPEATS("sweep-repeats", Transfer.EXPORTED, "Sweeps"),
-  SWEEPS("sweeps", Transfer.EXPORTED, "Sweeps"),
+  /// The start time of each sweep that has yet to be restarted; see `SweepQueue.beginTwice`.
+  SWEEP_REPEATS("sweep-repeats", Transfer.EXPORTED, "SweepQueue"),
+  SWEEPS("sweeps", Transfer.EXPORTED, "SweepRecord"),
 
   WEBHOOKS("webhooks", Transfer.EXPORTED, "Subscriptions"),
   WEBHOOK_LOSSES("webhook-losses", Transfer.EXPORTED, "AnnouncedLosses"),
@@ -56,6 +56,7 @@ public enum RecordKind {
       "Identity",
       "JoinGracePeriod",
       "LedgerRecords",
+      "Rebalance",
       "RestoreMark",
       "SearchIndex",
       "SettingsWatch",
@@ -74,22 +75,26 @@ public enum RecordKind {
       "feed-leases", Transfer.omitted("A server of the new store acquires the lease."), "Lease"),
   WEBHOOK_LEASE(
       "webhook-lease", Transfer.omitted("A server of the new store acquires the lease."), "Lease"),
+  RECONCILER_LEASE(
+      "reconciler-lease",
+      Transfer.omitted("A server of the new store acquires the lease."),
+      "ReconcilerLease"),
   LOST(
       "lost",
       Transfer.omitted("Without the mark, the sweep for a lost peer is repeated."),
-      "Sweeps"),
+      "SweepTriggers"),
 
   /// Marks that the pins follow the rules of this version.
   RULES(
       "rules",
       Transfer.omitted("Without the mark, the sweep for the current rules is repeated."),
-      "Sweeps"),
+      "SweepTriggers"),
 
   /// The last confirmation of each peer for which a sweep was started.
   SWEPT_CONFIRMATIONS(
       "swept-confirmations",
       Transfer.omitted("Without the mark, the sweep after a confirmation is repeated."),
-      "Sweeps"),
+      "SweepTriggers"),
   MOVES(
       "moves",
       Transfer.omitted("It records the role of this particular store in a migration."),

@@ -77,6 +77,12 @@ public final class SurplusRule {
   public static List<String> toHash(
       Pin pin, String leaving, Confirmations confirmations, Instant now) {
     Instant decided = Objects.requireNonNull(pin.placements().get(leaving)).assigned();
+    return toHash(pin, leaving, confirmations, decided, now);
+  }
+
+  /// Returns the peers that must hash their replicas, if reports after `decided` count as hashed.
+  public static List<String> toHash(
+      Pin pin, String leaving, Confirmations confirmations, Instant decided, Instant now) {
     Set<String> peers = new LinkedHashSet<>();
     for (Requirement requirement : Requirement.of(pin)) {
       Topology.Pool pool = confirmations.topology().pool(requirement.storageClass());
@@ -195,7 +201,7 @@ public final class SurplusRule {
 
   /// Returns whether the replicas of `keepers` let every class of a pin do without a peer. A class
   /// that the configuration lacks releases nothing, because its peers are unknown.
-  private static boolean suffice(
+  public static boolean suffice(
       List<String> keepers, Pin pin, String leaving, Confirmations confirmations) {
     for (Requirement requirement : Requirement.of(pin)) {
       Topology.Pool pool = confirmations.topology().pool(requirement.storageClass());

@@ -46,7 +46,7 @@ public final class ClockWatch {
       LOG.log(Logger.Level.WARNING, "the clock was set back from {0} to {1}", last, now);
       peers.clockSetBack();
       work.clockSetBack();
-      sweeps.clockSetBack(now);
+      sweeps.reconciler().triggers().clockSetBack(now);
     } else if (last.plus(gap).isBefore(now)) {
       LOG.log(
           Logger.Level.WARNING,

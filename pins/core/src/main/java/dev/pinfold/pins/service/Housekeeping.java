@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -40,6 +39,7 @@ public final class Housekeeping implements AutoCloseable {
   private final PinStore store;
   private final Peers peers;
   private final Sweeps sweeps;
+  private final BooleanSupplier reconcile;
 
   /// Each task runs one step, and returns whether it has more work.
   private final List<BooleanSupplier> tasks;
@@ -76,6 +76,7 @@ public final class Housekeeping implements AutoCloseable {
     this.peers = peers;
     this.refreshed = clock.instant();
     this.sweeps = sweeps;
+    this.reconcile = sweeps::step;
     this.settings = settings;
     this.clock = clock;
     Stream<BooleanSupplier> own =
@@ -84,7 +85,7 @@ public final class Housekeeping implements AutoCloseable {
             this::findLostPeers,
             this::countQueues,
             wiring.retentions()::step,
-            sweeps::step,
+            reconcile,
             this::deleteOldOperations);
     this.tasks = Stream.concat(Stream.of(others), own).toList();
     this.thread =
@@ -99,14 +100,16 @@ public final class Housekeeping implements AutoCloseable {
     while (closing.getCount() > 0) {
       long start = System.nanoTime();
       List<BooleanSupplier> unfinished = advance(tasks);
-      if (unfinished.isEmpty()) {
-        pause();
-      }
+
       // Finished tasks wait for the next round. Polling them can cost far more than a step of a
       // sweep, because an index scan has to skip the entries that were recently deleted.
-      while (!unfinished.isEmpty()
-          && closing.getCount() > 0
-          && System.nanoTime() - start < ROUND.toNanos()) {
+      while (closing.getCount() > 0 && System.nanoTime() - start < ROUND.toNanos()) {
+        Duration wait =
+            unfinished.isEmpty() ? ROUND.minusNanos(System.nanoTime() - start) : Duration.ZERO;
+        // A finished transfer is replaced at once.
+        if (!unfinished.contains(reconcile) && awaitReconciler(wait)) {
+          unfinished.add(reconcile);
+        }
         unfinished = advance(unfinished);
       }
     }
@@ -187,17 +190,19 @@ public final class Housekeeping implements AutoCloseable {
     }
   }
 
-  private void pause() {
+  private boolean awaitReconciler(Duration timeout) {
     try {
-      closing.await(ROUND.toMillis(), TimeUnit.MILLISECONDS);
+      return sweeps.reconciler().await(timeout) && closing.getCount() > 0;
     } catch (InterruptedException _) {
       closing.countDown();
+      return false;
     }
   }
 
   @Override
   public void close() {
     closing.countDown();
+    sweeps.reconciler().wake();
     try {
       thread.join();
     } catch (InterruptedException _) {

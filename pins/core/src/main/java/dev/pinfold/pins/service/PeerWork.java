@@ -15,6 +15,7 @@ import dev.pinfold.pins.hosts.HostState;
 import dev.pinfold.pins.quotas.FetchLimits;
 import dev.pinfold.pins.quotas.RootMeasurements;
 import dev.pinfold.pins.quotas.SizeDisputes;
+import dev.pinfold.pins.reconcile.Reconciler;
 import dev.pinfold.pins.rules.DirectRules;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.SizeRules;
@@ -65,7 +66,7 @@ public final class PeerWork {
   private final FetchLimits fetchLimits;
   private final RootMeasurements roots;
   private final ServiceSettings settings;
-  private final Sweeps sweeps;
+  private final Reconciler reconciler;
   private final RestoreMark mark;
   private final Clock clock;
   private final Map<String, FairQueue> queues = new ConcurrentHashMap<>();
@@ -115,7 +116,7 @@ public final class PeerWork {
             clock);
     this.roots = wiring.roots();
     this.settings = settings;
-    this.sweeps = sweeps;
+    this.reconciler = sweeps.reconciler();
     this.mark = mark;
     this.space =
         new FleetSpace(peers.fleet(mark), store, writer, peers.registry(), wiring.health(), clock);
@@ -148,9 +149,13 @@ public final class PeerWork {
   /// @return the heartbeat interval
   /// @throws ProblemException see [Peers#heartbeat(Peer, String)]
   public Duration heartbeat(Peer told, HostReport report) {
+    Peer before = peers.find(told.id());
     if (peers.heartbeat(told, report)) {
-      sweeps.joined(told.id());
+      reconciler.triggers().joined(told.id());
+    } else if (before != null && !before.tags().equals(told.tags())) {
+      reconciler.triggers().retagged(told.id());
     }
+    reconciler.heartbeatReceived();
     FairQueue queue = queues.get(told.id());
     // An agent drops its waiting unpins when its daemon restarts, which starts a new generation.
     if (leases.session(told.id(), report.session() + " " + report.generation()) && queue != null) {
@@ -322,7 +327,7 @@ public final class PeerWork {
 
   /// Wakes all waiting agents, because the new store may receive work without notifying them.
   public void storeSwitched() {
-    sweeps.storeSwitched();
+    reconciler.storeSwitched();
     queues.values().forEach(FairQueue::rereadHead);
     arrivals.arriveForAll();
   }
@@ -365,6 +370,9 @@ public final class PeerWork {
           : acknowledge.observation()) {
         case PINNING, UNPINNING -> leases.prolong(acknowledge.peer(), acknowledge.cid(), now);
         case PINNED, FAILED, UNPINNED -> {
+          if (outcomes.get(i) instanceof Outcome.Done) {
+            reconciler.reported(acknowledge.peer(), acknowledge.cid());
+          }
           if (leases.end(acknowledge.peer(), acknowledge.cid(), acknowledge.epoch())) {
             roomy.add(acknowledge.peer());
           }

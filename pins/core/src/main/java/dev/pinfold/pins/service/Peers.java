@@ -23,6 +23,8 @@ import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.hosts.PeerModes;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.hosts.PeerView;
+import dev.pinfold.pins.reconcile.FleetState;
+import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.space.FleetSpace;
@@ -41,6 +43,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +101,7 @@ public final class Peers {
   /// Incremented after every change of `peers`, under this object's lock.
   private volatile long changes;
 
+  private volatile RepairLimits repairLimits = RepairLimits.DEFAULT;
   private volatile Predicate<String> eligible = _ -> true;
 
   /// The newest candidates; replaced by whoever makes others.
@@ -545,6 +549,43 @@ public final class Peers {
     return modes.of(id).at(now());
   }
 
+  PeerModes.Setting setting(String id) {
+    return modes.of(id);
+  }
+
+  void changeMode(String id, UnaryOperator<PeerModes.Setting> change) {
+    modes.update(id, change);
+    synchronized (this) {
+      changes++;
+    }
+  }
+
+  /// Replaces the limits on repairs, drains and rebalancing.
+  public void limitRepairs(RepairLimits limits) {
+    repairLimits = limits;
+  }
+
+  RepairLimits repairLimits() {
+    return repairLimits;
+  }
+
+  FleetState fleetState() {
+    return new FleetState(
+        peers.values().stream()
+            .map(
+                peer ->
+                    new FleetState.Member(
+                        peer.id(),
+                        peer.tags(),
+                        space(peer.id()).room(),
+                        modes.of(peer.id()),
+                        hosts.of(peer)))
+            .toList(),
+        candidates(),
+        settings.reallocateAfter().isZero() ? 100 : repairLimits.suspendPercent(),
+        now());
+  }
+
   /// All peers, by id.
   public List<Peer> all() {
     return List.copyOf(peers.values());
@@ -658,7 +699,10 @@ public final class Peers {
   private Instant lostAt(Peer peer) {
     Duration timeout = settings.reallocateAfter();
     Instant down = downSince(peer);
-    return timeout.isZero() ? Instant.MAX : (down == null ? heard(peer) : down).plus(timeout);
+    Instant lost =
+        timeout.isZero() ? Instant.MAX : (down == null ? heard(peer) : down).plus(timeout);
+    Instant maintained = modes.of(peer.id()).until();
+    return maintained.isAfter(lost) ? maintained : lost;
   }
 
   /// Restricts the peers that are chosen for pins with a replication factor. The other peers keep
@@ -710,6 +754,10 @@ public final class Peers {
     Instant until = Instant.MAX;
     for (Peer peer : peers.values()) {
       PeerMode mode = mode(peer.id());
+      Instant deadline = modes.of(peer.id()).until();
+      if (mode == PeerMode.MAINTENANCE && deadline.isBefore(until)) {
+        until = deadline;
+      }
       nodes.put(
           peer.id(),
           new Topology.Node(

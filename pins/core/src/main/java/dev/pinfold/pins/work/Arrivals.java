@@ -91,7 +91,7 @@ public final class Arrivals {
 
   /// Requests a heartbeat, which reports the peer's last sync. The rate is limited, because peers
   /// that wait for each other would otherwise wake each other continuously.
-  void requestSync(String peer, Instant now) {
+  public void requestSync(String peer, Instant now) {
     Mailbox mailbox = of(peer);
     synchronized (mailbox) {
       if (Duration.between(mailbox.syncRequested, now).abs().compareTo(SYNC_REQUEST_INTERVAL)

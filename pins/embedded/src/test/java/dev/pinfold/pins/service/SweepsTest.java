@@ -15,6 +15,7 @@ import dev.pinfold.pins.move.Move;
 import dev.pinfold.pins.move.MoveStatus;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.move.Phase;
+import dev.pinfold.pins.reconcile.Reconciler;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -87,9 +88,9 @@ class SweepsTest {
   }
 
   /// Runs all sweeps, and returns the result of each page.
-  private List<Sweeps.Step> pages() {
-    return Stream.generate(stage.sweeps::advance)
-        .takeWhile(step -> step != Sweeps.Step.IDLE)
+  private List<Reconciler.Step> pages() {
+    return Stream.generate(stage.sweeps.reconciler()::advance)
+        .takeWhile(step -> step != Reconciler.Step.IDLE)
         .toList();
   }
 
@@ -98,7 +99,7 @@ class SweepsTest {
     want(0, PINS, Stage.everywhere());
     stage.alive("c", "d", "e");
 
-    assertEquals(Collections.nCopies(3, Sweeps.Step.BUSY), pages());
+    assertEquals(Collections.nCopies(3, Reconciler.Step.BUSY), pages());
     for (String peer : List.of("c", "d", "e")) {
       assertEquals(PINS, placements(peer));
     }
@@ -140,10 +141,11 @@ class SweepsTest {
   void advance_repairDuringScan_runsTheRepairFirst() {
     want(0, PINS, some(1, 1));
     stage.alive("c");
-    assertEquals(Sweeps.Step.SCANNED, stage.sweeps.advance());
+    assertEquals(Reconciler.Step.SCANNED, stage.sweeps.reconciler().advance());
 
     stage.sweeps.removed("unknown");
-    assertEquals(List.of(Sweeps.Step.BUSY, Sweeps.Step.SCANNED, Sweeps.Step.SCANNED), pages());
+    assertEquals(
+        List.of(Reconciler.Step.BUSY, Reconciler.Step.SCANNED, Reconciler.Step.SCANNED), pages());
   }
 
   @Test
@@ -180,8 +182,8 @@ class SweepsTest {
   @Test
   void aSweepIsNotThrottledAfterTheClockWasSetBack() {
     want(0, PINS, some(1, 1));
-    stage.sweeps.clockSetBack(stage.clock.instant().plusSeconds(60));
-    assertEquals(Collections.nCopies(3, Sweeps.Step.BUSY), pages());
+    stage.sweeps.reconciler().triggers().clockSetBack(stage.clock.instant().plusSeconds(60));
+    assertEquals(Collections.nCopies(3, Reconciler.Step.BUSY), pages());
   }
 
   @Test
@@ -191,7 +193,7 @@ class SweepsTest {
     stage.alive("a");
     want(PINS, PINS + 1, some(1, 2));
     stage.alive("b");
-    assertEquals(Collections.nCopies(3, Sweeps.Step.BUSY), pages());
+    assertEquals(Collections.nCopies(3, Reconciler.Step.BUSY), pages());
     assertEquals(2, stage.pin(Stage.cid(PINS)).allocations().size());
   }
 
@@ -203,7 +205,7 @@ class SweepsTest {
     stage.sweep();
     stage.alive("c", "d");
     want(0, PINS, Stage.everywhere());
-    assertEquals(Collections.nCopies(3, Sweeps.Step.SCANNED), pages());
+    assertEquals(Collections.nCopies(3, Reconciler.Step.SCANNED), pages());
     stage.alive("a");
     stage.sweeps.findLost();
     stage.sweep();
@@ -266,7 +268,7 @@ class SweepsTest {
     stage.peers.heartbeat(Stage.peer("x", 100), "session");
     Peers peers = new Peers(stage.registry, Stage.SETTINGS, stage.clock);
     Sweeps other = new Sweeps(stage.service, peers, stage.registry);
-    stage.sweeps.joined("x");
+    stage.sweeps.reconciler().triggers().joined("x");
     assertTrue(other.step());
     assertEquals(4, placements("x"));
 

@@ -121,6 +121,13 @@ public abstract class PinStoreContract {
   }
 
   @Nested
+  class Repairs extends RepairsContract {
+    Repairs() {
+      super(PinStoreContract.this);
+    }
+  }
+
+  @Nested
   class Health extends HealthContract {
     Health() {
       super(PinStoreContract.this);

@@ -54,7 +54,7 @@ public final class PeersResource {
     return id;
   }
 
-  private static RuntimeException notFound(String id) {
+  static RuntimeException notFound(String id) {
     return Failure.of(404, ErrorCodes.PEER_NOT_FOUND, "Peer not found.").with("peer", id).raise();
   }
 
@@ -143,6 +143,7 @@ public final class PeersResource {
         .number("repo_bytes", peer.repoBytes())
         .endObject();
     CapacityResource.print(peers.space(peer.id()), json);
+    RepairResource.printMode(peer.id(), peers, sweeps.reconciler().modes(), json);
     PinJson.counts(counts, json);
     json.number("queue", queue).endObject();
   }

@@ -46,12 +46,19 @@ public final class PeerCommand {
             .with("df", PeerDfCommand::new)
             .with("gc", PeerGcCommand::new)
             .with("scrub", PeerScrubCommand::new)
+            .with("impact", PeerModeCommands.Impact::new)
+            .with("cordon", PeerModeCommands.Cordon::new)
+            .with("maintenance", PeerModeCommands.Maintenance::new)
+            .with("drain", PeerDrainCommand::new)
+            .with("uncordon", PeerModeCommands.Uncordon::new)
+            .with("repair", PeerRepairCommand::new)
+            .with("rebalance", PeerRebalanceCommand::new)
             .with("rm", Rm::new);
     return CommandGroup.commandLine(
         NAME,
         commands,
         arguments,
-        "Lists, inspects and removes IPFS peers.",
+        "Lists, drains, rebalances and removes IPFS peers.",
         "",
         "Example:",
         "  pinfold peer ls");
@@ -130,6 +137,9 @@ public final class PeerCommand {
           peer.path("agent_version").asText(),
           ipfs.path("version").asText(),
           String.join(",", tags));
+      if (!peer.path("mode").asText("active").equals("active")) {
+        table.remark(PeerModeCommands.describe(peer));
+      }
       if (!alive) {
         table.remark("last heartbeat: " + output.time(peer.path("seen").asText()));
       }
@@ -220,7 +230,7 @@ public final class PeerCommand {
         "Example:",
         "  pinfold peer rm ams1",
         "Reports the number of pins whose last replica is on the peer. If there are any, it asks"
-            + " for confirmation on a terminal."
+            + " for confirmation on a terminal. \"pinfold peer drain\" copies them away first."
       })
   static final class Rm implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();

@@ -1,0 +1,75 @@
+package dev.pinfold.pins.reconcile;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.health.PinHealth;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// One page of the pins that would lack replicas without some peers. It reads only their pins.
+///
+/// @param unavailable the pins that would have no live replica
+/// @param underReplicated the number of other pins that would be below their minimum
+/// @param next the token of the next page; null on the last page
+public record OutageImpact(List<Cid> unavailable, long underReplicated, @Nullable String next) {
+
+  private static final int PAGE = 500;
+  private static final int PAGES_MAX = 100;
+
+  /// Reads one page.
+  ///
+  /// @param counted the peers whose replicas count now
+  /// @param token the previous page's token for the same peers, or null
+  /// @throws IllegalArgumentException if the token names another peer
+  public static OutageImpact of(
+      PinStore store, List<String> peers, Set<String> counted, @Nullable String token) {
+    String[] position = (token == null ? peers.getFirst() : token).split("/", 2);
+    int index = peers.indexOf(position[0]);
+    if (index < 0) {
+      throw new IllegalArgumentException("the token belongs to another peer");
+    }
+    String after = position.length > 1 ? position[1] : null;
+    Set<String> remaining = new HashSet<>(counted);
+    peers.forEach(remaining::remove);
+    List<Cid> unavailable = new ArrayList<>();
+    long underReplicated = 0;
+    for (int i = 0; i < PAGES_MAX && unavailable.size() <= PAGE; i++) {
+      String peer = peers.get(index);
+      PinStore.PinPage page =
+          store.placed(
+              peer, PinDigests.allBuckets(), after == null ? null : Cid.parse(after), PAGE);
+      for (Pin pin : page.pins()) {
+        if (isFirstHolder(peer, peers, pin)) {
+          switch (PinHealth.of(pin, remaining::contains)) {
+            case UNAVAILABLE -> unavailable.add(pin.cid());
+            case UNDER_REPLICATED -> underReplicated++;
+            default -> {}
+          }
+        }
+      }
+      after = page.next();
+      if (after == null && ++index == peers.size()) {
+        return new OutageImpact(unavailable, underReplicated, null);
+      }
+    }
+    return new OutageImpact(
+        unavailable, underReplicated, peers.get(index) + (after == null ? "" : "/" + after));
+  }
+
+  /// A pin on several of the peers counts once.
+  private static boolean isFirstHolder(String peer, List<String> peers, Pin pin) {
+    return pin.placements().entrySet().stream()
+        .filter(each -> each.getValue().status() == PlacementStatus.PINNED)
+        .map(Map.Entry::getKey)
+        .filter(peers::contains)
+        .limit(1)
+        .anyMatch(peer::equals);
+  }
+}

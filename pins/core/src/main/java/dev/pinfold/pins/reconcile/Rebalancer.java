@@ -1,0 +1,247 @@
+package dev.pinfold.pins.reconcile;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.records.RecordKind;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Evens out the peers' allocated bytes relative to their capacity. It repeats its search until one
+/// finds no move while none is in flight. The counters show what is left, so a successor needs only
+/// the [Rebalance] record.
+///
+/// The public methods are thread-safe. The others run under the lock of the [Reconciler].
+public final class Rebalancer {
+
+  private static final String ID = "rebalance";
+  private static final Duration TICK = Duration.ofMillis(900);
+
+  /// New pins outdate the model of the peers.
+  private static final Duration MODEL_AGE_MAX = Duration.ofSeconds(30);
+
+  private static final int PLANNED_MAX = 200_000;
+
+  /// The result of a dry run.
+  ///
+  /// @param exact false if the numbers are extrapolated, and `after` is only partly balanced
+  public record Plan(long pins, long bytes, boolean exact, Balance before, Balance after) {}
+
+  private final Sweep.Context context;
+  private final Registry registry;
+  private final HealthMonitor health;
+  private final Runnable wake;
+  private volatile Rebalance job = Rebalance.decode(null);
+  private @Nullable RebalanceMoves moves;
+  private @Nullable MoveFinder finder;
+
+  private Instant ticked = Instant.EPOCH;
+  private Instant measured = Instant.EPOCH;
+
+  /// The time, the fleet and the cost of the last search that found no move.
+  private Instant settled = Instant.EPOCH;
+
+  private int settledFleet;
+  private long settledVisits;
+
+  Rebalancer(Sweep.Context context, Registry registry, HealthMonitor health, Runnable wake) {
+    this.context = context;
+    this.registry = registry;
+    this.health = health;
+    this.wake = wake;
+  }
+
+  /// Reads the state of the last rebalance.
+  public Rebalance status() {
+    return Rebalance.decode(RecordKind.SERVER.get(registry, ID));
+  }
+
+  /// Returns the state as of the last step, without reading the store.
+  public Rebalance lastStatus() {
+    return job;
+  }
+
+  /// Returns the current load of the eligible peers.
+  public Balance balance() {
+    return new Balance(context.fleet().loads());
+  }
+
+  /// Starts a rebalance, or changes the settings of the running one.
+  ///
+  /// @param bytesPerSecond the rate limit; 0 for none
+  public Rebalance start(long bytesPerSecond, boolean continuous) {
+    Rebalance fresh = Rebalance.startedAt(context.fleet().now(), balance().necessaryBytes());
+    Rebalance started =
+        update(
+            old ->
+                (old.isActive() ? old : fresh)
+                    .commanded(Rebalance.State.RUNNING, bytesPerSecond, continuous));
+    wake.run();
+    return started;
+  }
+
+  /// Starts no further move. The moves in flight finish.
+  public Rebalance stop() {
+    return update(
+        old ->
+            old.isActive() || old.continuous()
+                ? old.commanded(Rebalance.State.STOPPED, 0, false)
+                : old);
+  }
+
+  private Rebalance update(UnaryOperator<Rebalance> change) {
+    return Rebalance.decode(
+        RecordKind.SERVER.update(
+            registry, ID, old -> change.apply(Rebalance.decode(old)).encode()));
+  }
+
+  /// Computes the moves of a rebalance without starting any.
+  public Plan plan() {
+    Balance before = balance();
+    Balance after = new Balance(before.loads());
+    Map<Cid, Long> planned = new HashMap<>();
+    MoveFinder.Sink sink =
+        new MoveFinder.Sink() {
+          @Override
+          public boolean isMoving(Cid cid) {
+            return planned.containsKey(cid);
+          }
+
+          @Override
+          public boolean offer(Pin pin, String from, Stream<String> targets) {
+            targets
+                .findFirst()
+                .ifPresent(
+                    to -> {
+                      planned.put(pin.cid(), pin.size());
+                      after.add(from, -pin.size());
+                      after.add(to, pin.size());
+                    });
+            return true;
+          }
+        };
+    MoveFinder search = new MoveFinder(context.store());
+    FleetState state = context.fleet().state();
+    while (!search.isExhausted() && search.visited() < PLANNED_MAX) {
+      search.advance(after, state, sink);
+    }
+    long bytes = planned.values().stream().mapToLong(Long::longValue).sum();
+    long rest = search.isExhausted() || bytes == 0 ? 0 : after.necessaryBytes();
+    long pins = planned.size() + (rest == 0 ? 0 : rest / (bytes / planned.size()));
+    return new Plan(pins, bytes + rest, search.isExhausted(), before, after);
+  }
+
+  void discardMemory() {
+    moves = null;
+    finder = null;
+  }
+
+  /// Reads the operator's commands, and returns whether [#step] has work.
+  boolean isDue(FleetState state) {
+    Rebalance stored = status();
+    if (!stored.run().equals(job.run())) {
+      ticked = Instant.EPOCH;
+      finder = null;
+    }
+    job = stored;
+    if (stored.isActive()) {
+      return true;
+    }
+    discardMemory();
+    Duration rest = MODEL_AGE_MAX.plusMillis(10 * settledVisits);
+    if (!stored.continuous()
+        || (settledFleet == state.fingerprint()
+            && !Reconciler.hasElapsed(rest, settled, state.now()))) {
+      return false;
+    }
+    settle(state, settledVisits);
+    return !balance().isBalanced();
+  }
+
+  private void settle(FleetState state, long visits) {
+    settled = state.now();
+    settledFleet = state.fingerprint();
+    settledVisits = visits;
+  }
+
+  /// @param repairing whether a repair or a drain is running
+  Reconciler.Step step(FleetState state, boolean repairing) {
+    boolean tick = moves == null || Reconciler.hasElapsed(TICK, ticked, state.now());
+    if (moves == null) {
+      context.fleet().refresh();
+      moves = new RebalanceMoves(context, state);
+    }
+    RebalanceMoves current = moves;
+    if (tick) {
+      ticked = state.now();
+      tick(current, state, repairing);
+    }
+    MoveFinder search = finder;
+    if (search == null || search.isExhausted() || repairing) {
+      return Reconciler.Step.IDLE;
+    }
+    return current.step(search, state, job.bytesPerSecond());
+  }
+
+  /// Decides whether to pause, search again or finish, and stores the progress.
+  private void tick(RebalanceMoves current, FleetState state, boolean repairing) {
+    boolean quiet = current.pending() == 0;
+    current.prune();
+    String reason = repairing ? "a repair or a drain is running" : pauseReason(state);
+    Rebalance.State next = Rebalance.State.RUNNING;
+    MoveFinder search = finder;
+    if (!reason.isEmpty()) {
+      next = Rebalance.State.PAUSED;
+      finder = null;
+    } else if (search != null && search.isExhausted() && !quiet) {
+      current.found = true;
+      reason = current.failure();
+    } else if (search != null && search.isExhausted() && !current.found) {
+      next = Rebalance.State.DONE;
+      reason = current.balance().isBalanced() ? "" : "no allowed move improves the balance";
+      settle(state, search.visited());
+    } else if (search == null || search.isExhausted()) {
+      finder = new MoveFinder(context.store());
+      current.found = false;
+      measured = Instant.EPOCH;
+    }
+    if (Reconciler.hasElapsed(MODEL_AGE_MAX, measured, state.now())) {
+      current.remeasure();
+      measured = state.now();
+    }
+
+    long remaining =
+        next == Rebalance.State.DONE
+            ? 0
+            : current.balance().necessaryBytes() + current.pendingBytes();
+    Rebalance advanced =
+        job.advanced(next, reason, current.finishedPins, current.finishedBytes, remaining);
+    if (!advanced.equals(job)
+        && update(old -> old.run().equals(advanced.run()) ? advanced : old).equals(advanced)) {
+      job = advanced;
+      current.finishedPins = 0;
+      current.finishedBytes = 0;
+    }
+  }
+
+  /// Returns why no move may start, or an empty string.
+  private String pauseReason(FleetState state) {
+    HealthMonitor.Counts counts = health.counts();
+    if (counts.of(PinHealth.UNDER_REPLICATED) > 0) {
+      return "pins are under-replicated";
+    }
+    if (!counts.current()
+        && state.members().stream()
+            .anyMatch(peer -> !state.isLive(peer.id()) && context.modes().held(peer.id()) > 0)) {
+      return "a peer is down, and its pins may be under-replicated";
+    }
+    return context.fleet().holdsUnpins() ? "unpins are held after a restore" : "";
+  }
+}

@@ -1,0 +1,304 @@
+package dev.pinfold.pins.reconcile;
+
+import dev.pinfold.base.Throttle;
+import dev.pinfold.model.Cid;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.work.Arrivals;
+import dev.pinfold.pins.work.PinWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/// Runs the sweeps and the rebalance, most urgent work first. Work that waits for a transfer window
+/// lets other work pass. A sweep whose pins cannot proceed is parked until the fleet changes.
+///
+/// Thread-safe. It starts no thread, and makes progress only in [#step].
+public final class Reconciler {
+
+  /// A scan that changes nothing uses a tenth of one thread.
+  private static final int SCAN_REST = 9;
+
+  /// Starting copies uses a quarter of one thread.
+  private static final int COPY_REST = 3;
+
+  /// Limits the delay of the other tasks on the same thread.
+  private static final Duration REST_MAX = Duration.ofMillis(50);
+
+  /// Limits the pages in memory.
+  private static final int WAITING_MAX = 32;
+
+  /// The result of one step.
+  public enum Step {
+    /// There is no work, or all of it has to wait.
+    IDLE,
+    /// The page needed no change, and no urgent sweep is ready.
+    SCANNED,
+    /// Copies have started.
+    COPIED,
+    /// The next step should follow immediately.
+    BUSY
+  }
+
+  /// The state of repairs.
+  ///
+  /// @param suspended the peers whose outage suspends reallocation; empty if it is not suspended
+  /// @param transfers the copies in flight that this server counts
+  public record Status(
+      Set<String> suspended,
+      int sweeps,
+      int transfers,
+      long transferBytes,
+      List<Obstacle> obstacles,
+      List<ModeChanges.Drain> drains,
+      RepairLimits limits) {}
+
+  private final Fleet fleet;
+  private final SweepQueue queue;
+  private final SweepTriggers triggers;
+  private final Transfers transfers;
+  private final ModeChanges modes;
+  private final Rebalancer rebalancer;
+  private final ReconcilerLease lease;
+  private final Sweep.Context context;
+  private final Map<SweepId, Sweep> running = new HashMap<>();
+  private final Semaphore wakeUp = new Semaphore(0);
+  private volatile boolean switched;
+  private volatile boolean confirming;
+  private volatile int pending;
+  private volatile List<ModeChanges.Drain> drains = List.of();
+  private volatile List<Obstacle> obstacles = List.of();
+
+  public Reconciler(
+      PinStore store,
+      PinWriter writer,
+      Arrivals arrivals,
+      HealthMonitor health,
+      Registry registry,
+      Fleet fleet) {
+    this.fleet = fleet;
+    this.queue = new SweepQueue(registry, fleet);
+    this.triggers = new SweepTriggers(store, registry, fleet, queue);
+    this.transfers = new Transfers(store, fleet);
+    this.modes = new ModeChanges(store, fleet, queue, this::wake);
+    this.context = new Sweep.Context(store, writer, arrivals, fleet, queue, transfers, modes);
+    this.rebalancer = new Rebalancer(context, registry, health, this::wake);
+    this.lease = new ReconcilerLease(registry, this::discardMemory);
+  }
+
+  public SweepTriggers triggers() {
+    return triggers;
+  }
+
+  public ModeChanges modes() {
+    return modes;
+  }
+
+  public Rebalancer rebalancer() {
+    return rebalancer;
+  }
+
+  /// Returns the number of sweeps that are not parked, as of the last step.
+  public int pending() {
+    return pending;
+  }
+
+  /// Returns the state as of the last step, without reading the store.
+  public Status status() {
+    return new Status(
+        fleet.state().suspended(),
+        pending,
+        transfers.count(),
+        transfers.bytes(),
+        obstacles,
+        drains,
+        fleet.limits());
+  }
+
+  /// Restarts all sweeps, because the new store lists a peer's pins in another order.
+  public void storeSwitched() {
+    switched = true;
+  }
+
+  /// Frees the window of a fetch that has ended.
+  public void reported(String peer, Cid cid) {
+    if (transfers.reported(peer, cid)) {
+      wake();
+    }
+  }
+
+  /// Lets a drain that waits for a peer's sync continue.
+  public void heartbeatReceived() {
+    if (confirming) {
+      wake();
+    }
+  }
+
+  /// Ends the current or next call of [#await].
+  public void wake() {
+    if (wakeUp.availablePermits() == 0) {
+      wakeUp.release();
+    }
+  }
+
+  /// Waits until a step may find new work, and returns false after the timeout.
+  public boolean await(Duration timeout) throws InterruptedException {
+    return timeout.isPositive()
+        ? wakeUp.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)
+        : wakeUp.tryAcquire();
+  }
+
+  /// Does a limited amount of work, rests in proportion to it, and returns whether more is ready.
+  public boolean step() {
+    Throttle scan = new Throttle(SCAN_REST, REST_MAX);
+    Throttle copy = new Throttle(COPY_REST, REST_MAX);
+    Step step = advance();
+    if (step == Step.SCANNED) {
+      scan.rest();
+    } else if (step == Step.COPIED || (step == Step.IDLE && transfers.count() > 0)) {
+      copy.rest();
+    }
+    return step != Step.IDLE;
+  }
+
+  /// Does the work of [#step] without resting.
+  public synchronized Step advance() {
+    lease.start(fleet.now());
+    if (switched) {
+      queue.all().keySet().forEach(queue::begin);
+      discardMemory();
+      switched = false;
+    }
+    triggers.checkScans();
+    Map<SweepId, SweepRecord> all = queue.all();
+    if (queue.mergeJoined(all)) {
+      all = queue.all();
+    }
+    FleetState state = fleet.state();
+    transfers.refresh(state);
+    List<Map.Entry<SweepId, SweepRecord>> ready = select(all, state);
+    boolean rebalancing = rebalancer.isDue(state);
+    if (ready.isEmpty() && !rebalancing) {
+      return Step.IDLE;
+    }
+    if (!lease.acquire(state.now())) {
+      discardMemory();
+      return Step.IDLE;
+    }
+
+    Step swept = sweep(ready);
+    boolean repairing = ready.stream().anyMatch(each -> rank(each) == 0);
+    Step balanced = rebalancing ? rebalancer.step(fleet.state(), repairing) : Step.IDLE;
+    return swept.compareTo(balanced) > 0 ? swept : balanced;
+  }
+
+  private void discardMemory() {
+    running.clear();
+    transfers.clear();
+    rebalancer.discardMemory();
+  }
+
+  /// Returns the sweeps that have work, in order, and publishes the totals.
+  private List<Map.Entry<SweepId, SweepRecord>> select(
+      Map<SweepId, SweepRecord> all, FleetState state) {
+    running
+        .entrySet()
+        .removeIf(
+            each -> {
+              SweepRecord stored = all.get(each.getKey());
+              return stored == null || !stored.run.equals(each.getValue().record().run);
+            });
+    running.forEach(
+        (id, sweep) -> {
+          if (sweep.isLoaded()) {
+            all.put(id, sweep.record());
+          }
+        });
+    List<Map.Entry<SweepId, SweepRecord>> ready =
+        all.entrySet().stream()
+            .filter(each -> isReady(each.getKey(), each.getValue(), state))
+            .sorted(
+                Comparator.comparingInt(Reconciler::rank)
+                    .thenComparing(each -> Math.max(Urgency.LAST_REPLICA, each.getValue().level)))
+            .toList();
+    Map<Obstacle.Reason, Obstacle> sums = new EnumMap<>(Obstacle.Reason.class);
+    all.values().forEach(record -> record.obstacles().forEach(each -> each.addTo(sums)));
+    obstacles = List.copyOf(sums.values());
+    pending = ready.size();
+    drains =
+        all.entrySet().stream()
+            .filter(each -> each.getKey().isDrain() && state.isDraining(each.getKey().target()))
+            .map(each -> modes.drain(each.getKey().target(), each.getValue(), state))
+            .toList();
+    confirming = ready.stream().anyMatch(each -> each.getValue().level == Urgency.CONFIRMATION);
+    return ready;
+  }
+
+  /// Repairs and drains wait neither for routine visits nor for a scan of all pins.
+  private static int rank(Map.Entry<SweepId, SweepRecord> sweep) {
+    if (sweep.getKey().isScan()) {
+      return 2;
+    }
+    return sweep.getKey().isUrgent() ? 0 : 1;
+  }
+
+  private boolean isReady(SweepId id, SweepRecord record, FleetState state) {
+    SweepRecord.Pass result = record.result;
+    return !record.parked
+        || result == null
+        || result.fleet != state.fingerprint()
+        || (id.isDrain() && !modes.isCurrent(result, id.target(), state))
+        || hasElapsed(retryDelay(id, result), result.ended, state.now());
+  }
+
+  /// A change of a pin can also remove its obstacle. The delay grows with the cost of a pass.
+  private static Duration retryDelay(SweepId id, SweepRecord.Pass result) {
+    if (result.obstacles.containsKey(Obstacle.Reason.SLOW)) {
+      return Duration.ofSeconds(3).plusMillis(result.visited);
+    }
+    return Duration.ofSeconds(id.isDrain() && !result.obstacles.isEmpty() ? 20 : 600)
+        .plusMillis(10 * result.visited);
+  }
+
+  /// Continues the first sweep that does not have to wait.
+  private Step sweep(List<Map.Entry<SweepId, SweepRecord>> ready) {
+    ready.stream().skip(WAITING_MAX).map(Map.Entry::getKey).forEach(running::remove);
+    for (int i = 0; i < Math.min(ready.size(), WAITING_MAX); i++) {
+      SweepId id = ready.get(i).getKey();
+      // After an exception, the sweep resumes from its stored record.
+      Sweep sweep = running.remove(id);
+      if (sweep == null) {
+        // Another server may have started the sweep for a change that this one has not read yet.
+        fleet.refresh();
+        SweepRecord stored = queue.get(id);
+        if (stored == null) {
+          continue;
+        }
+        sweep = new Sweep(id, stored, context);
+      }
+      Step step = sweep.step(fleet.state());
+      running.put(id, sweep);
+      if (step != Step.IDLE) {
+        boolean hurry =
+            ready.stream()
+                .skip(i)
+                .anyMatch(each -> each.getKey().isUrgent() && each.getValue().result == null);
+        return step == Step.SCANNED && hurry ? Step.BUSY : step;
+      }
+    }
+    return Step.IDLE;
+  }
+
+  /// Also returns true if `start` was recorded by a clock that was ahead by that much.
+  static boolean hasElapsed(Duration time, Instant start, Instant now) {
+    return Duration.between(start, now).abs().compareTo(time) >= 0;
+  }
+}

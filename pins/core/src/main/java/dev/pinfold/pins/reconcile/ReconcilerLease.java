@@ -1,0 +1,77 @@
+package dev.pinfold.pins.reconcile;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Selects the one server that moves replicas, so that the limits hold for the whole cluster. No
+/// replica's safety depends on it. A server that has just started takes the lease at once, so a
+/// failover does not wait for it.
+///
+/// Not thread-safe.
+final class ReconcilerLease {
+
+  private static final String ID = "holder";
+  private static final Duration TERM = Duration.ofSeconds(6);
+
+  private final Registry registry;
+  private final Runnable onTakeover;
+  private final String self = UUID.randomUUID().toString();
+  private boolean started;
+  private boolean held;
+
+  /// @param onTakeover runs when this server succeeds another one
+  ReconcilerLease(Registry registry, Runnable onTakeover) {
+    this.registry = registry;
+    this.onTakeover = onTakeover;
+  }
+
+  /// Takes the lease on the first call.
+  void start(Instant now) {
+    if (!started) {
+      RecordKind.RECONCILER_LEASE.put(registry, ID, encode(now));
+      started = true;
+    }
+  }
+
+  /// Acquires or renews the lease, and returns whether this server has it.
+  boolean acquire(Instant now) {
+    byte[] stored = RecordKind.RECONCILER_LEASE.get(registry, ID);
+    held &= isOwn(stored);
+    if (isDue(stored, now)) {
+      stored =
+          RecordKind.RECONCILER_LEASE.update(
+              registry, ID, old -> isDue(old, now) ? encode(now) : old);
+    }
+    if (isOwn(stored) && !held) {
+      onTakeover.run();
+    }
+    held = isOwn(stored);
+    return held;
+  }
+
+  private boolean isOwn(byte @Nullable [] stored) {
+    return stored != null && RecordJson.read(stored).path("server").asText().equals(self);
+  }
+
+  private boolean isDue(byte @Nullable [] stored, Instant now) {
+    return stored == null
+        || Reconciler.hasElapsed(
+            isOwn(stored) ? TERM.dividedBy(3) : TERM,
+            Instant.ofEpochMilli(RecordJson.read(stored).path("renewed").asLong()),
+            now);
+  }
+
+  private byte[] encode(Instant now) {
+    return RecordJson.write(
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("server", self)
+            .put("renewed", now.toEpochMilli()));
+  }
+}

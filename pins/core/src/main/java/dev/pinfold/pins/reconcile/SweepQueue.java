@@ -1,0 +1,112 @@
+package dev.pinfold.pins.reconcile;
+
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// The sweeps in the registry. Any server can add one. Thread-safe.
+final class SweepQueue {
+
+  private static final int SWEEPS_MAX = 20_000;
+
+  /// The subject of a sweep for several new peers sorts before the sweeps that wait for it.
+  private static final String MERGED = " merged ";
+
+  private final Registry registry;
+  private final Fleet fleet;
+
+  SweepQueue(Registry registry, Fleet fleet) {
+    this.registry = registry;
+    this.fleet = fleet;
+  }
+
+  /// Starts or restarts a sweep.
+  void begin(SweepId id) {
+    RecordKind.SWEEPS.put(
+        registry, id.stored(), new SweepRecord(UUID.randomUUID().toString()).encode(id));
+  }
+
+  /// Starts a sweep now, and restarts it once all servers know its cause. Until then, they can
+  /// allocate pins behind its cursor by their outdated view of the peers.
+  void beginTwice(SweepId id) {
+    RecordKind.SWEEP_REPEATS.put(registry, id.stored(), encode(fleet.now()));
+    begin(id);
+  }
+
+  /// Restarts the sweeps whose causes all servers have read by now.
+  void repeatDue() {
+    RecordKind.SWEEP_REPEATS.forEach(
+        registry,
+        (id, started) -> {
+          if (fleet.isKnownToAllServers(
+              Instant.ofEpochMilli(Long.parseLong(new String(started, StandardCharsets.UTF_8))))) {
+            begin(SweepId.parse(id));
+            RecordKind.SWEEP_REPEATS.update(
+                registry, id, stored -> Arrays.equals(stored, started) ? null : stored);
+          }
+        });
+  }
+
+  static byte[] encode(Instant time) {
+    return Long.toString(time.toEpochMilli()).getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Nullable SweepRecord get(SweepId id) {
+    byte[] stored = RecordKind.SWEEPS.get(registry, id.stored());
+    return stored == null ? null : SweepRecord.decode(id, stored);
+  }
+
+  /// Returns all sweeps in the order of their ids.
+  Map<SweepId, SweepRecord> all() {
+    Map<SweepId, SweepRecord> all = new LinkedHashMap<>();
+    RecordKind.SWEEPS
+        .list(registry, "", SWEEPS_MAX)
+        .forEach(
+            (key, stored) -> {
+              SweepId id = SweepId.parse(key);
+              all.put(id, SweepRecord.decode(id, stored));
+            });
+    return all;
+  }
+
+  void save(SweepId id, SweepRecord record) {
+    replace(id, record.run, record.encode(id));
+  }
+
+  void finish(SweepId id, SweepRecord record) {
+    replace(id, record.run, null);
+  }
+
+  /// A sweep that was restarted meanwhile keeps its new position.
+  private void replace(SweepId id, String run, byte @Nullable [] next) {
+    RecordKind.SWEEPS.update(
+        registry,
+        id.stored(),
+        stored -> stored != null && SweepRecord.decode(id, stored).run.equals(run) ? next : stored);
+  }
+
+  /// Replaces the sweeps of several new peers by one, and returns whether it did. A running merged
+  /// sweep is never restarted, so a peer that keeps returning cannot prevent it from finishing.
+  boolean mergeJoined(Map<SweepId, SweepRecord> all) {
+    List<SweepId> joined =
+        all.keySet().stream().filter(id -> id.reason() == SweepId.Reason.JOINED).toList();
+    if (joined.size() < 2
+        || all.entrySet().stream()
+            .anyMatch(
+                each -> each.getKey().subject().startsWith(MERGED) && !each.getValue().parked)) {
+      return false;
+    }
+
+    // The id is new, because another server may be about to remove the previous merged sweep.
+    begin(new SweepId(SweepId.Reason.JOINED, MERGED + UUID.randomUUID()));
+    joined.forEach(id -> RecordKind.SWEEPS.remove(registry, id.stored()));
+    return true;
+  }
+}

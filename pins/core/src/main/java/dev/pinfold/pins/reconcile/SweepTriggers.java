@@ -1,0 +1,162 @@
+package dev.pinfold.pins.reconcile;
+
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Starts the sweeps that changes of the peers and of the rules require. Thread-safe.
+public final class SweepTriggers {
+
+  private static final String RULES_VERSION = "2";
+  private static final byte[] MARK = "{}".getBytes(StandardCharsets.UTF_8);
+
+  private final PinStore store;
+  private final Registry registry;
+  private final Fleet fleet;
+  private final SweepQueue queue;
+
+  /// Caches the records of the kind [RecordKind#LOST].
+  private final Map<String, Boolean> lost = new ConcurrentHashMap<>();
+
+  /// Caches the records of the kind [RecordKind#SWEPT_CONFIRMATIONS].
+  private final Map<String, Instant> confirmed = new ConcurrentHashMap<>();
+
+  /// Whether the pins are known to follow the rules of this version.
+  private volatile boolean current;
+
+  SweepTriggers(PinStore store, Registry registry, Fleet fleet, SweepQueue queue) {
+    this.store = store;
+    this.registry = registry;
+    this.fleet = fleet;
+    this.queue = queue;
+  }
+
+  public void joined(String peer) {
+    if (store.placementCounts(peer).values().stream().anyMatch(count -> count > 0)) {
+      fleet.gracePeriod().expect();
+    }
+    queue.beginTwice(new SweepId(SweepId.Reason.JOINED, peer));
+  }
+
+  /// With other tags, a peer may have to give up its own pins, and is a new candidate for all
+  /// others.
+  public void retagged(String peer) {
+    visitPeer(peer);
+    queue.beginTwice(new SweepId(SweepId.Reason.JOINED, peer));
+  }
+
+  public void removed(String peer) {
+    queue.beginTwice(new SweepId(SweepId.Reason.REMOVED, peer));
+    RecordKind.SWEPT_CONFIRMATIONS.remove(registry, peer);
+    confirmed.remove(peer);
+  }
+
+  public void visitPeer(String peer) {
+    queue.beginTwice(SweepId.ofPeer(peer));
+  }
+
+  public void visitOwner(int owner) {
+    queue.beginTwice(SweepId.ofOwner(owner));
+    // The owner's replaced roots are in the list of the internal owner.
+    queue.beginTwice(SweepId.ofOwner(RequestId.RETENTION_OWNER));
+  }
+
+  public void visitAll() {
+    queue.beginTwice(SweepId.ALL);
+  }
+
+  /// @param now the time by the right clock
+  public void clockSetBack(Instant now) {
+    queue.begin(new SweepId(SweepId.Reason.CLOCK, now.toString()));
+  }
+
+  /// Restarts the sweeps whose causes all servers have read by now.
+  public void repeatDue() {
+    queue.repeatDue();
+  }
+
+  /// Starts sweeps for the peers whose state has changed since the last call.
+  public void checkPeers() {
+    FleetState state = fleet.state();
+    for (FleetState.Member peer : state.members()) {
+      String id = peer.id();
+      checkLost(peer, state.isLost(id));
+      checkConfirmed(peer, state);
+      if (fleet.takeReappeared(id)) {
+        // The peer's own server may have seen no outage, so that no confirmation follows.
+        queue.begin(SweepId.ofPeer(id));
+      }
+
+      // A crash or an earlier release can leave a draining peer without its sweep.
+      if (state.isDraining(id) && queue.get(SweepId.ofDrain(id)) == null) {
+        queue.begin(SweepId.ofDrain(id));
+      }
+    }
+    lost.keySet().removeIf(id -> state.find(id) == null);
+  }
+
+  private void checkLost(FleetState.Member peer, boolean isLost) {
+    boolean wasLost =
+        lost.computeIfAbsent(peer.id(), id -> RecordKind.LOST.get(registry, id) != null);
+    if (isLost && !wasLost) {
+      queue.beginTwice(new SweepId(SweepId.Reason.LOST, peer.id()));
+      RecordKind.LOST.put(registry, peer.id(), MARK);
+    } else if (!isLost && wasLost) {
+      visitPeer(peer.id());
+      RecordKind.LOST.remove(registry, peer.id());
+    }
+    lost.put(peer.id(), isLost);
+  }
+
+  /// Starts a sweep for the surplus replicas that were waiting for a peer's confirmation.
+  private void checkConfirmed(FleetState.Member peer, FleetState state) {
+    Instant time = peer.host().confirmed();
+    if (time == null
+        || time.equals(confirmed.get(peer.id()))
+        || !fleet.isKnownToAllServers(time)
+        || !state.isLive(peer.id())) {
+      return;
+    }
+    byte[] mark = SweepQueue.encode(time);
+    if (!Arrays.equals(mark, RecordKind.SWEPT_CONFIRMATIONS.get(registry, peer.id()))) {
+      if (store.placementCounts(peer.id()).getOrDefault(PlacementStatus.PINNED, 0L) > 0) {
+        queue.begin(SweepId.ofPeer(peer.id()));
+      }
+      RecordKind.SWEPT_CONFIRMATIONS.put(registry, peer.id(), mark);
+    }
+    confirmed.put(peer.id(), time);
+  }
+
+  /// Starts the scans of all pins that are due.
+  void checkScans() {
+    // One sweep serves all peers that are back. Those that return meanwhile get the next one.
+    SweepRecord running = queue.get(SweepId.RETURNED);
+    if ((running == null || running.parked) && fleet.takeReturned()) {
+      queue.beginTwice(SweepId.RETURNED);
+    }
+    if (!current) {
+      if (RecordKind.RULES.get(registry, RULES_VERSION) == null) {
+        queue.begin(new SweepId(SweepId.Reason.RULES, ""));
+        markRules();
+      } else if (RecordKind.RULES.get(registry, SweepId.DIRECT.subject()) == null) {
+        queue.begin(SweepId.DIRECT);
+        markRules();
+      }
+      current = true;
+    }
+    fleet.gracePeriod().whenOver(() -> queue.begin(SweepId.GRACE_OVER));
+  }
+
+  /// Records that no pin needs a sweep for the rules of this version.
+  public void markRules() {
+    RecordKind.RULES.put(registry, RULES_VERSION, MARK);
+    RecordKind.RULES.put(registry, SweepId.DIRECT.subject(), MARK);
+  }
+}
