@@ -184,7 +184,14 @@ final class Worker {
         run.item.recursive()
             ? disk.claimDag(run, Cid.parse(run.item.cid()))
             : disk.claimBlock(run)) {
-      fetch(run, claim);
+      try {
+        fetch(run, claim);
+      } catch (ProblemException e) {
+        if (DaemonProblem.isDiskFull(e)) {
+          claim.ranOut();
+        }
+        throw e;
+      }
     } catch (TooLargeException e) {
       // Kubo reports its last progress after it has pinned. The server then has to order the unpin.
       if (!daemon.holds(run.item.cid(), run.item.recursive())) {

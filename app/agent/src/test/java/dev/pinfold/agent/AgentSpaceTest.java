@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.agent.protocol.GarbageCollection;
 import dev.pinfold.agent.protocol.GarbageCollection.State;
 import dev.pinfold.agent.protocol.Placement.Status;
+import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -118,11 +119,18 @@ class AgentSpaceTest extends AgentFixture {
   }
 
   @Test
-  void fetchWithoutADeclaredSizeStopsAtTheReserve() throws IOException {
+  void fetchWithoutADeclaredSizeStopsAtTheReserveAndDoesNotRefillTheDisk() throws IOException {
     String cid = want(parentOf(source.add(content(11)), absent()));
     agent();
     await(cid, Status.FAILED);
     assertTrue(String.valueOf(server.last(cid).error()).startsWith("not enough disk space"));
+    server.collect("gc-1");
+    awaitCollection(State.DONE);
+    server.want(WorkItem.pin(provide(cid), 2));
+    Await.until(
+        "the retry has failed",
+        () -> server.last(cid).epoch() == 2 && server.status(cid) == Status.FAILED);
+    assertTrue(daemon.repoStat().repoBytes() < MB);
   }
 
   @ParameterizedTest

@@ -16,6 +16,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +51,8 @@ public final class DiskBudget {
   /// Fetches do not wait for a measurement that takes longer, as it can with other datastores.
   private static final Duration SLOW = Duration.ofSeconds(5);
 
+  private static final Duration OVERRUN_KEPT = Duration.ofDays(1);
+  private static final int OVERRUNS_MAX = 10_000;
   private static final int REST_FACTOR = 10;
   private static final int PROBES_WHEN_IDLE = 5;
 
@@ -62,6 +65,8 @@ public final class DiskBudget {
     void outOfSpace();
   }
 
+  private record Overrun(long neededBytes, Deadline expiry) {}
+
   private final KuboClient daemon;
   private final DiskMeter meter;
   private final DaemonMonitor watch;
@@ -70,6 +75,10 @@ public final class DiskBudget {
 
   /// The oldest first.
   private final List<Claim> claims = new ArrayList<>();
+
+  /// The DAGs that ran out of space without having declared their size. Without this record, each
+  /// garbage collection would let them fill the disk again.
+  private final LinkedHashMap<Cid, Overrun> overruns = new LinkedHashMap<>();
 
   private DiskMeter.@Nullable Reading reading;
   private Deadline fresh = Deadline.in(Duration.ZERO);
@@ -100,6 +109,7 @@ public final class DiskBudget {
     private final boolean declared;
     private long fetched;
     private long step;
+    private @Nullable Cid root;
 
     private Claim(Fetch fetch, long expected, boolean declared) {
       this.fetch = fetch;
@@ -120,6 +130,23 @@ public final class DiskBudget {
       }
     }
 
+    /// Records that the fetch has run out of space, so that its next attempt waits for more.
+    public void ranOut() {
+      synchronized (DiskBudget.this) {
+        if (root != null && !isBounded()) {
+          long bytes = Math.min(fetched + step, freeAtStart);
+          overruns.putLast(root, new Overrun(bytes + bytes / 10, Deadline.in(OVERRUN_KEPT)));
+          if (overruns.size() > OVERRUNS_MAX) {
+            overruns.pollFirstEntry();
+          }
+        }
+      }
+    }
+
+    private boolean isBounded() {
+      return declared && fetched <= expected + SizeHint.BLOCK_BYTES_MAX;
+    }
+
     private long remaining() {
       return Math.max(0, expected - fetched);
     }
@@ -138,8 +165,7 @@ public final class DiskBudget {
         // It was admitted because its blocks seemed to be local.
         return free < freeAtStart - DiskMeter.BYTES_PER_INODE;
       }
-      boolean bounded = declared && fetched <= expected + SizeHint.BLOCK_BYTES_MAX;
-      return free < (bounded ? 0 : Math.clamp(freeAtStart - free, 0, step));
+      return free < (isBounded() ? 0 : Math.clamp(freeAtStart - free, 0, step));
     }
 
     @Override
@@ -176,9 +202,21 @@ public final class DiskBudget {
           "the content is too large: it declares %d bytes, and the peer can store %d"
               .formatted(hint, now.limit()));
     }
-    return hint == SizeHint.UNKNOWN
-        ? admit(fetch, UNREPORTED_BYTES, false)
-        : admit(fetch, hint, true);
+    synchronized (this) {
+      Overrun overrun = overruns.get(root);
+      if (now != null
+          && overrun != null
+          && !overrun.expiry().passed()
+          && overrun.neededBytes() > now.free()) {
+        throw noSpace("an earlier attempt needed more than is free");
+      }
+      Claim claim =
+          hint == SizeHint.UNKNOWN
+              ? admit(fetch, UNREPORTED_BYTES, false)
+              : admit(fetch, hint, true);
+      claim.root = root;
+      return claim;
+    }
   }
 
   private synchronized DiskMeter.@Nullable Reading current() {
@@ -339,6 +377,7 @@ public final class DiskBudget {
       long own = claim.proven();
       if (claim.reachesReserve(free)
           || (older > 0 && own > 0 && older + own - 2 * UNREPORTED_BYTES > free)) {
+        claim.ranOut();
         claim.fetch.outOfSpace();
       } else {
         older += own;

@@ -161,7 +161,17 @@ public final class TestCluster implements AutoCloseable {
   void live(String id, String ipfsId, List<String> addresses) {
     peers.heartbeat(
         new Peer(
-            id, id, ipfsId, addresses, "", 1, 0, Map.of(), "", clock.instant(), clock.instant()),
+            id,
+            id,
+            ipfsId,
+            addresses,
+            "",
+            1L << 40,
+            0,
+            Map.of(),
+            "",
+            clock.instant(),
+            clock.instant()),
         "session");
   }
 

@@ -2,17 +2,20 @@ package dev.pinfold.http.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Quota;
 import dev.pinfold.systems.Kubo;
 import dev.pinfold.systems.Poll;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -76,6 +79,28 @@ class UploadsTest extends KuboFixture {
     assertHeldAfterRound(cluster.uploads());
     cluster.observe("peer-2", cid, Observation.PINNED);
     assertNothingLeft(cluster.uploads());
+  }
+
+  @Test
+  void uploadThatDoesNotFitOnTheReceivingPeerStoresNothing() throws IOException {
+    cluster.peers.heartbeat(
+        new Peer(
+            "small",
+            "",
+            kubo.id(),
+            List.of(),
+            "",
+            10,
+            0,
+            Map.of(),
+            "",
+            Instant.EPOCH,
+            Instant.EPOCH),
+        "session");
+    String large = "more than ten bytes";
+    assertEquals(503, cluster.add("", Multipart.of(large)).status());
+    assertFalse(kubo.hasBlock(kubo.add(large.getBytes(UTF_8), "--only-hash")));
+    upload("");
   }
 
   @Test
