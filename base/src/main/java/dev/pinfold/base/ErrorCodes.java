@@ -45,6 +45,7 @@ public final class ErrorCodes {
   public static final String CID_DENIED = "cid_denied";
   public static final String CID_NOT_PINNED = "cid_not_pinned";
   public static final String CIPHER_MISSING = "cipher_missing";
+  public static final String CLASS_NOT_ALLOWED = "class_not_allowed";
   public static final String CLUSTER_UNREACHABLE = "cluster_unreachable";
   public static final String CLUSTERS_CONFLICT = "clusters_conflict";
   public static final String CLUSTERS_DIFFER = "clusters_differ";
@@ -477,6 +478,7 @@ public final class ErrorCodes {
   public static final String TRANSFER_FAILED = "transfer_failed";
   public static final String UNAUTHORIZED = "unauthorized";
   public static final String UNEXPECTED_JSON_VALUE = "unexpected_json_value";
+  public static final String UNKNOWN_CLASS = "unknown_class";
   public static final String UNKNOWN_COLUMN = "unknown_column";
   public static final String UNKNOWN_COMPRESSION = "unknown_compression";
   public static final String UNKNOWN_HOST = "unknown_host";

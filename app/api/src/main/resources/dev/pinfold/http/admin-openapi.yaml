@@ -188,6 +188,8 @@ paths:
                   $ref: "#/components/schemas/PinsMax"
                 bytes_max:
                   $ref: "#/components/schemas/BytesMax"
+                class: {type: [string, "null"], description: "The storage class of the requests that name none. Null or an empty string means no class."}
+                allowed_classes: {type: array, items: {type: string}, description: The other storage classes that a request may name.}
                 requests_per_second:
                   $ref: "#/components/schemas/RequestsPerSecond"
       responses:
@@ -242,6 +244,8 @@ paths:
                   $ref: "#/components/schemas/PinsMax"
                 bytes_max:
                   $ref: "#/components/schemas/BytesMax"
+                class: {type: [string, "null"], description: "The storage class of the requests that name none. Null or an empty string means no class."}
+                allowed_classes: {type: array, items: {type: string}, description: The other storage classes that a request may name.}
                 requests_per_second:
                   $ref: "#/components/schemas/RequestsPerSecond"
                 suspended:
@@ -2690,6 +2694,7 @@ paths:
               required: [owner, cid]
               type: object
               properties:
+                class: {type: string, description: "A storage class that the owner is allowed. The default is the owner's class."}
                 owner:
                   $ref: "#/components/schemas/OwnerName"
                 cid:
@@ -3004,6 +3009,17 @@ paths:
                             removed: {type: boolean}
                             peak_bytes: {type: integer, description: The maximum of the bytes at the end of each day.}
                             mean_bytes: {type: integer, description: The mean of the bytes at the end of each day.}
+                            classes:
+                              type: array
+                              description: The amounts per storage class, which add up to the owner's. Null stands for no class.
+                              items:
+                                type: object
+                                properties:
+                                  class: {type: [string, "null"]}
+                                  pins: {type: integer}
+                                  bytes: {type: integer}
+                                  byte_hours: {type: integer}
+                                  pin_hours: {type: number}
                             pin_days: {type: integer, description: The sum of the pins at the end of each day.}
                             days:
                               type: array
@@ -3064,6 +3080,10 @@ paths:
           in: query
           description: Wrap the files in one directory.
           schema: {type: boolean, default: false}
+        - name: class
+          in: query
+          description: A storage class that the owner is allowed. The default is the owner's class.
+          schema: {type: string}
         - name: cid-version
           in: query
           description: The CID version of files.
@@ -3104,6 +3124,33 @@ paths:
                         url:
                           type: [string, "null"]
                           description: A link to the content, or null without `ipfs.gateway-url`.
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/classes:
+    get:
+      operationId: listClasses
+      tags: [owners]
+      summary: List the storage classes
+      responses:
+        "200":
+          description: The configured classes, by name.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  classes:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        name: {type: string}
+                        tags: {type: object, additionalProperties: {type: string}}
+                        replication_min: {type: integer}
+                        replication_max: {type: integer}
+                        allocate_by: {type: array, items: {type: string}}
+                        peers: {type: array, items: {type: string}, description: The peers that have the tags and are not draining.}
+                        eligible_peers: {type: integer, description: The number of peers that can receive replicas now.}
         default:
           $ref: "#/components/responses/Problem"
   /v1/overview:
@@ -4055,6 +4102,9 @@ components:
           $ref: "#/components/schemas/PinsMax"
         bytes_max:
           $ref: "#/components/schemas/BytesMax"
+        class: {type: [string, "null"], description: "The storage class of the requests that name none. Null or an empty string means no class."}
+        allowed_classes: {type: array, items: {type: string}, description: The other storage classes that a request may name.}
+        class_changing: {type: boolean, description: Whether some requests may still have an earlier class. Returned with the counts.}
         requests_per_second:
           $ref: "#/components/schemas/RequestsPerSecond"
         suspended:
@@ -4491,6 +4541,7 @@ components:
           maxItems: 100
           description: The multiaddresses of providers of the content, each with a peer ID.
           items: {type: string}
+        class: {type: string, description: "A storage class that the owner is allowed. The default is the owner's class."}
         user_allocations:
           type: array
           maxItems: 1000
@@ -4538,6 +4589,9 @@ components:
         origins:
           type: array
           items: {type: string}
+        class: {type: string, description: The storage class. Omitted if the request has none.}
+        class_inherited: {type: boolean, description: Whether the request follows its owner's class.}
+        waiting: {type: string, description: The reason why the class has too few replicas assigned. Omitted otherwise.}
         user_allocations:
           type: array
           items: {type: string}
@@ -4754,6 +4808,7 @@ components:
         name: {type: string}
         mode: {enum: [recursive, direct]}
         shard_size: {type: integer}
+        class: {type: string, description: The storage class that the request names. Omitted otherwise.}
         user_allocations:
           type: [array, "null"]
           items: {type: string}

@@ -154,6 +154,7 @@ paths:
         - $ref: "#/components/parameters/origins"
         - $ref: "#/components/parameters/metadata"
         - $ref: "#/components/parameters/tag"
+        - $ref: "#/components/parameters/class"
         - $ref: "#/components/parameters/priority"
       responses:
         "200": {$ref: "#/components/responses/pin"}
@@ -197,6 +198,7 @@ paths:
         - $ref: "#/components/parameters/origins"
         - $ref: "#/components/parameters/metadata"
         - $ref: "#/components/parameters/tag"
+        - $ref: "#/components/parameters/class"
         - $ref: "#/components/parameters/priority"
       responses:
         "200": {$ref: "#/components/responses/pin"}
@@ -314,6 +316,7 @@ paths:
                 type: object
                 required: [peer_map]
                 properties:
+                  waiting: {type: string, description: The reason why the storage class has too few replicas assigned. Omitted otherwise.}
                   peer_map:
                     type: object
                     additionalProperties:
@@ -628,6 +631,11 @@ components:
         type: array
         maxItems: 100
         items: {type: string, maxLength: 255}
+    class:
+      name: class
+      in: query
+      description: A storage class that the owner is allowed. The default is the owner's class.
+      schema: {type: string}
     priority:
       name: priority
       in: query
@@ -711,6 +719,7 @@ components:
           type: array
           description: Omitted if empty. Like `priority`, this is a Pinfold extension.
           items: {type: string}
+        class: {type: string, description: The storage class that the request names. Omitted otherwise.}
         priority:
           enum: [critical, high, normal, low]
           description: Omitted if `normal`.
@@ -733,9 +742,11 @@ components:
           type: array
           description: Omitted if empty. Like `priority`, this is a Pinfold extension.
           items: {type: string}
+        class: {type: string, description: The storage class that the request names. Omitted otherwise.}
         priority:
           enum: [critical, high, normal, low]
           description: Omitted if `normal`.
+        waiting: {type: string, description: The reason why the storage class has too few replicas assigned. Omitted otherwise.}
         peer_map:
           type: object
           additionalProperties:

@@ -733,6 +733,10 @@ components:
           $ref: '#/components/schemas/Meta'
         tags:
           $ref: '#/components/schemas/Tags'
+        class:
+          x-pinfold-addition: true
+          type: string
+          description: A storage class that the owner is allowed. The default is the owner's class.
         priority:
           $ref: '#/components/schemas/Priority'
 

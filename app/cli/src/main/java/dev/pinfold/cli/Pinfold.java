@@ -7,6 +7,7 @@ import dev.pinfold.cli.backup.BackupCommand;
 import dev.pinfold.cli.backup.RestoreCommand;
 import dev.pinfold.cli.client.VersionCommand;
 import dev.pinfold.cli.client.WaitCommand;
+import dev.pinfold.cli.client.admin.ClassCommand;
 import dev.pinfold.cli.client.admin.DenylistCommand;
 import dev.pinfold.cli.client.admin.OwnerCommand;
 import dev.pinfold.cli.client.admin.PeerCommand;
@@ -200,6 +201,7 @@ public final class Pinfold implements RootCommand, Runnable {
             .withGroup(TokenCommand.NAME, TokenCommand::commandLine)
             .withGroup(WebhookCommand.NAME, WebhookCommand::commandLine)
             .withGroup(PeerCommand.NAME, PeerCommand::commandLine)
+            .withGroup(ClassCommand.NAME, ClassCommand::commandLine)
             .with("events", EventsCommand::new)
             .heading("Storage, high availability and backup")
             .withGroup(ClusterCommand.NAME, ClusterCommand::commandLine)

@@ -134,6 +134,7 @@ public final class Load {
             CLOCK,
             new SecureRandom());
     Parts.restrict(config, services);
+    services.peers().defineClasses(config.allocation().classes());
     services.sweeps().markRules();
     return services;
   }

@@ -107,8 +107,8 @@ public interface PinStore extends AutoCloseable {
   /// Returns a page token with which [#requests] resumes after an id. The id does not have to
   /// belong to an existing request.
   ///
-  /// @throws UnsupportedOperationException by default. Only `RequestSearch` and lists that are
-  ///     served by the search index call this method.
+  /// @throws UnsupportedOperationException by default. Only `RequestSearch`, changes of storage
+  ///     classes and lists that are served by the search index call this method.
   default String tokenBehind(RequestId id) {
     throw unsupported("tokenBehind");
   }

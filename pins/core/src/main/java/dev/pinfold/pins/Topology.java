@@ -1,5 +1,13 @@
 package dev.pinfold.pins;
 
+import dev.pinfold.model.ClassLabel;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementNotes;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestRef;
 import dev.pinfold.model.Requirement;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,10 +17,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +109,60 @@ public final class Topology {
   /// Returns whether a replica has to leave its peer.
   public boolean mustLeave(List<Requirement> requirements, String peer) {
     return isDraining(peer) || isOutside(requirements, peer);
+  }
+
+  /// Returns a pin without the requests and replicas that belong only to other classes than those
+  /// of
+  /// the selected requests. Its status follows from the remaining replicas.
+  public Pin view(Pin pin, Predicate<RequestRef> selected) {
+    Map<RequestId, ClassLabel> labels =
+        pin.requests().size() > 1 ? PlacementNotes.labels(pin) : Map.of();
+    if (labels.isEmpty()) {
+      return pin;
+    }
+    Function<RequestRef, String> classOf =
+        ref -> Optional.ofNullable(labels.get(ref.id())).map(ClassLabel::name).orElse("");
+    Set<String> names =
+        pin.requests().stream().filter(selected).map(classOf).collect(Collectors.toSet());
+    List<RequestRef> refs =
+        pin.requests().stream().filter(ref -> names.contains(classOf.apply(ref))).toList();
+    RequestId lead = RequestRef.leading(refs);
+    if (lead == null || names.contains("") || pin.isSharded()) {
+      return pin;
+    }
+    PinSpec spec = PlacementNotes.withLabel(pin.spec(), labels.get(lead));
+    Pin own =
+        PlacementNotes.carry(
+            pin, pin.withRequests(refs, spec, pin.created()), lead, labels.get(lead));
+    List<Requirement> all = Requirement.of(pin);
+    List<Requirement> visible = Requirement.of(own);
+    Map<String, Placement> placements = new TreeMap<>(pin.placements());
+    placements.keySet().removeIf(peer -> isOutside(visible, peer) && !isOutside(all, peer));
+    PinStatus status =
+        pin.status() == PinStatus.FAILED
+            ? pin.status()
+            : PinStatus.of(placements.values(), Math.max(1, own.replicationMin()), pin.status());
+    return own.withAllocations(pin.allocations().stream().filter(placements::containsKey).toList())
+        .with(placements, status, pin.updated(), pin.version());
+  }
+
+  /// Explains why a request's class has fewer assigned peers than the request's minimum. Returns an
+  /// empty string if it has enough, or if the request has no class.
+  public String waitReason(Pin pin, PinSpec request) {
+    String name = PlacementNotes.className(request);
+    if (name.isEmpty() || pin.isReleased() || pin.isSharded()) {
+      return "";
+    }
+    Pool pool = pool(name);
+    if (!pool.isDefined()) {
+      return "waiting for the storage class " + name + ", which the configuration does not declare";
+    }
+    long assigned = pin.allocations().stream().filter(pool::contains).count();
+    int min = Math.max(1, request.replicationMin());
+    return assigned >= min
+        ? ""
+        : "waiting for available peers with free space in the storage class %s: %d of %d required replicas are assigned"
+            .formatted(name, assigned, min);
   }
 
   /// Returns the `allocate-by` tags that a peer lacks, including those of its classes.

@@ -24,6 +24,28 @@ public final class Charges {
     return charges;
   }
 
+  /// Returns the bytes of each [account][ClassLabel#account] on a pin. A CID counts once per owner,
+  /// so it is charged to the class of the owner's oldest request that has one.
+  public static Map<Integer, Long> ofAccounts(Pin pin) {
+    Map<RequestId, ClassLabel> labels = PlacementNotes.labels(pin);
+    if (labels.isEmpty()) {
+      return Map.of();
+    }
+    Map<Integer, Long> owners = of(pin);
+    Map<Integer, Long> accounts = new HashMap<>();
+    for (RequestRef request : pin.requests()) {
+      ClassLabel label = labels.get(request.id());
+      if (label != null
+          && label.account() < 0
+          && label.owner() == request.id().payer()
+          && request.isActive()
+          && owners.containsKey(label.owner())) {
+        accounts.put(label.account(), owners.remove(label.owner()));
+      }
+    }
+    return accounts;
+  }
+
   /// Returns the bytes of one owner.
   public static long of(@Nullable Pin pin, int owner) {
     return pin == null ? 0 : of(pin).getOrDefault(owner, 0L);

@@ -18,6 +18,7 @@ import static dev.pinfold.http.limit.BodyLimit.kib;
 import static dev.pinfold.http.limit.BodyLimit.lines;
 
 import dev.pinfold.http.Routes;
+import dev.pinfold.http.admin.owners.ClassesResource;
 import dev.pinfold.http.admin.owners.OwnersResource;
 import dev.pinfold.http.admin.owners.TokensResource;
 import dev.pinfold.http.admin.owners.UsageResource;
@@ -139,6 +140,7 @@ public final class AdminApi {
           .add("POST /v1/jobs", OWNER_PIN, ONCE, kib(2048), a -> a.jobs::begin)
           .add("GET /v1/jobs/{id}", OWNER_READ, RETRY, a -> a.jobs::get)
           .add("POST /v1/jobs/{id}/stop", OWNER_PIN, RETRY, NONE, a -> a.jobs::stop)
+          .add("GET /v1/classes", READ, RETRY, a -> a.classes::list)
           .add("GET /v1/usage", OWNER_READ, RETRY, a -> a.usage::list)
           .add("POST /v1/usage/reopen", ADMINISTER, ONCE, NONE, a -> a.usage::reopen)
           .add("GET /v1/uploads", OWNER_READ, RETRY, a -> a.uploads::describe)
@@ -171,6 +173,7 @@ public final class AdminApi {
   private final JobsResource jobs;
   private final OverviewResource overview;
   private final UsageResource usage;
+  private final ClassesResource classes;
   private final UploadsResource uploads;
   private final AlertsResource alerts;
   private final OwnersResource owners;
@@ -218,11 +221,18 @@ public final class AdminApi {
     this.requests = new RequestsResource(services, edits);
     this.jobs = new JobsResource(jobs, ownerList, edits, audit);
     this.overview = new OverviewResource(services);
+    this.classes = new ClassesResource(services);
     this.usage = new UsageResource(services);
     this.uploads = uploads;
     this.alerts = new AlertsResource(services, front.readiness(), mover, alerts);
     this.owners =
-        new OwnersResource(ownerList, services.departures(), store, services.byteQuotas(), audit);
+        new OwnersResource(
+            ownerList,
+            services.departures(),
+            store,
+            services.byteQuotas(),
+            services.classes(),
+            audit);
     this.tokens = new TokensResource(ownerList, clock, audit);
     this.publications =
         new PublicationsResource(

@@ -41,6 +41,11 @@ record AlertsResource(
     ofReconciler(alerts);
     ofPeers(alerts);
     services
+        .classAlerts()
+        .list()
+        .forEach(
+            each -> alerts.add(new Alert("peers", each.name(), each.subject(), each.message())));
+    services
         .work()
         .space()
         .alerts()

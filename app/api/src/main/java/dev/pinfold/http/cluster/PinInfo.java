@@ -12,6 +12,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
@@ -37,6 +38,7 @@ final class PinInfo {
 
   private final Map<String, Peer> peers = new LinkedHashMap<>();
   private final Outages outages;
+  private final Topology topology;
   private final Set<TrackerStatus> wanted;
   private final @Nullable String only;
   private final Instant now;
@@ -53,6 +55,7 @@ final class PinInfo {
     }
     this.only = only;
     this.outages = known.outages();
+    this.topology = known.topology();
     this.wanted = wanted;
     this.now = now;
   }
@@ -134,6 +137,10 @@ final class PinInfo {
         .text("created", Rfc3339.format(pin == null ? Rfc3339.ZERO : pin.created()))
         .texts("metadata", spec.metadata().isEmpty() ? null : spec.metadata());
     ExtensionFields.write(spec, json);
+    String waiting = pin == null ? "" : topology.waitReason(pin, spec);
+    if (!waiting.isEmpty()) {
+      json.text("waiting", waiting);
+    }
     json.beginObject("peer_map");
     Map<String, Placement> placements = pin == null ? Map.of() : pin.placements();
     for (String id : peers.keySet()) {

@@ -13,6 +13,7 @@ import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Priority;
 import dev.pinfold.pins.service.Owner;
 import java.time.Clock;
@@ -190,7 +191,8 @@ public final class UploadHandler {
     return given.toBuilder()
         .name((given.name().isEmpty() ? existing : given).name())
         .replication(factors.replicationMin(), factors.replicationMax())
-        .userAllocations((given.userAllocations().isEmpty() ? existing : given).userAllocations())
+        .userAllocations(
+            PlacementNotes.preferred(PlacementNotes.preferred(given).isEmpty() ? existing : given))
         .metadata((given.metadata().isEmpty() ? existing : given).metadata())
         .origins((given.origins().isEmpty() ? existing : given).origins())
         .tags((given.tags().isEmpty() ? existing : given).tags())

@@ -18,6 +18,7 @@ import dev.pinfold.http.form.SpoolFile;
 import dev.pinfold.http.form.UploadLimit;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.Owner;
 import java.io.IOException;
@@ -93,11 +94,13 @@ final class UploadRun implements AutoCloseable {
     this.response = uploads.spool().newFile(ownerNumber);
   }
 
-  /// Receives, stores and pins the content.
+  /// Receives, stores and pins the content. On every route, the parameter `class` names its class.
   ///
   /// @param announced the length of a body without `Content-Length`; 0 if unknown
   /// @param settings see [UploadAdmission#request]
   void run(long announced, UnaryOperator<PinSpec> settings) {
+    String storageClass = exchange.query().first("class", "");
+    uploads.service().checkClass(owner.get(), storageClass);
     try (form;
         blocks;
         UploadAdmission admission = new UploadAdmission(uploads, owner, this::isWanted)) {
@@ -107,7 +110,15 @@ final class UploadRun implements AutoCloseable {
       readResponse(admission);
       if (command.pinned()) {
         protect(admission);
-        allocations = admission.request(List.copyOf(rootCids), settings);
+        allocations =
+            admission.request(
+                List.copyOf(rootCids),
+                existing ->
+                    PlacementNotes.naming(
+                        settings.apply(existing),
+                        storageClass.isEmpty()
+                            ? PlacementNotes.namedClass(existing)
+                            : storageClass));
       }
     }
   }

@@ -4,7 +4,9 @@ import dev.pinfold.http.Query;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.model.ClassLabel;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Priority;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -17,7 +19,7 @@ import java.util.function.Function;
 public final class ExtensionFields {
 
   /// The JSON names of the fields.
-  public static final List<String> NAMES = List.of("tags", "priority");
+  public static final List<String> NAMES = List.of("tags", "priority", "class");
 
   /// Creates an API's error for an invalid JSON value.
   public interface Invalid {
@@ -38,6 +40,17 @@ public final class ExtensionFields {
     if (priority != null) {
       spec.priority(priority(priority, highest, invalid));
     }
+    JsonValue storageClass = pin.optional("class");
+    if (storageClass != null) {
+      nameClass(spec, storageClass.asText());
+    }
+  }
+
+  /// The class is stored with the preferred peers, so a caller must set those first.
+  private static void nameClass(PinSpec.Builder spec, String name) {
+    if (!name.isEmpty()) {
+      spec.userAllocations(PlacementNotes.naming(spec.build(), name).userAllocations());
+    }
   }
 
   /// Reads the fields that are present in query parameters.
@@ -46,6 +59,7 @@ public final class ExtensionFields {
   public static void read(
       Query query, PinSpec.Builder spec, Function<String, RuntimeException> invalid) {
     spec.tags(query.all("tag").stream().filter(tag -> !tag.isEmpty()).toList());
+    nameClass(spec, query.first("class", ""));
     String priority = query.first("priority", "");
     if (!priority.isEmpty()) {
       spec.priority(Priority.of(priority).orElseThrow(() -> invalid.apply("priority")));
@@ -71,11 +85,19 @@ public final class ExtensionFields {
     if (spec.priority() != Priority.NORMAL) {
       json.text("priority", spec.priority().word());
     }
+    String named = PlacementNotes.namedClass(spec);
+    if (!named.isEmpty()) {
+      json.text("class", named);
+    }
   }
 
   /// Writes all fields.
   public static void writeAll(PinSpec spec, JsonWriter json) {
     json.texts("tags", spec.tags()).text("priority", spec.priority().word());
+    ClassLabel label = PlacementNotes.label(spec);
+    if (label != null) {
+      json.text("class", label.name()).bool("class_inherited", label.inherited());
+    }
   }
 
   /// Returns all fields as JSON values, by name.
@@ -83,6 +105,10 @@ public final class ExtensionFields {
     Map<String, Object> values = new LinkedHashMap<>();
     values.put("tags", List.copyOf(spec.tags()));
     values.put("priority", spec.priority().word());
+    String named = PlacementNotes.namedClass(spec);
+    if (!named.isEmpty()) {
+      values.put("class", named);
+    }
     return values;
   }
 

@@ -5,6 +5,7 @@ import dev.pinfold.model.Multiaddr;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
 import java.time.Clock;
@@ -69,7 +70,8 @@ final class Delegates {
   /// Returns whether a request's delegates do not depend on its pin, because they are configured or
   /// because all peers store the content.
   private boolean areForAll(PinRequest request) {
-    return !named.isEmpty() || request.spec().replicationMax() < 0;
+    return !named.isEmpty()
+        || (request.spec().replicationMax() < 0 && PlacementNotes.label(request.spec()) == null);
   }
 
   /// Returns the delegates of a request.

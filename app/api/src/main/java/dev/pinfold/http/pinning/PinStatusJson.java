@@ -12,6 +12,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Peers;
@@ -89,10 +90,18 @@ final class PinStatusJson {
   }
 
   private void write(PinRequest request, Map<Cid, Pin> pins, JsonWriter json) {
-    Pin pin = pins.get(request.cid());
+    Pin stored = pins.get(request.cid());
+    Topology topology = peers.topology();
+    Pin pin = stored == null ? null : topology.view(stored, ref -> ref.id().equals(request.id()));
     Outages outages = peers.outages();
     PinStatus status = request.status();
+    if (stored != null && pin != null && pin.status() != stored.status()) {
+      status = pin.statusOf(request.id());
+    }
     String error = status == PinStatus.PINNED ? "" : details(pin, status);
+    if (pin != null && error.isEmpty()) {
+      error = topology.waitReason(pin, request.spec());
+    }
     if (pin != null && pin.hasRejected(request.id())) {
       error = OverQuota.REJECTED;
     } else if (status == PinStatus.PINNED && pin != null && outages.isUnavailable(pin)) {

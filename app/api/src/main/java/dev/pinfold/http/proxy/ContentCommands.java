@@ -74,7 +74,7 @@ final class ContentCommands {
     UploadCommand command =
         new UploadCommand(
             format,
-            Arguments.without(query, "pin", "pin-roots", "pin-name", "silent", "timeout"),
+            Arguments.without(query, "pin", "pin-roots", "pin-name", "silent", "class", "timeout"),
             pinned,
             Arguments.flag(query, false, "wrap-with-directory", "w"),
             query.first("cid-base") != null || query.first("upgrade-cidv0-in-output") != null);

@@ -17,6 +17,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
@@ -81,10 +82,16 @@ final class PinCommands {
       service
           .want(
               owner,
-              some.stream().map(cid -> Wish.of(cid, spec, true).as(operations.get())).toList())
+              some.stream()
+                  .map(cid -> Wish.of(cid, withClass(exchange, spec), true).as(operations.get()))
+                  .toList())
           .forEach(Outcome::orThrow);
     }
     answer(exchange, cids);
+  }
+
+  private static PinSpec withClass(Exchange exchange, PinSpec spec) {
+    return PlacementNotes.naming(spec, exchange.query().first("class"));
   }
 
   /// Supplies the idempotent operation for each CID of a request, in order.
@@ -120,7 +127,7 @@ final class PinCommands {
     if (!from.equals(to)) {
       PinSpec spec = new PinSpec.Builder().pinUpdate(from).build();
       translated(
-          service.want(owner, List.of(Wish.of(to, spec, true))).getFirst(),
+          service.want(owner, List.of(Wish.of(to, withClass(exchange, spec), true))).getFirst(),
           "'from' cid was not recursively pinned already");
       if (Arguments.flag(exchange.query(), true, "unpin")) {
         service.release(owner, from);

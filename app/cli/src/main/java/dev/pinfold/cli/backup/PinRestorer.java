@@ -16,6 +16,7 @@ import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.node.backup.PastRequests;
 import java.io.ByteArrayInputStream;
@@ -163,7 +164,7 @@ final class PinRestorer {
             "replication_max", spec.replicationMax(),
             "metadata", spec.metadata(),
             "origins", spec.origins(),
-            "user_allocations", spec.userAllocations());
+            "user_allocations", PlacementNotes.preferred(spec));
     wish.putAll(ExtensionFields.values(spec));
     if (spec.expireAt() != null) {
       wish.put("expire_at", Rfc3339.format(spec.expireAt()));

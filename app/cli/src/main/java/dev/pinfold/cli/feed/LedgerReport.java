@@ -21,8 +21,13 @@ import org.jspecify.annotations.Nullable;
 /// @param warning why the report may be incomplete or may still change; null if it is final
 record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String warning) {
 
+  /// The report that only the ledger provides.
+  static final String CLASSES = "classes";
+
   private static final Map<String, List<String>> COLUMNS =
       Map.of(
+          CLASSES,
+          List.of("owner", "owner_id", "class", "pins", "bytes", "byte_hours", "pin_hours"),
           "usage",
           List.of(
               "owner",
@@ -53,7 +58,9 @@ record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String 
     JsonNode head = Objects.requireNonNull(admin.ask("GET", query, null));
     for (JsonNode page = head; ; ) {
       for (JsonNode owner : page.path("owners")) {
-        for (JsonNode amounts : daily ? owner.path("days") : List.of(owner)) {
+        Iterable<JsonNode> totals =
+            question.equals(CLASSES) ? owner.path("classes") : List.of(owner);
+        for (JsonNode amounts : daily ? owner.path("days") : totals) {
           ObjectNode row = JsonNodeFactory.instance.objectNode();
           columns.forEach(name -> row.set(name, (amounts.has(name) ? amounts : owner).path(name)));
           row.put(
@@ -82,7 +89,7 @@ record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String 
       types.put(
           name,
           switch (name) {
-            case "owner" -> "VARCHAR";
+            case "owner", "class" -> "VARCHAR";
             case "day" -> "DATE";
             case "byte_hours" -> "DECIMAL(38, 0)";
             case "pin_hours" -> "DECIMAL(21, 3)";

@@ -61,6 +61,7 @@ import picocli.CommandLine.Parameters;
       "Reports:",
       "  usage        pins and bytes per owner for the month, for billing",
       "  hours        byte-hours and pin-hours per owner for the month",
+      "  classes      byte-hours per owner and storage class, from the ledger",
       "  daily        pins and bytes per owner at the end of each day",
       "  growth       change in pins and bytes per owner",
       "  failures     failed pins by peer",
@@ -124,7 +125,11 @@ public final class ReportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    String select = select();
+    boolean byClass = LedgerReport.CLASSES.equals(question);
+    if (byClass && (sql != null || from != null)) {
+      throw common.usage("the report classes reads the ledger; omit --sql and --from");
+    }
+    String select = byClass ? "" : select();
     if (to != null && !to.matches("(?i)-|.*\\.(csv|parquet)")) {
       throw common.usage("--to must be - or a file name ending in .csv or .parquet");
     }
@@ -133,9 +138,9 @@ public final class ReportCommand implements Callable<Integer> {
     boolean inLedger = sql == null && from == null && LedgerReport.answers(asked);
     if (ledger && !inLedger) {
       throw common.usage(
-          "--ledger supports the reports usage, hours and daily, without --sql and --from");
+          "--ledger supports the reports usage, hours, daily and classes, without --sql and --from");
     }
-    if (inLedger && (ledger || configuredFeeds().isEmpty())) {
+    if (inLedger && (ledger || byClass || configuredFeeds().isEmpty())) {
       print(LedgerReport.read(server.admin(), asked, days.getFirst(), days.getLast()));
       return ExitCode.DONE.number();
     }
@@ -173,7 +178,9 @@ public final class ReportCommand implements Callable<Integer> {
   private String select() throws IOException {
     if (question != null && (sql != null || !Report.QUESTIONS.contains(question))) {
       throw common.usage(
-          "specify either --sql or one of these reports: " + String.join(", ", Report.QUESTIONS));
+          "specify either --sql or one of these reports: "
+              + String.join(", ", Report.QUESTIONS)
+              + ", classes");
     }
     return sql == null ? Report.sql(question == null ? "usage" : question) : sql;
   }

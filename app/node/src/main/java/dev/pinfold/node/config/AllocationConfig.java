@@ -1,5 +1,7 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.pins.StorageClass;
+import java.util.Map;
 import java.util.Set;
 
 /// The peers that may be chosen for pins with a replication factor.
@@ -7,12 +9,14 @@ import java.util.Set;
 /// @param onlyTo the IDs of the eligible peers; empty if all peers are eligible
 /// @param neverTo the IDs of the excluded peers
 /// @param gcWatermark the used percentage from which a peer collects garbage; 0 for never
-public record AllocationConfig(Set<String> onlyTo, Set<String> neverTo, int gcWatermark) {
+public record AllocationConfig(
+    Set<String> onlyTo, Set<String> neverTo, Map<String, StorageClass> classes, int gcWatermark) {
 
   static AllocationConfig read(ConfigReader reader) {
     return new AllocationConfig(
         Set.copyOf(reader.get(Settings.ALLOCATE_ONLY_TO)),
         Set.copyOf(reader.get(Settings.ALLOCATE_NEVER_TO)),
+        reader.get(Settings.CLASSES),
         Math.toIntExact(reader.get(Settings.GC_WATERMARK)));
   }
 

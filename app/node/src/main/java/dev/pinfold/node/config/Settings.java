@@ -1,6 +1,7 @@
 package dev.pinfold.node.config;
 
 import dev.pinfold.model.Priority;
+import dev.pinfold.node.config.value.ClassesType;
 import dev.pinfold.node.config.value.CredentialsType;
 import dev.pinfold.node.config.value.LogFormat;
 import dev.pinfold.node.config.value.LogLevel;
@@ -9,6 +10,7 @@ import dev.pinfold.node.config.value.Setting;
 import dev.pinfold.node.config.value.SettingGroup;
 import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.config.value.ValueTypes;
+import dev.pinfold.pins.StorageClass;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -251,6 +253,13 @@ final class Settings {
           "[]",
           "Peer tags across which the replicas of a pin are spread, most important first."
               + " Within a tag value, peers with the most free space are preferred.");
+  static final Setting<Map<String, StorageClass>> CLASSES =
+      KEYS.define(
+          "classes",
+          new ClassesType(),
+          "{}",
+          "Storage classes by name. A pin of a class is stored only on peers with all of its tags."
+              + " A class can override the default replication factors and allocate-by.");
   static final Setting<List<String>> ALLOCATE_ONLY_TO =
       KEYS.define(
           "allocate-only-to",

@@ -10,6 +10,7 @@ import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
+import dev.pinfold.node.metrics.ClassMetrics;
 import dev.pinfold.node.metrics.HealthMetrics;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.metrics.ReconcilerMetrics;
@@ -130,6 +131,8 @@ public record Leader(
     closing.add("usage ledger", ledger.start());
     running.add(new Part.Running(Router.EMPTY, () -> Alert.all("usage", "", ledger.alerts())));
     closing.add("metrics", metrics.offer(new UsageMetrics(services, ledger)));
+    closing.add(
+        "metrics", metrics.offer(new ClassMetrics(services.peers(), services.classAlerts())));
     Jobs jobs = new Jobs(services);
     closing.add("jobs", jobs::close);
     jobs.start();

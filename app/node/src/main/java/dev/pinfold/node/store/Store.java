@@ -74,6 +74,7 @@ public record Store(
     if (!config.countHealth()) {
       services.health().disable();
     }
+    services.peers().defineClasses(config.allocation().classes());
     services.peers().restrictAllocation(config.allocation()::allows);
     services.work().space().collections().setWatermark(config.allocation().gcWatermark());
     serving.onSwitch(services.work()::storeSwitched);

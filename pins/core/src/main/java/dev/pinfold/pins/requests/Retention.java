@@ -79,7 +79,9 @@ record Retention(Cid successorCid, RequestId successor) {
       return false;
     }
     return next.statusOf(request) != PinStatus.PINNED
-        || SurplusRule.safeCopies(next, confirmations, now) < Math.max(1, request.replicationMin())
+        || SurplusRule.safeCopies(
+                confirmations.topology().view(next, request::equals), confirmations, now)
+            < Math.max(1, request.replicationMin())
         || (request.replicationMin() < 0 && isAnyHolderFetching(root, next, confirmations, now));
   }
 

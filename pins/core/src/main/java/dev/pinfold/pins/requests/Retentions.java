@@ -273,20 +273,27 @@ public final class Retentions {
     // Earlier releases gave a retention the time of its successor. Those are read first, because
     // the pass replaces them.
     return Stream.of(successor, link.id(cid, successor.owner()))
-        .flatMap(id -> list(id, id, Integer.MAX_VALUE).stream())
+        .flatMap(id -> list(between(id, id), Integer.MAX_VALUE).stream())
         .filter(each -> Retention.of(each).equals(link))
         .toList();
   }
 
   private List<PinRequest> retentionsOf(int payer, int max) {
-    return list(RequestId.ofRetention(payer, 0, 0), RequestId.ofRetention(payer, -1, 0), max);
+    return list(queryOf(payer), max);
   }
 
-  /// Lists the retentions between the times of two ids, inclusive.
-  private List<PinRequest> list(RequestId first, RequestId last, int max) {
-    RequestQuery query =
-        ALL.withTimes(
-            Instant.ofEpochMilli(first.millis() - 1), Instant.ofEpochMilli(last.millis() + 1));
+  /// Selects the retentions that count for an owner.
+  public static RequestQuery queryOf(int payer) {
+    return between(RequestId.ofRetention(payer, 0, 0), RequestId.ofRetention(payer, -1, 0));
+  }
+
+  /// Selects the retentions between the times of two ids, inclusive.
+  private static RequestQuery between(RequestId first, RequestId last) {
+    return ALL.withTimes(
+        Instant.ofEpochMilli(first.millis() - 1), Instant.ofEpochMilli(last.millis() + 1));
+  }
+
+  private List<PinRequest> list(RequestQuery query, int max) {
     List<PinRequest> found = new ArrayList<>();
     String token = null;
     do {

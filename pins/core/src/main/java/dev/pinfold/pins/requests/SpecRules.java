@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.pins.allocation.BalancedAllocator;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -57,8 +58,9 @@ public final class SpecRules {
                   "pin.ExpireAt set before current time")
               .with("expire_at", expireAt));
     }
-    int min = spec.replicationMin() == 0 ? defaultMin : spec.replicationMin();
-    int max = spec.replicationMax() == 0 ? defaultMax : spec.replicationMax();
+    PinSpec complete = withDefaultFactors(spec);
+    int min = complete.replicationMin();
+    int max = complete.replicationMax();
     if (min < -1 || max < -1 || min > REPLICATION_MAX || max > REPLICATION_MAX) {
       throw replication(
           "a replication factor must be -1 for all peers, or between 1 and " + REPLICATION_MAX);
@@ -69,6 +71,13 @@ public final class SpecRules {
     if ((min == -1) != (max == -1)) {
       throw replication("cluster.replication_factor_min and max must be -1 when one of them is");
     }
+    return complete;
+  }
+
+  /// Replaces factors of 0 with the defaults, without validation.
+  public PinSpec withDefaultFactors(PinSpec spec) {
+    int min = spec.replicationMin() == 0 ? defaultMin : spec.replicationMin();
+    int max = spec.replicationMax() == 0 ? defaultMax : spec.replicationMax();
     return min == spec.replicationMin() && max == spec.replicationMax()
         ? spec
         : spec.toBuilder().replication(min, max).build();
@@ -141,10 +150,10 @@ public final class SpecRules {
     bound(
         "user allocations",
         ErrorCodes.INVALID_ALLOCATIONS,
-        spec.userAllocations().size(),
+        PlacementNotes.preferred(spec).size(),
         ALLOCATIONS_MAX,
         "entries");
-    for (String peer : spec.userAllocations()) {
+    for (String peer : PlacementNotes.preferred(spec)) {
       bound(
           "user allocation", ErrorCodes.INVALID_ALLOCATIONS, bytes(peer), PEER_BYTES_MAX, "bytes");
     }

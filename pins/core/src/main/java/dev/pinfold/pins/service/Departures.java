@@ -11,6 +11,7 @@ import dev.pinfold.pins.PinStore.RequestPage;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.records.RecordCache;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.requests.Retentions;
@@ -48,6 +49,7 @@ public final class Departures {
   private final PinStore store;
   private final PinWriter writer;
   private final Retentions retentions;
+  private final OwnerClasses classes;
   private final ByteQuotas byteQuotas;
   private final Owners owners;
   private final Registry registry;
@@ -65,6 +67,7 @@ public final class Departures {
     PinService.Wiring wiring = service.wiring();
     this.store = wiring.store();
     this.writer = wiring.writer();
+    this.classes = wiring.classes();
     this.retentions = wiring.retentions();
     this.byteQuotas = wiring.byteQuotas();
     this.owners = owners;
@@ -245,6 +248,8 @@ public final class Departures {
       return false;
     }
     cleanups.forEach(cleanup -> cleanup.accept(owner));
+    Owner heir = departure.to() == null ? null : owners.find(departure.to());
+    classes.depart(owner.number(), heir == null ? null : heir.number());
     owners.remove(name);
     RecordKind.DEPARTURES.remove(registry, name);
     tokens.remove(name);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.classes.ClassRecords;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.usage.LedgerClock;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The closed days of the [UsageLedger] in the registry. There is one record per owner and month:
@@ -185,13 +187,19 @@ public final class LedgerRecords {
       return;
     }
     LocalDate first = progress.firstOpen();
-    for (int owner : OwnerNumbers.assigned(registry).toArray()) {
+    for (int owner : numbers()) {
       LocalDate day = first;
       for (UsageChange change : store.usage().read(owner, first, today).changes()) {
         visitor.accept(owner, day, change);
         day = day.plusDays(1);
       }
     }
+  }
+
+  /// Returns the numbers of all owners and of their storage class accounts.
+  int[] numbers() {
+    return IntStream.concat(OwnerNumbers.assigned(registry), new ClassRecords(registry).accounts())
+        .toArray();
   }
 
   /// Copies all monthly records to another registry.
@@ -206,7 +214,7 @@ public final class LedgerRecords {
     if (earlier == null || !earlier.firstOpen().isBefore(today)) {
       return;
     }
-    int[] owners = OwnerNumbers.assigned(registry).toArray();
+    int[] owners = numbers();
     YearMonth month = YearMonth.from(earlier.firstOpen());
     for (; !month.isAfter(YearMonth.from(today)); month = month.plusMonths(1)) {
       for (int owner : owners) {

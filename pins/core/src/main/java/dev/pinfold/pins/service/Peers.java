@@ -718,6 +718,10 @@ public final class Peers {
     changes++;
   }
 
+  Map<String, StorageClass> classes() {
+    return classes;
+  }
+
   /// Returns the storage classes, failure domains and modes of the peers.
   public Topology topology() {
     return confirmations().topology();

@@ -9,6 +9,7 @@ import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
@@ -21,6 +22,8 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.allocation.Allocators;
+import dev.pinfold.pins.classes.ClassAlerts;
+import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.quotas.ByteLimits;
 import dev.pinfold.pins.quotas.Quotas;
@@ -41,6 +44,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Implements the operations of owners: pin, replace, unpin and recover.
@@ -53,6 +57,7 @@ public final class PinService {
   private final Clock clock;
   private final RequestIds ids;
   private final SpecRules specs;
+  private final OwnerClasses classes;
   private final Quotas quotas;
   private final ByteQuotas byteQuotas;
   private final PinWriter writer;
@@ -72,6 +77,7 @@ public final class PinService {
     this.quotas = new Quotas(store);
     Registry registry = peers.registry();
     ByteLimits limits = new ByteLimits(registry, store, clock);
+    this.classes = new OwnerClasses(registry, peers::classes, specs, clock);
     Arrivals arrivals = new Arrivals();
     this.writer = new PinWriter(store, arrivals, peers::allocator, peers::recordMissing);
     RootMeasurements roots =
@@ -100,6 +106,8 @@ public final class PinService {
             byteQuotas,
             new QuotaFailures(registry, clock),
             quotaEvents,
+            classes,
+            new ClassAlerts(registry, store, peers::candidates, settings.replicationMin(), clock),
             new HealthMonitor(
                 store, () -> peers.confirmations().counted(), peers::topology, clock));
   }
@@ -115,6 +123,8 @@ public final class PinService {
       ByteQuotas byteQuotas,
       QuotaFailures quotaFailures,
       QuotaEvents quotaEvents,
+      OwnerClasses classes,
+      ClassAlerts classAlerts,
       HealthMonitor health) {}
 
   /// Returns the shared objects. Only [Services] and the public constructors of the other services
@@ -203,6 +213,13 @@ public final class PinService {
     }
   }
 
+  /// Checks that an owner's requests may name a storage class. An empty name is always allowed.
+  ///
+  /// @throws ProblemException `unknown_class`, `class_not_allowed`
+  public void checkClass(Owner owner, String name) {
+    classes.checkAllowed(owner.number(), name);
+  }
+
   private ProblemException pinQuotaExceeded(Owner owner) {
     long used = quotas.used(owner.number());
     quotaEvents.report(owner, "pins", used, owner.quota().pinsMax());
@@ -233,7 +250,7 @@ public final class PinService {
     Instant now = clock.instant();
     return PinWriter.submit(
         wishes,
-        wish -> submission(owner, wish, now, List.of()),
+        wish -> submission(owner, wish, now, peers.allocator(), PinSpec.DEFAULT),
         valid ->
             applyWithinQuota(owner, valid).stream()
                 .map(this::retryRejected)
@@ -256,7 +273,16 @@ public final class PinService {
     owner.checkMayWrite();
     Instant now = clock.instant();
     List<Submission> submissions =
-        roots.stream().map(root -> submission(owner, root.wish(), now, List.of())).toList();
+        roots.stream()
+            .map(
+                root ->
+                    submission(
+                        owner,
+                        root.wish(),
+                        now,
+                        Allocators.sized(peers.allocator(), root.bytes()),
+                        keyedSpec(owner, root.wish())))
+            .toList();
     submissions.forEach(writer::check);
     List<Withdrawal> created = new ArrayList<>();
     try {
@@ -326,11 +352,18 @@ public final class PinService {
     }
   }
 
-  /// @param holders peers that probably have some of the blocks
-  private Submission submission(Owner owner, Wish wish, Instant now, List<String> holders) {
+  /// Returns the spec that an upload with a named class replaces, or the default spec.
+  private PinSpec keyedSpec(Owner owner, Wish wish) {
+    Pin pin = PlacementNotes.namedClass(wish.spec()).isEmpty() ? null : store.pin(wish.cid());
+    PinRequest own = pin == null ? null : own(owner, pin);
+    return own == null ? PinSpec.DEFAULT : own.spec();
+  }
+
+  /// @param replaced a spec whose named class applies unless the request names another one
+  private Submission submission(
+      Owner owner, Wish wish, Instant now, Allocator allocator, PinSpec replaced) {
     PinSpec spec = wish.spec();
-    Allocator chosen =
-        holders.isEmpty() ? peers.allocator() : Allocators.preferring(peers.allocator(), holders);
+    Allocator chosen = allocator;
     Cid from = spec.pinUpdate();
     PinSpec stored = PinSpec.DEFAULT;
     if (from != null) {
@@ -341,15 +374,20 @@ public final class PinService {
       }
       stored = own.spec();
       ShardedContent.checkReplaceable(stored);
-      spec = updated(spec, stored, from, now);
+      spec = updated(spec, classes.relabel(owner.number(), stored), from, now);
       chosen = Allocators.preferring(chosen, existing.allocations());
     }
+    PinSpec predecessor = from == null ? replaced : stored;
+    String named = PlacementNotes.namedClass(wish.spec());
+    spec =
+        PlacementNotes.naming(
+            spec, named.isEmpty() ? PlacementNotes.namedClass(predecessor) : named);
     return new Submission(
         new Command.Want(
             wish.cid(),
             ids.next(owner.number()),
             wish.keyed(),
-            specs.complete(spec, stored, now),
+            specs.complete(classes.label(owner.number(), spec, predecessor), stored, now),
             now,
             chosen,
             wish.expectedVersion()),
@@ -444,26 +482,26 @@ public final class PinService {
 
   private List<Outcome> restore(Owner owner, List<Imported> imported, boolean moving) {
     owner.checkMayWrite();
-    List<Submission> submissions = new ArrayList<>(imported.size());
-    for (Imported pin : imported) {
-      Allocator allocator = Allocators.importing(peers.allocator(), pin.allocations(), moving);
-      if (pin.spec().type() == PinType.META) {
-        allocator = Allocator.fixed(pin.allocations(), allocator.everyone());
-      }
-      submissions.add(
-          new Submission(
-              new Command.Want(
-                  pin.cid(),
-                  ids.at(owner.number(), pin.created(), pin.cid()),
-                  true,
-                  pin.spec(),
-                  pin.created(),
-                  allocator,
-                  null),
-              null,
-              false));
+    return PinWriter.submit(
+        imported, pin -> importing(owner, pin, moving), valid -> applyWithinQuota(owner, valid));
+  }
+
+  private Submission importing(Owner owner, Imported pin, boolean moving) {
+    Allocator allocator = Allocators.importing(peers.allocator(), pin.allocations(), moving);
+    if (pin.spec().type() == PinType.META) {
+      allocator = Allocator.fixed(pin.allocations(), allocator.everyone());
     }
-    return applyWithinQuota(owner, submissions);
+    return new Submission(
+        new Command.Want(
+            pin.cid(),
+            ids.at(owner.number(), pin.created(), pin.cid()),
+            true,
+            classes.label(owner.number(), pin.spec(), PinSpec.DEFAULT),
+            pin.created(),
+            allocator,
+            null),
+        null,
+        false);
   }
 
   /// A pin of another system.
@@ -521,7 +559,12 @@ public final class PinService {
     PinRequest existing = request(owner, old);
     Pin pin = existing == null ? null : store.pin(existing.cid());
     Submission made =
-        submission(owner, wish, clock.instant(), pin == null ? List.of() : pin.allocations());
+        submission(
+            owner,
+            wish,
+            clock.instant(),
+            Allocators.preferring(peers.allocator(), pin == null ? List.of() : pin.allocations()),
+            existing == null ? PinSpec.DEFAULT : existing.spec());
     if (existing == null) {
       // This very operation may have replaced it.
       Outcome before = operation == null ? null : store.outcomeOf(operation);
@@ -602,8 +645,8 @@ public final class PinService {
     owner.checkMayWrite();
     Instant now = clock.instant();
     // Peers that are too few today are no reason to refuse another name.
-    Allocator allocator =
-        edit.replication() == null ? writer.lenientAllocator() : peers.allocator();
+    Supplier<Allocator> allocators =
+        edit.replication() == null ? writer::lenientAllocator : peers::allocator;
     return PinWriter.submit(
         requests,
         request ->
@@ -612,9 +655,15 @@ public final class PinService {
                     request.cid(),
                     request.id(),
                     request.keyed(),
-                    specs.complete(edit.apply(request.spec()), request.spec(), now),
+                    specs.complete(
+                        classes.label(
+                            owner.number(),
+                            edit.apply(classes.relabel(owner.number(), request.spec())),
+                            request.spec()),
+                        request.spec(),
+                        now),
                     request.created(),
-                    allocator,
+                    allocators.get(),
                     request.version()),
                 operation,
                 true),
@@ -766,7 +815,7 @@ public final class PinService {
                 pin.cid(),
                 ref.id(),
                 ref.keyed(),
-                request.spec(),
+                classes.relabel(ref.owner(), request.spec()),
                 request.created(),
                 writer.lenientAllocator(),
                 request.version());

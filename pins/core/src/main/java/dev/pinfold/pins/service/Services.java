@@ -3,6 +3,10 @@ package dev.pinfold.pins.service;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.classes.ClassAlerts;
+import dev.pinfold.pins.classes.ClassChanges;
+import dev.pinfold.pins.classes.OwnerClasses;
+import dev.pinfold.pins.classes.PolicyWatch;
 import dev.pinfold.pins.health.HealthMonitor;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -78,6 +82,16 @@ public record Services(
     return pins.wiring().quotaEvents();
   }
 
+  /// Returns the owners' storage classes.
+  public OwnerClasses classes() {
+    return pins.wiring().classes();
+  }
+
+  /// Returns the alerts about storage classes and failure domains.
+  public ClassAlerts classAlerts() {
+    return pins.wiring().classAlerts();
+  }
+
   /// Returns the health of the pins. [#housekeeping] keeps its counts current.
   public HealthMonitor health() {
     return pins.wiring().health();
@@ -98,6 +112,18 @@ public record Services(
         work.sizeDisputes()::step,
         work.space()::step,
         departures::step,
+        new ClassChanges(
+                classes(),
+                registry,
+                store(),
+                pins.wiring().writer(),
+                peers::candidates,
+                sweeps::visitOwner,
+                clock)
+            ::step,
+        new PolicyWatch(registry, settings.allocateBy(), peers::topology, sweeps::visitAll, clock)
+            ::step,
+        classAlerts()::step,
         history::step,
         health()::step);
   }

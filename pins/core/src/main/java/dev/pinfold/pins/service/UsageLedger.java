@@ -2,6 +2,7 @@ package dev.pinfold.pins.service;
 
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.service.LedgerRecords.Progress;
 import dev.pinfold.pins.service.LedgerRecords.State;
 import dev.pinfold.pins.usage.LedgerClock;
@@ -57,7 +58,7 @@ public final class UsageLedger {
 
   private final PinStore store;
   private final QuotaFailures quotaFailures;
-  private final Owners owners;
+  private final OwnerClasses classes;
   private final LedgerRecords records;
   private final Clock clock;
   private volatile Map<String, String> alerts = Map.of();
@@ -66,7 +67,7 @@ public final class UsageLedger {
   public UsageLedger(Services services) {
     this.store = services.store();
     this.quotaFailures = services.quotaFailures();
-    this.owners = services.owners();
+    this.classes = services.classes();
     this.records = new LedgerRecords(services.registry());
     this.clock = services.clock();
   }
@@ -82,10 +83,29 @@ public final class UsageLedger {
   ///
   /// @param progress a result of [#progress()]
   public List<UsageDay> days(int owner, LocalDate first, LocalDate last, Progress progress) {
+    return days(owner, first, last, progress, clock.instant());
+  }
+
+  /// An owner's days in total and per storage class. The rest of the total has no class.
+  public record Breakdown(List<UsageDay> total, SortedMap<String, List<UsageDay>> classes) {}
+
+  /// Returns an owner's days in total and per storage class, all up to the same instant.
+  public Breakdown breakdown(int owner, LocalDate first, LocalDate last, Progress progress) {
+    Instant now = clock.instant();
+    SortedMap<String, List<UsageDay>> byClass = new TreeMap<>();
+    classes
+        .of(owner)
+        .accounts()
+        .forEach((name, account) -> byClass.put(name, days(account, first, last, progress, now)));
+    return new Breakdown(days(owner, first, last, progress, now), byClass);
+  }
+
+  private List<UsageDay> days(
+      int owner, LocalDate first, LocalDate last, Progress progress, Instant now) {
     SortedMap<LocalDate, UsageDay> days = new TreeMap<>();
 
     if (!last.isBefore(progress.firstOpen())) {
-      openDays(owner, progress, clock.instant()).forEach(day -> days.put(day.day(), day));
+      openDays(owner, progress, now).forEach(day -> days.put(day.day(), day));
     }
     YearMonth month = YearMonth.from(first.isBefore(progress.since()) ? progress.since() : first);
     for (; !month.isAfter(YearMonth.from(last)); month = month.plusMonths(1)) {
@@ -233,7 +253,7 @@ public final class UsageLedger {
     if (last == null) {
       return;
     }
-    for (int owner : owners.numbers().toArray()) {
+    for (int owner : records.numbers()) {
       if (cancelled.getAsBoolean()) {
         return;
       }
@@ -265,7 +285,7 @@ public final class UsageLedger {
     if (!due || !counters.isComplete()) {
       return;
     }
-    for (int owner : owners.numbers().toArray()) {
+    for (int owner : records.numbers()) {
       if (cancelled.getAsBoolean()) {
         return;
       }

@@ -4,6 +4,7 @@ import dev.pinfold.model.Charges;
 import dev.pinfold.model.Pin;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// An amount of stored content, or a difference between two amounts. A CID counts once for each
@@ -40,12 +41,31 @@ public record Usage(long pins, long bytes) {
         && before.requests().equals(after.requests())) {
       return Map.of();
     }
+    return subtract(before, after, Charges::of);
+  }
+
+  /// Returns the [#differences] of the owners together with those of their storage class accounts,
+  /// which have negative numbers. A store counts both alike.
+  public static Map<Integer, Usage> counterDifferences(@Nullable Pin before, @Nullable Pin after) {
+    Map<Integer, Usage> owners = differences(before, after);
+    if ((before == null || before.spec().userAllocations().isEmpty())
+        && (after == null || after.spec().userAllocations().isEmpty())) {
+      return owners;
+    }
+    Map<Integer, Usage> all = subtract(before, after, Charges::ofAccounts);
+    all.putAll(owners);
+    return all;
+  }
+
+  private static Map<Integer, Usage> subtract(
+      @Nullable Pin before, @Nullable Pin after, Function<Pin, Map<Integer, Long>> charges) {
     Map<Integer, Usage> differences = new HashMap<>();
     if (after != null) {
-      Charges.of(after).forEach((owner, bytes) -> differences.put(owner, new Usage(1, bytes)));
+      charges.apply(after).forEach((owner, bytes) -> differences.put(owner, new Usage(1, bytes)));
     }
     if (before != null) {
-      Charges.of(before)
+      charges
+          .apply(before)
           .forEach((owner, bytes) -> differences.merge(owner, new Usage(-1, -bytes), Usage::plus));
       differences.values().removeIf(ZERO::equals);
     }

@@ -69,7 +69,7 @@ final class DocumentUsage implements UsageCounters {
       total += Usage.storedBytes(after) - Usage.storedBytes(before);
       check += checksum(after) - checksum(before);
       internal += internalRequests(after) - internalRequests(before);
-      Usage.differences(before, after)
+      Usage.counterDifferences(before, after)
           .forEach(
               (owner, difference) -> {
                 current.merge(owner, difference, Usage::plus);

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Tests peer allocation against the rules of IPFS Cluster's balanced allocator.
@@ -289,6 +290,72 @@ class BalancedAllocatorTest {
                   (other, m) ->
                       assertTrue(n <= m + 1 || m.equals(room.get(other)), taken + " of " + room)));
     }
+  }
+
+  @Test
+  void allocate_randomHolders_reachesTheBestSpreadAndThenStays() {
+    Random random = new Random(4);
+    List<String> tags = List.of("region", "rack");
+    for (int run = 0; run < 1_000; run++) {
+      // An id starts with its region and rack.
+      List<Peer> peers = new ArrayList<>();
+      for (int i = 0; i < 7; i++) {
+        String region = "" + random.nextInt(3);
+        String rack = "" + random.nextInt(2);
+        peers.add(
+            Stage.peer(
+                region + rack + i, 1 + random.nextInt(5), Map.of("region", region, "rack", rack)));
+      }
+      int factor = 1 + random.nextInt(5);
+      int best =
+          IntStream.range(0, 128)
+              .filter(bits -> Integer.bitCount(bits) == factor)
+              .map(bits -> crowding(subset(peers, bits)))
+              .min()
+              .orElseThrow();
+      List<String> holders = subset(peers, random.nextInt(128));
+
+      List<String> chosen = of(tags, peers).allocate(on(holders, factor, factor));
+
+      assertEquals(best, crowding(chosen), holders + " to " + chosen);
+      List<String> moving = Stream.concat(chosen.stream(), holders.stream()).distinct().toList();
+      assertEquals(chosen, of(tags, peers).allocate(on(holders, factor, factor).on(moving)));
+      if (holders.size() == factor) {
+        boolean poor = crowding(holders) > best;
+        assertEquals(poor, !chosen.equals(holders));
+        assertEquals(
+            poor,
+            candidates(tags, peers).confirmations().topology().pool("").isPoorlySpread(holders));
+      }
+    }
+  }
+
+  private static List<String> subset(List<Peer> peers, int bits) {
+    return IntStream.range(0, peers.size())
+        .filter(i -> (bits >> i & 1) == 1)
+        .mapToObj(i -> peers.get(i).id())
+        .toList();
+  }
+
+  /// Counts the pairs in one region, and then those in one rack.
+  private static int crowding(List<String> ids) {
+    int sum = 0;
+    for (String a : ids) {
+      for (String b : ids) {
+        sum += (a.regionMatches(0, b, 0, 1) ? 100 : 0) + (a.regionMatches(0, b, 0, 2) ? 1 : 0);
+      }
+    }
+    return sum;
+  }
+
+  @Test
+  void allocate_onlyOtherDomainIsBusy_defersTheReplica() {
+    Candidates peers =
+        candidates(
+            List.of("region"), List.of(in("a", 1, "eu"), in("b", 9, "eu"), in("c", 1, "us")));
+    BalancedAllocator allocator = new BalancedAllocator(peers, "c"::equals, false);
+    assertEquals(List.of("a"), allocator.allocate(on(List.of("a"), 2, 2)));
+    assertEquals(Set.of("c"), allocator.deferred());
   }
 
   @Test

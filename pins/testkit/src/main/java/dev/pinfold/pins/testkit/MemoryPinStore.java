@@ -110,7 +110,7 @@ public final class MemoryPinStore implements PinStore {
         .addAll(change.events());
     if (change.changesPin()) {
       Instant now = clock.instant();
-      Usage.differences(pin, after)
+      Usage.counterDifferences(pin, after)
           .forEach(
               (owner, difference) ->
                   usageChanges.merge(
@@ -341,7 +341,7 @@ public final class MemoryPinStore implements PinStore {
     @Override
     public Usage of(int owner) {
       return pins.values().stream()
-          .map(pin -> Usage.differences(null, pin).getOrDefault(owner, Usage.ZERO))
+          .map(pin -> Usage.counterDifferences(null, pin).getOrDefault(owner, Usage.ZERO))
           .reduce(Usage.ZERO, Usage::plus);
     }
 

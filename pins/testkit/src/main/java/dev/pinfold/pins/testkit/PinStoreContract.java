@@ -114,6 +114,13 @@ public abstract class PinStoreContract {
   }
 
   @Nested
+  class Classes extends ClassesContract {
+    Classes() {
+      super(PinStoreContract.this);
+    }
+  }
+
+  @Nested
   class Reports extends ReportsContract {
     Reports() {
       super(PinStoreContract.this);

@@ -8,12 +8,15 @@ import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.admin.support.Parameters;
+import dev.pinfold.http.admin.support.PinSpecJson;
 import dev.pinfold.http.admin.support.Scope;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.classes.ClassRecords;
+import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.ByteQuotas;
 import dev.pinfold.pins.service.Departure;
@@ -24,6 +27,7 @@ import dev.pinfold.pins.service.Quota;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Serves the routes for owners and their quotas.
 public final class OwnersResource {
@@ -39,10 +43,17 @@ public final class OwnersResource {
   private final Departures departures;
   private final PinStore store;
   private final ByteQuotas byteQuotas;
+  private final OwnerClasses classes;
   private final Audit audit;
 
   public OwnersResource(
-      Owners owners, Departures departures, PinStore store, ByteQuotas byteQuotas, Audit audit) {
+      Owners owners,
+      Departures departures,
+      PinStore store,
+      ByteQuotas byteQuotas,
+      OwnerClasses classes,
+      Audit audit) {
+    this.classes = classes;
     this.byteQuotas = byteQuotas;
     this.owners = owners;
     this.departures = departures;
@@ -52,7 +63,7 @@ public final class OwnersResource {
 
   public void create(Exchange exchange) {
     Members body = Members.body(exchange);
-    body.only("name", "pins_max", "bytes_max", "requests_per_second");
+    body.only("name", "pins_max", "bytes_max", "requests_per_second", "class", "allowed_classes");
     String name = body.required("name", NAME_CHARS_MAX);
     if (name.equals(".") || name.equals("..")) {
       // Checked here and not in Owners, so that a backup with such an owner can still be restored.
@@ -64,12 +75,17 @@ public final class OwnersResource {
               .with("owner", name));
     }
     long bytesMax = body.number("bytes_max", 0, 0, BYTES_MAX);
+    classes.check(storageClass(body), allowedClasses(body));
     Owner owner = owners.create(name, quota(body, Quota.UNLIMITED));
     if (bytesMax > 0) {
       byteQuotas.set(owner, bytesMax);
     }
+    List<String> classChanges = setClasses(owner, body);
     audit.note(
-        exchange, AuditEvent.Kind.OWNER_CREATED, name, changes(Quota.UNLIMITED, 0, false, owner));
+        exchange,
+        AuditEvent.Kind.OWNER_CREATED,
+        name,
+        changes(Quota.UNLIMITED, 0, false, owner, classChanges));
     exchange.setHeader("Location", "/v1/owners/" + PathSegment.of(owner.name()));
     exchange.answer(201, "application/json", Json.document(json -> whole(owner, json)));
   }
@@ -112,7 +128,8 @@ public final class OwnersResource {
 
   public void change(Exchange exchange) {
     Members body = Members.body(exchange);
-    body.only("pins_max", "bytes_max", "requests_per_second", "suspended");
+    body.only(
+        "pins_max", "bytes_max", "requests_per_second", "suspended", "class", "allowed_classes");
     Owner changed = change(exchange, body);
     exchange.json(Json.document(json -> whole(changed, json)));
   }
@@ -122,22 +139,53 @@ public final class OwnersResource {
     Owner owner = owners.require(exchange.path("name"));
     long hadBytes = byteQuotas.max(owner);
     long bytesMax = body.number("bytes_max", -1, 0, BYTES_MAX);
+    classes.check(storageClass(body), allowedClasses(body));
     Owner changed =
         owners.change(
             owner.name(), quota(body, owner.quota()), body.bool("suspended", owner.suspended()));
     if (bytesMax >= 0) {
       byteQuotas.set(owner, bytesMax);
     }
+    List<String> classChanges = setClasses(owner, body);
     audit.note(
         exchange,
         AuditEvent.Kind.OWNER_CHANGED,
         owner.name(),
-        changes(owner.quota(), hadBytes, owner.suspended(), changed));
+        changes(owner.quota(), hadBytes, owner.suspended(), changed, classChanges));
     return changed;
   }
 
+  /// Returns null if the field is absent. A JSON null clears the class, like an empty string.
+  private static @Nullable String storageClass(Members body) {
+    return body.object().members().containsKey("class")
+        ? body.text("class", "", NAME_CHARS_MAX)
+        : null;
+  }
+
+  private static @Nullable List<String> allowedClasses(Members body) {
+    return body.has("allowed_classes") ? PinSpecJson.texts(body, "allowed_classes") : null;
+  }
+
+  /// Applies the class fields of a body, and describes the changes for the audit log.
+  private List<String> setClasses(Owner owner, Members body) {
+    List<String> changes = new ArrayList<>();
+    if (storageClass(body) != null || allowedClasses(body) != null) {
+      ClassRecords.Setting before = classes.of(owner.number());
+      classes.set(owner.number(), storageClass(body), allowedClasses(body));
+      ClassRecords.Setting after = classes.of(owner.number());
+      if (!before.storageClass().equals(after.storageClass())) {
+        changes.add("class '" + before.storageClass() + "' to '" + after.storageClass() + "'");
+      }
+      if (!before.allowed().equals(after.allowed())) {
+        changes.add("allowed_classes " + before.allowed() + " to " + after.allowed());
+      }
+    }
+    return changes;
+  }
+
   /// Describes what changed, such as `pins_max 0 to 100`.
-  private String changes(Quota quota, long bytesMax, boolean suspended, Owner now) {
+  private String changes(
+      Quota quota, long bytesMax, boolean suspended, Owner now, List<String> classChanges) {
     List<String> changes = new ArrayList<>();
     if (quota.pinsMax() != now.quota().pinsMax()) {
       changes.add("pins_max " + quota.pinsMax() + " to " + now.quota().pinsMax());
@@ -155,6 +203,7 @@ public final class OwnersResource {
     if (suspended != now.suspended()) {
       changes.add(now.suspended() ? "suspended" : "resumed");
     }
+    changes.addAll(classChanges);
     return String.join(", ", changes);
   }
 
@@ -191,6 +240,7 @@ public final class OwnersResource {
     print(owner, json.beginObject()).name("requests");
     counts(store, owner, json);
     json.number("bytes", store.usage().of(owner.number()).bytes());
+    json.bool("class_changing", classes.isChanging(owner.number()));
     Departure departure = owner.leaving() ? departures.find(owner.name()) : null;
     if (departure != null) {
       json.beginObject("departure")
@@ -203,11 +253,14 @@ public final class OwnersResource {
   }
 
   private JsonWriter print(Owner owner, JsonWriter json) {
+    ClassRecords.Setting setting = classes.of(owner.number());
     return json.text("name", owner.name())
         .number("id", owner.number())
         .number("pins_max", owner.quota().pinsMax())
         .number("bytes_max", byteQuotas.max(owner))
         .number("requests_per_second", owner.quota().requestsPerSecond())
+        .text("class", setting.storageClass().isEmpty() ? null : setting.storageClass())
+        .texts("allowed_classes", setting.allowed())
         .bool("suspended", owner.suspended())
         .bool("leaving", owner.leaving())
         .text("created", Rfc3339.format(owner.created()));

@@ -15,9 +15,7 @@ import dev.pinfold.pins.service.UsageDay;
 import dev.pinfold.pins.service.UsageLedger;
 import dev.pinfold.pins.usage.Usage;
 import dev.pinfold.pins.usage.UsageChange;
-import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.math.RoundingMode;
 import java.time.LocalDate;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
@@ -35,8 +33,6 @@ public final class UsageResource {
 
   /// A page ends early once this many owner-days have been examined.
   private static final int PAGE_DAYS_MAX = 20_000;
-
-  private static final BigDecimal HOUR_SECONDS = BigDecimal.valueOf(3_600);
 
   private final Services services;
   private final Owners owners;
@@ -91,9 +87,11 @@ public final class UsageResource {
               .bool("complete", complete)
               .beginArray("owners");
           for (int owner : Arrays.copyOf(numbers, Math.min(size, numbers.length))) {
-            List<UsageDay> days = ledger.days(owner, from, to, progress);
+            UsageLedger.Breakdown usage = ledger.breakdown(owner, from, to, progress);
+            List<UsageDay> days = usage.total();
             if (!days.isEmpty()) {
               totals(owner, days, to, length, json.beginObject());
+              ClassUsageJson.write(usage, to, json);
               if (daily) {
                 days(days, json);
               }
@@ -171,8 +169,8 @@ public final class UsageResource {
 
   private static void hours(BigInteger byteSeconds, long pinSeconds, JsonWriter json) {
     json.name("byte_hours")
-        .value(new BigDecimal(byteSeconds).divide(HOUR_SECONDS, 0, RoundingMode.HALF_UP))
+        .value(ClassUsageJson.byteHours(byteSeconds))
         .name("pin_hours")
-        .value(BigDecimal.valueOf(pinSeconds).divide(HOUR_SECONDS, 3, RoundingMode.HALF_UP));
+        .value(ClassUsageJson.pinHours(pinSeconds));
   }
 }

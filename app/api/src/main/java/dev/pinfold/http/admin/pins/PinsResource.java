@@ -26,6 +26,7 @@ import dev.pinfold.pins.service.PinRecovery;
 import dev.pinfold.pins.service.RequestSearch;
 import dev.pinfold.pins.service.Scrubs;
 import dev.pinfold.pins.service.Services;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -158,8 +159,10 @@ public final class PinsResource {
   }
 
   private void answer(Exchange exchange, Cid cid, @Nullable Pin stored) {
-    Pin pin = Scope.of(exchange, owners).view(cid, stored);
-    PinHealth judged = health.of(Objects.requireNonNull(stored));
+    Scope scope = Scope.of(exchange, owners);
+    Pin visible = pins.withinClasses(stored, scope);
+    Pin pin = scope.view(cid, visible);
+    PinHealth judged = health.of(Objects.requireNonNull(visible));
     exchange.json(
         json ->
             pins.pin(
@@ -178,8 +181,14 @@ public final class PinsResource {
     Parameters parameters = Parameters.of(exchange, "limit");
     int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
     Cid cid = cid(exchange);
-    List<PinEvent> events =
-        Scope.of(exchange, owners).view(store.events(cid, limit), () -> store.pin(cid));
+    Scope scope = Scope.of(exchange, owners);
+    Pin stored = scope.only() == null ? null : store.pin(cid);
+    Pin visible = pins.withinClasses(stored, scope);
+    List<PinEvent> events = new ArrayList<>(scope.view(store.events(cid, limit), () -> stored));
+    if (visible != null && !visible.equals(stored)) {
+      events.removeIf(
+          event -> !event.peer().isEmpty() && !visible.placements().containsKey(event.peer()));
+    }
     exchange.json(
         Json.document(
             json -> {

@@ -15,6 +15,7 @@ import dev.pinfold.http.idempotency.IdempotencyKey;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
@@ -33,9 +34,12 @@ public record RequestsResource(Services services, EditJson edits) {
   /// Creates the owner's keyed request, unless it already exists.
   public void add(Exchange exchange) {
     Scope scope = scope(exchange);
-    Members body = Members.body(exchange).only("owner", "cid", "change");
+    Members body = Members.body(exchange).only("owner", "cid", "change", "class");
     Owner owner = scope.owner(body.required("owner", OwnersResource.NAME_CHARS_MAX));
-    PinSpec spec = edits.within(body, scope).apply(PinSpec.DEFAULT);
+    PinSpec spec =
+        PlacementNotes.naming(
+            edits.within(body, scope).apply(PinSpec.DEFAULT),
+            body.text("class", "", OwnersResource.NAME_CHARS_MAX));
     Operation operation = IdempotencyKey.relayed(exchange, owner.number(), 0);
     Wish wish = new Wish(PinSpecJson.cid(body, "cid"), spec, true, operation, 0L);
     Outcome outcome = services.pins().want(owner, List.of(wish)).getFirst();

@@ -39,7 +39,15 @@ public record UploadsResource(
   public void upload(Exchange exchange) {
     Parameters parameters =
         Parameters.of(
-            exchange, "owner", "name", "format", "wrap", "cid-version", "length", "file-names");
+            exchange,
+            "owner",
+            "name",
+            "format",
+            "wrap",
+            "cid-version",
+            "length",
+            "file-names",
+            "class");
     String format = Objects.requireNonNullElse(parameters.text("format"), "unixfs");
     if (!format.equals("unixfs") && !format.equals("car")) {
       throw Parameters.invalid("format", format, "unixfs or car");

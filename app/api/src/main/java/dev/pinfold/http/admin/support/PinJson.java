@@ -10,6 +10,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinBatches;
@@ -57,17 +58,19 @@ public final class PinJson {
       List<PinRequest> some =
           requests.subList(from, Math.min(requests.size(), from + PinStreams.PINS));
       Map<Cid, Pin> unavailable = outages.isEmpty() ? Map.of() : unavailable(some, outages);
+      Map<Cid, Pin> classed = classedPins(some);
       for (PinRequest request : some) {
         Pin pin = unavailable.get(request.cid());
         PinDetails more = details.getOrDefault(request.cid(), PinDetails.NONE);
         if (more.rejected().contains(request.id())) {
-          request(request, more.asRejected(), json);
+          request(request, more.asRejected(), null, json);
         } else if (pin == null || request.status() == PinStatus.FAILED) {
-          request(request, more, json);
+          request(request, more, classed.get(request.cid()), json);
         } else {
           request(
               request.with(outages.status(pin)),
               more.withError(outages.reasons(pin).findFirst().orElse("")),
+              null,
               json);
         }
       }
@@ -87,18 +90,51 @@ public final class PinJson {
         .collect(Collectors.toMap(Pin::cid, pin -> pin));
   }
 
-  private void request(PinRequest request, PinDetails details, JsonWriter json) {
+  /// Reads the pins of the requests that have a storage class.
+  private Map<Cid, Pin> classedPins(List<PinRequest> requests) {
+    List<Cid> cids =
+        requests.stream()
+            .filter(request -> PlacementNotes.label(request.spec()) != null)
+            .map(PinRequest::cid)
+            .distinct()
+            .toList();
+    return cids.isEmpty()
+        ? Map.of()
+        : PinBatches.abridged(store, cids).stream()
+            .filter(Objects::nonNull)
+            .collect(Collectors.toMap(Pin::cid, pin -> pin));
+  }
+
+  /// Returns a pin without the replicas of storage classes that the caller does not use on it.
+  public @Nullable Pin withinClasses(@Nullable Pin pin, Scope scope) {
+    return pin == null || scope.only() == null
+        ? pin
+        : peers.topology().view(pin, ref -> scope.has(ref.owner()));
+  }
+
+  /// @param pin the pin from which to explain the state of the request's class, or null
+  private void request(PinRequest request, PinDetails details, @Nullable Pin pin, JsonWriter json) {
+    PinStatus status = request.status();
+    String waiting = "";
+    if (pin != null && status != PinStatus.FAILED) {
+      waiting = peers.topology().waitReason(pin, request.spec());
+      Pin own = peers.topology().view(pin, ref -> ref.id().equals(request.id()));
+      status = own.status() == pin.status() ? status : own.status();
+    }
     json.beginObject()
         .text("id", request.id().toString())
         .text("owner", owners.nameOf(request.owner()))
         .text("cid", request.cid().toString())
-        .text("status", request.status().word())
+        .text("status", status.word())
         .text("created", Rfc3339.format(request.created()))
         .number("version", request.version())
         .bool("keyed", request.keyed());
     spec(request.spec(), json);
     if (!details.error().isEmpty()) {
       json.text("error", details.error());
+    }
+    if (!waiting.isEmpty()) {
+      json.text("waiting", waiting);
     }
     if (details.retrying()) {
       json.bool("retrying", true);
@@ -120,7 +156,7 @@ public final class PinJson {
         .text("expire_at", expireAt == null ? null : Rfc3339.format(expireAt))
         .texts("metadata", spec.metadata())
         .texts("origins", spec.origins())
-        .texts("user_allocations", spec.userAllocations())
+        .texts("user_allocations", PlacementNotes.preferred(spec))
         .text("pin_update", text(spec.pinUpdate()))
         .text("reference", text(spec.reference()))
         .number("shard_size", spec.shardSize());
@@ -154,9 +190,9 @@ public final class PinJson {
     requests.forEach(
         request -> {
           if (pin.hasRejected(request.id())) {
-            request(request.with(PinStatus.FAILED), PinDetails.NONE.asRejected(), json);
+            request(request.with(PinStatus.FAILED), PinDetails.NONE.asRejected(), null, json);
           } else {
-            request(request.with(status), PinDetails.NONE, json);
+            request(request.with(status), PinDetails.NONE, pin, json);
           }
         });
     json.endArray().endObject();

@@ -56,7 +56,7 @@ public final class PinSpecJson {
             .mode(mode(wish))
             .replication(factors.min(), factors.max())
             .expireAt(wish.end("expire_at", "expire_in", clock));
-    ExtensionFields.read(wish.object(), spec, Priority.CRITICAL, PinSpecJson::invalid);
+
     JsonValue metadata = wish.object().optional("metadata");
     if (metadata != null) {
       spec.metadata(metadata.asTextMap());
@@ -69,7 +69,9 @@ public final class PinSpecJson {
         .forEach(peer -> peers.add(PeerIdRule.check("user_allocations", peer)));
     List<String> origins = new ArrayList<>();
     texts(wish, "origins").forEach(origin -> origins.add(origin(origin)));
-    return spec.userAllocations(peers).origins(origins).build();
+    spec.userAllocations(peers).origins(origins);
+    ExtensionFields.read(wish.object(), spec, Priority.CRITICAL, PinSpecJson::invalid);
+    return spec.build();
   }
 
   /// Reads both replication factors. An omitted one takes the value of the other.

@@ -91,6 +91,12 @@ public final class OwnerCommand {
   private static void print(Output output, JsonNode owner) {
     try (Table table = table(output)) {
       row(table, owner, output);
+      if (owner.hasNonNull("class")) {
+        table.remark("storage class: " + owner.path("class").asText());
+      }
+      if (!owner.path("allowed_classes").isEmpty()) {
+        table.remark("allowed classes: " + ClassCommand.joined(owner.path("allowed_classes")));
+      }
       List<String> counts = new ArrayList<>();
       owner
           .path("requests")
@@ -135,7 +141,7 @@ public final class OwnerCommand {
     } while (page.path("owners").size() == PAGE);
   }
 
-  /// Mixin with an owner's quota options.
+  /// Mixin with an owner's quotas and storage classes.
   static final class QuotaOptions {
     @Option(
         names = "--pins-max",
@@ -155,6 +161,18 @@ public final class OwnerCommand {
         description = "Sustained rate limit in requests per second; 0 means unlimited.")
     @Nullable Integer requestsPerSecond;
 
+    @Option(
+        names = "--class",
+        paramLabel = "CLASS",
+        description = "The storage class of the owner's pins; '' for none. Existing pins move.")
+    @Nullable String storageClass;
+
+    @Option(
+        names = "--allow-classes",
+        paramLabel = "CLASS,...",
+        description = "Other storage classes that a pin request may name; '' for none.")
+    @Nullable String allowedClasses;
+
     Map<String, Object> body(CommonOptions common) {
       Map<String, Object> body = new LinkedHashMap<>();
       Long pins = pinsMax;
@@ -171,6 +189,14 @@ public final class OwnerCommand {
       Integer requests = requestsPerSecond;
       if (requests != null) {
         body.put("requests_per_second", requests);
+      }
+      if (storageClass != null) {
+        body.put("class", storageClass);
+      }
+      if (allowedClasses != null) {
+        body.put(
+            "allowed_classes",
+            allowedClasses.isEmpty() ? List.of() : List.of(allowedClasses.split(",", -1)));
       }
       return body;
     }
@@ -256,7 +282,7 @@ public final class OwnerCommand {
   /// `pinfold owner set`.
   @Command(
       name = "set",
-      description = "Changes an owner's quotas, or suspends or resumes the owner.",
+      description = "Changes an owner's quotas, storage class or suspension.",
       footer = {"", "Example:", "  pinfold owner set alice --suspend"})
   static final class Set implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
@@ -280,7 +306,7 @@ public final class OwnerCommand {
       }
       if (body.isEmpty() || (suspend && resume)) {
         throw common.usage(
-            "specify --pins-max, --bytes-max, --requests-per-second, or one of --suspend and --resume");
+            "specify --pins-max, --bytes-max, --requests-per-second, --class, --allow-classes, or one of --suspend and --resume");
       }
       JsonNode changed =
           server.admin().ask("PATCH", "/v1/owners/" + ApiClient.segment(owner), Json.text(body));

@@ -62,6 +62,12 @@ public final class AddCommand implements Callable<Integer> {
       description = "A name for the pins (default: the file name).")
   @Nullable String name;
 
+  @Option(
+      names = "--class",
+      paramLabel = "CLASS",
+      description = "The storage class (default: the owner's class).")
+  @Nullable String storageClass;
+
   @Option(names = "--car", description = "Import CAR files, and pin their roots.")
   boolean car;
 
@@ -129,6 +135,7 @@ public final class AddCommand implements Callable<Integer> {
       form.onProgress(progress::at);
       Map<String, @Nullable Object> query = new LinkedHashMap<>();
       query.put("owner", owner);
+      query.put("class", storageClass);
       query.put("name", name == null ? file : name);
       query.put("format", car ? "car" : "unixfs");
       query.put("wrap", wrap);

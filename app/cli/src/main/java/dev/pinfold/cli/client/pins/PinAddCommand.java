@@ -75,6 +75,12 @@ final class PinAddCommand implements Callable<Integer> {
   @Nullable String allocations;
 
   @Option(
+      names = "--class",
+      paramLabel = "CLASS",
+      description = "The storage class (default: the owner's class).")
+  @Nullable String storageClass;
+
+  @Option(
       names = "--expire-in",
       paramLabel = "TIME",
       description = "TTL: unpin automatically after this duration, such as 72h.")
@@ -125,6 +131,7 @@ final class PinAddCommand implements Callable<Integer> {
     options.put("expire-in", expireIn);
     options.put("origins", origins);
     options.put("tag", tags);
+    options.put("class", storageClass);
     options.put("priority", priority);
     metadata.forEach((key, value) -> options.put("meta-" + key, value));
     return options;

@@ -76,6 +76,8 @@ public final class PinPrinter {
   private static void labels(List<String> words, JsonNode pin) {
     add(words, "tags ", tags(pin));
     add(words, "priority ", pin.path("priority").asText());
+    add(words, "class ", pin.path("class").asText());
+    add(words, "", pin.path("waiting").asText());
   }
 
   private static void add(List<String> words, String what, String text) {

@@ -51,7 +51,7 @@ public final class CountDeltas {
       @Nullable Instant at,
       Map<CountSubject, long[]> deltas) {
     add(deltas, CountSubject.BYTES, 0, Usage.storedBytes(after) - Usage.storedBytes(before));
-    Usage.differences(before, after)
+    Usage.counterDifferences(before, after)
         .forEach(
             (owner, usage) -> {
               deltas.put(CountSubject.usage(owner), new long[] {usage.pins(), usage.bytes()});

@@ -1,0 +1,126 @@
+package dev.pinfold.pins.classes;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.StorageClass;
+import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.allocation.Candidates;
+import dev.pinfold.pins.records.RecordCache;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// Finds the peers and storage classes whose configuration prevents a proper placement.
+/// Thread-safe.
+public final class ClassAlerts {
+
+  public static final String TAG_MISSING = "peer_tag_missing";
+  public static final String SHORT_OF_PEERS = "class_short_of_peers";
+  public static final String UNDEFINED = "class_undefined";
+
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /// @param subject a peer id or a class name
+  public record Alert(String name, String subject, String message) {}
+
+  private final ClassRecords records;
+  private final PinStore store;
+  private final Supplier<Candidates> candidates;
+  private final int defaultMin;
+  private final Cache<String, Boolean> inUse = RecordCache.create();
+  private final Clock clock;
+  private Instant refreshed = Instant.EPOCH;
+  private volatile List<String> used = List.of();
+
+  public ClassAlerts(
+      Registry registry,
+      PinStore store,
+      Supplier<Candidates> candidates,
+      int defaultMin,
+      Clock clock) {
+    this.clock = clock;
+    this.records = new ClassRecords(registry);
+    this.store = store;
+    this.candidates = candidates;
+    this.defaultMin = defaultMin;
+  }
+
+  /// Reads the classes that have problems and are in use. There is never more work to do.
+  public synchronized boolean step() {
+    Instant now = clock.instant();
+    if (Duration.between(refreshed, now).abs().compareTo(INTERVAL) >= 0) {
+      refreshed = now;
+      Candidates snapshot = candidates.get();
+      used =
+          records.usedClasses().stream()
+              .filter(name -> snapshot.eligible(name).size() < required(snapshot, name))
+              .filter(name -> inUse.get(name, this::isInUse))
+              .toList();
+    }
+    return false;
+  }
+
+  private int required(Candidates snapshot, String name) {
+    StorageClass definition = snapshot.confirmations().topology().classes().get(name);
+    return Math.max(
+        1,
+        definition == null || definition.replicationMin() == 0
+            ? defaultMin
+            : definition.replicationMin());
+  }
+
+  /// Returns the firing alerts, without reading the store.
+  public List<Alert> list() {
+    Candidates snapshot = candidates.get();
+    Topology topology = snapshot.confirmations().topology();
+    List<Alert> alerts = new ArrayList<>();
+    for (String peer : topology.pool("").members()) {
+      Set<String> tags = topology.missingTags(peer);
+      if (!tags.isEmpty()) {
+        alerts.add(
+            new Alert(
+                TAG_MISSING,
+                peer,
+                "the peer is not chosen for pins that are spread by "
+                    + String.join(", ", tags)
+                    + ", because it lacks that tag; start its agent with --tag"));
+      }
+    }
+    for (String name : used) {
+      int min = required(snapshot, name);
+      int eligible = snapshot.eligible(name).size();
+      if (eligible < min) {
+        alerts.add(
+            !topology.pool(name).isDefined()
+                ? new Alert(
+                    UNDEFINED,
+                    name,
+                    "the storage class is in use, but the configuration does not declare it; its pins are neither stored nor repaired")
+                : new Alert(
+                    SHORT_OF_PEERS,
+                    name,
+                    "new pins of the storage class wait: it has %d of %d required eligible peers"
+                        .formatted(eligible, min)));
+      }
+    }
+    return alerts;
+  }
+
+  private boolean isInUse(String name) {
+    boolean[] found = {false};
+    records.forEach(
+        setting -> {
+          Integer account = setting.accounts().get(name);
+          found[0] =
+              found[0]
+                  || setting.storageClass().equals(name)
+                  || (account != null && store.usage().of(account).pins() > 0);
+        });
+    return found[0];
+  }
+}

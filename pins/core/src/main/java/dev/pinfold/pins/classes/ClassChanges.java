@@ -1,0 +1,244 @@
+package dev.pinfold.pins.classes;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.Allocator;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.RequestQuery;
+import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.allocation.Allocators;
+import dev.pinfold.pins.allocation.BalancedAllocator;
+import dev.pinfold.pins.allocation.Candidates;
+import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.requests.Retentions;
+import dev.pinfold.pins.work.PinWriter;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Relabels the requests and retentions of the owners whose class has changed, and then asks the
+/// reconciler to move their replicas. Progress is stored, so any server can continue.
+///
+/// Another server can create requests with the former class behind the cursor. The pass is
+/// therefore repeated after [#SETTLE]. One thread calls [#step].
+public final class ClassChanges {
+
+  /// Exceeds the lifetime of a cached class plus the duration of a write.
+  private static final Duration SETTLE = Duration.ofSeconds(30);
+
+  private static final Duration POLL = Duration.ofSeconds(1);
+  private static final int PAGE = 500;
+
+  /// The stored state of one owner's change.
+  ///
+  /// @param changed the time of the change
+  /// @param repeat whether this is the second pass
+  /// @param after the last relabelled request or retention, or null
+  /// @param relabelled whether this pass has found an outdated label
+  private record Progress(
+      Instant changed,
+      boolean repeat,
+      boolean retentions,
+      @Nullable RequestId after,
+      boolean relabelled) {
+
+    byte[] encode() {
+      return RecordJson.write(
+          JsonNodeFactory.instance
+              .objectNode()
+              .put("changed", changed.toString())
+              .put("repeat", repeat)
+              .put("retentions", retentions)
+              .put("after", Objects.toString(after, ""))
+              .put("relabelled", relabelled));
+    }
+
+    static Progress decode(byte[] json) {
+      ObjectNode node = RecordJson.read(json);
+      return new Progress(
+          Instant.parse(node.path("changed").asText()),
+          node.path("repeat").asBoolean(),
+          node.path("retentions").asBoolean(),
+          RequestId.parse(node.path("after").asText()).orElse(null),
+          node.path("relabelled").asBoolean());
+    }
+  }
+
+  private final OwnerClasses classes;
+  private final Registry registry;
+  private final PinStore store;
+  private final PinWriter writer;
+  private final Supplier<Candidates> candidates;
+  private final IntConsumer visitOwner;
+  private final Clock clock;
+
+  private Instant idleSince = Instant.EPOCH;
+
+  /// The owner of the last step. Owners take turns, so a large one delays no other.
+  private String last = "";
+
+  private boolean progressed;
+
+  public ClassChanges(
+      OwnerClasses classes,
+      Registry registry,
+      PinStore store,
+      PinWriter writer,
+      Supplier<Candidates> candidates,
+      IntConsumer visitOwner,
+      Clock clock) {
+    this.classes = classes;
+    this.registry = registry;
+    this.store = store;
+    this.writer = writer;
+    this.candidates = candidates;
+    this.visitOwner = visitOwner;
+    this.clock = clock;
+  }
+
+  /// Starts or restarts the change of an owner.
+  static void schedule(Registry registry, int owner, Instant now) {
+    RecordKind.CLASS_CHANGES.put(
+        registry, Integer.toString(owner), new Progress(now, false, false, null, true).encode());
+  }
+
+  /// Relabels one page of one owner, and returns whether more work may be due.
+  public boolean step() {
+    if (!hasPassed(POLL, idleSince)) {
+      return false;
+    }
+    SortedMap<String, byte[]> page = RecordKind.CLASS_CHANGES.list(registry, last, PAGE);
+    for (Map.Entry<String, byte[]> change : page.entrySet()) {
+      last = change.getKey();
+      Progress progress = Progress.decode(change.getValue());
+      if (!progress.repeat() || hasPassed(SETTLE, progress.changed())) {
+        progressed |= advance(Integer.parseInt(last), progress);
+        return true;
+      }
+    }
+    if (page.size() == PAGE) {
+      return true;
+    }
+    boolean again = progressed;
+    last = "";
+    progressed = false;
+    idleSince = again ? Instant.EPOCH : clock.instant();
+    return again;
+  }
+
+  /// The time may come from a clock that was ahead.
+  private boolean hasPassed(Duration duration, Instant since) {
+    return Duration.between(since, clock.instant()).abs().compareTo(duration) >= 0;
+  }
+
+  /// Returns false if the page has to be repeated.
+  private boolean advance(int owner, Progress progress) {
+    classes.invalidate(owner);
+    RequestId after = progress.after();
+    PinStore.RequestPage page =
+        store.requests(
+            progress.retentions() ? Retentions.queryOf(owner) : RequestQuery.of(owner),
+            PAGE,
+            after == null ? null : store.tokenBehind(after));
+    List<Submission> changes =
+        page.requests().stream()
+            .flatMap(request -> Stream.ofNullable(relabel(owner, request)))
+            .toList();
+    if (!changes.isEmpty() && !progress.relabelled()) {
+      // Stored first, because a repeated page would find nothing and omit the visit.
+      replace(
+          owner,
+          progress,
+          new Progress(progress.changed(), progress.repeat(), progress.retentions(), after, true));
+      return true;
+    }
+    // Denied content is relabelled too, because its denial can be lifted.
+    if (!changes.isEmpty() && writer.write(changes).stream().anyMatch(ClassChanges::needsRetry)) {
+      return false;
+    }
+    boolean more = page.next() != null && !page.requests().isEmpty();
+    if (more || !progress.retentions()) {
+      RequestId cursor = more ? page.requests().getLast().id() : null;
+      replace(
+          owner,
+          progress,
+          new Progress(
+              progress.changed(),
+              progress.repeat(),
+              progress.retentions() || !more,
+              cursor,
+              progress.relabelled()));
+    } else {
+      if (progress.relabelled()) {
+        visitOwner.accept(owner);
+      }
+      replace(
+          owner,
+          progress,
+          progress.repeat() ? null : new Progress(progress.changed(), true, false, null, false));
+    }
+    return true;
+  }
+
+  private void replace(int owner, Progress expected, @Nullable Progress next) {
+    byte[] record = next == null ? null : next.encode();
+    RecordKind.CLASS_CHANGES.update(
+        registry,
+        Integer.toString(owner),
+        stored -> stored != null && Progress.decode(stored).equals(expected) ? record : stored);
+  }
+
+  private @Nullable Submission relabel(int owner, PinRequest request) {
+    PinSpec spec = classes.relabel(owner, request.spec());
+    if (spec.equals(request.spec()) || isRejected(request)) {
+      return null;
+    }
+    // The reconciler copies stored content within its limits. Other pins get their peers now.
+    boolean deferred = request.status() == PinStatus.PINNED && !request.id().isRetention();
+    Allocator allocator =
+        Allocators.importing(
+            new BalancedAllocator(candidates.get(), _ -> deferred, false), List.of(), false);
+    return Submission.of(
+        new Command.Want(
+            request.cid(),
+            request.id(),
+            request.keyed(),
+            spec,
+            request.created(),
+            allocator,
+            request.version()));
+  }
+
+  /// A write would admit such a request without a quota check. Its recovery relabels it instead.
+  private boolean isRejected(PinRequest request) {
+    Pin pin = request.status() == PinStatus.FAILED ? store.pin(request.cid()) : null;
+    return pin != null && pin.hasRejected(request.id());
+  }
+
+  private static boolean needsRetry(Outcome outcome) {
+    return outcome instanceof Outcome.Refused(Problem problem)
+        ? problem.kind() == Problem.Kind.BUSY
+            || problem.kind() == Problem.Kind.UNAVAILABLE
+            || problem.code().equals(ErrorCodes.VERSION_CONFLICT)
+        : outcome instanceof Outcome.Unknown;
+  }
+}

@@ -1,0 +1,83 @@
+package dev.pinfold.pins.classes;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Asks the reconciler to visit all pins when a server starts with other storage classes or
+/// failure domains than the last one. One thread calls [#step].
+public final class PolicyWatch {
+
+  private static final String ID = "placement-policy";
+  private static final Duration POLL = Duration.ofSeconds(1);
+
+  /// Replaces the stored policy while the servers disagree. A server with the old configuration may
+  /// run the visit, so each server of a rolling restart requests another one.
+  private static final String MIXED = "mixed";
+
+  private final Registry registry;
+  private final List<String> allocateBy;
+  private final Supplier<Topology> topology;
+  private final Runnable visitAll;
+  private final Clock clock;
+  private @Nullable String applied;
+  private Instant polled = Instant.EPOCH;
+
+  public PolicyWatch(
+      Registry registry,
+      List<String> allocateBy,
+      Supplier<Topology> topology,
+      Runnable visitAll,
+      Clock clock) {
+    this.registry = registry;
+    this.allocateBy = allocateBy;
+    this.topology = topology;
+    this.visitAll = visitAll;
+    this.clock = clock;
+  }
+
+  /// Compares this server's policy with the stored one. There is never more work to do.
+  public boolean step() {
+    Instant now = clock.instant();
+    if (Duration.between(polled, now).abs().compareTo(POLL) < 0) {
+      return false;
+    }
+    polled = now;
+    String own = describe();
+    byte[] record = RecordKind.SERVER.get(registry, ID);
+    String stored = record == null ? "" : RecordJson.read(record).path("policy").asText();
+    if (!own.equals(stored) && !own.equals(applied)) {
+      visitAll.run();
+      store(own);
+    } else if (!own.equals(stored) && !stored.equals(MIXED)) {
+      store(MIXED);
+    }
+    applied = own;
+    return false;
+  }
+
+  private String describe() {
+    StringBuilder text = new StringBuilder(String.join(" ", allocateBy));
+    new TreeMap<>(topology.get().classes())
+        .forEach(
+            (name, each) ->
+                text.append("; ").append(name).append(each.tags()).append(each.allocateBy()));
+    return text.toString();
+  }
+
+  private void store(String policy) {
+    RecordKind.SERVER.put(
+        registry,
+        ID,
+        RecordJson.write(JsonNodeFactory.instance.objectNode().put("policy", policy)));
+  }
+}

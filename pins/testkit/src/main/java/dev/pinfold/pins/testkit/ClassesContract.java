@@ -1,0 +1,360 @@
+package dev.pinfold.pins.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.PlacementNotes;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.ReadCache;
+import dev.pinfold.pins.StorageClass;
+import dev.pinfold.pins.classes.ClassAlerts;
+import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.service.Housekeeping;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Peer;
+import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.Quota;
+import dev.pinfold.pins.service.ServiceSettings;
+import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.service.UsageLedger;
+import dev.pinfold.pins.service.Wish;
+import dev.pinfold.pins.usage.UsageChange;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Tests storage classes through the services, and judges by what the peers were told to store.
+/// A peer's id is its initial region followed by a digit.
+abstract class ClassesContract extends ContractSection {
+
+  private static final long SIZE = 1_000;
+  private static final Cid A = Samples.v1(1);
+  private static final Cid B = Samples.v1(2);
+
+  private final MemoryRegistry registry = new MemoryRegistry();
+  private final Map<String, String> regions = new TreeMap<>();
+  private final Map<String, StorageClass> classes =
+      new HashMap<>(Map.of("eu", in("eu", 2), "us", in("us", 1), "ap", in("ap", 2)));
+  private final Map<Cid, Set<String>> disks = new HashMap<>();
+  private final Set<String> everFetched = new TreeSet<>();
+  private final Set<String> paused = new HashSet<>();
+  private Services services;
+  private Housekeeping housekeeping;
+  private Owner alice;
+  private Owner bob;
+
+  ClassesContract(PinStoreContract contract) {
+    super(contract);
+  }
+
+  private static StorageClass in(String region, int factor) {
+    return new StorageClass(Map.of("region", region), factor, factor, null);
+  }
+
+  @BeforeEach
+  void createFleet() {
+    List.of("eu1", "eu2", "us1").forEach(peer -> regions.put(peer, peer.substring(0, 2)));
+    startServer();
+    alice = services.owners().create("alice", Quota.UNLIMITED);
+    bob = services.owners().create("bob", Quota.UNLIMITED);
+    services.classes().set(alice.number(), "eu", List.of("us", "ap"));
+    services.classes().set(bob.number(), "us", null);
+  }
+
+  private void startServer() {
+    services =
+        Services.over(
+            store,
+            registry,
+            ReadCache.NONE,
+            ServiceSettings.DEFAULT,
+            Duration.ofDays(1),
+            clock,
+            new SecureRandom());
+    services.health().disable();
+    services.peers().defineClasses(classes);
+    housekeeping = services.housekeeping();
+    heartbeats();
+  }
+
+  private void heartbeats() {
+    regions.forEach(
+        (id, region) ->
+            services
+                .work()
+                .heartbeat(
+                    new Peer(
+                        id,
+                        id,
+                        id,
+                        List.of(),
+                        "",
+                        1_000 * SIZE,
+                        0,
+                        Map.of("region", region),
+                        "1",
+                        START,
+                        START),
+                    "session"));
+  }
+
+  /// Runs the server and the peers for two minutes.
+  private void run() {
+    for (int round = 0; round < 8; round++) {
+      for (int beat = 0; beat < 3; beat++) {
+        clock.advance(Duration.ofSeconds(5));
+        heartbeats();
+      }
+      for (int steps = 0; housekeeping.round(); steps++) {
+        assertTrue(steps < 1_000, "the background work does not end");
+      }
+      store.pins(List.of(A, B)).stream().filter(Objects::nonNull).forEach(this::work);
+    }
+  }
+
+  private void work(Pin pin) {
+    pin.placements()
+        .forEach(
+            (peer, placement) -> {
+              if (placement.due() == null || paused.contains(peer)) {
+                return;
+              }
+              boolean fetch = placement.status().intent() == PinIntent.HELD;
+              if (fetch) {
+                holders(pin.cid()).add(peer);
+                everFetched.add(peer);
+              } else {
+                holders(pin.cid()).remove(peer);
+                assertTrue(
+                    pin.isReleased() || !holders(pin.cid()).isEmpty(), "the last copy was removed");
+              }
+              Command.Observation result =
+                  fetch ? Command.Observation.PINNED : Command.Observation.UNPINNED;
+              services
+                  .work()
+                  .acknowledge(
+                      List.of(
+                          new Command.Acknowledge(
+                              pin.cid(), peer, placement.epoch(), result, "", fetch ? SIZE : 0)));
+            });
+  }
+
+  private Set<String> holders(Cid cid) {
+    return disks.computeIfAbsent(cid, _ -> new TreeSet<>());
+  }
+
+  private void assertHolders(Cid cid, String... peers) {
+    assertEquals(Set.of(peers), holders(cid));
+  }
+
+  private PinRequest want(Owner owner, Cid cid, PinSpec spec) {
+    return Objects.requireNonNull(services.pins().want(owner, Wish.of(cid, spec, true)).request());
+  }
+
+  private static PinSpec named(String name) {
+    return PlacementNotes.naming(PinSpec.DEFAULT, name);
+  }
+
+  private long bytes(Owner owner, String name) {
+    store.usage().settle(() -> false);
+    return store
+        .usage()
+        .of(Objects.requireNonNull(services.classes().of(owner.number()).accounts().get(name)))
+        .bytes();
+  }
+
+  @Test
+  void want_sharedCid_storesAndReleasesEachClassSeparately() {
+    want(bob, A, new PinSpec.Builder().userAllocations(List.of("eu1")).build());
+    run();
+    assertHolders(A, "us1");
+    RequestId id = want(alice, A, PinSpec.DEFAULT).id();
+    Pin view = services.peers().topology().view(pin(A), ref -> ref.id().equals(id));
+    assertEquals(Set.of("eu1", "eu2"), view.placements().keySet());
+    assertEquals(PinStatus.QUEUED, view.status());
+    run();
+    assertHolders(A, "eu1", "eu2", "us1");
+    assertEquals(PinHealth.HEALTHY, services.health().of(pin(A)));
+    assertEquals(SIZE, bytes(alice, "eu"));
+
+    services.pins().release(bob, A);
+    run();
+    assertHolders(A, "eu1", "eu2");
+    assertEquals(0, bytes(bob, "us"));
+  }
+
+  @Test
+  void want_classWithoutPeers_waitsAndDelaysNoOtherOwner() {
+    PinSpec spec = want(alice, A, named("ap")).spec();
+    want(bob, A, PinSpec.DEFAULT);
+    run();
+    assertEquals(PinStatus.PINNED, pin(A).status());
+    assertTrue(services.peers().topology().waitReason(pin(A), spec).contains("ap: 0 of 2"));
+    assertEquals(PinHealth.UNDER_REPLICATED, services.health().of(pin(A)));
+
+    regions.putAll(Map.of("ap1", "ap", "ap2", "ap"));
+    run();
+    assertEquals(Set.of("ap1", "ap2", "us1"), everFetched);
+  }
+
+  @Test
+  void want_unknownForbiddenOrForgedClass_isNotStored() {
+    assertTrue(
+        assertThrows(ProblemException.class, () -> want(bob, A, named("mars")))
+            .problem()
+            .message()
+            .endsWith("ap, eu, us"));
+    assertEquals(
+        "class_not_allowed",
+        assertThrows(ProblemException.class, () -> want(bob, A, named("eu"))).problem().code());
+    RequestId other = want(alice, A, PinSpec.DEFAULT).id();
+    List<String> notes =
+        List.of("@class inherited 1 -1 eu", "@request " + other + " named 1 -2 us", "@leaving eu1");
+    assertEquals(
+        want(bob, B, PinSpec.DEFAULT).spec(),
+        want(bob, A, new PinSpec.Builder().userAllocations(notes).build()).spec());
+  }
+
+  @Test
+  void set_requestOnAServerWithTheOldClass_movesItToo() {
+    want(bob, A, PinSpec.DEFAULT);
+    run();
+    Services stale = services;
+    assertEquals("us", stale.classes().of(bob.number()).storageClass());
+    startServer();
+    services.classes().set(bob.number(), "eu", null);
+    for (int i = 0; i < 10; i++) {
+      housekeeping.round();
+    }
+    assertEquals(PinHealth.UNDER_REPLICATED, services.health().of(pin(A)));
+    stale.pins().want(bob, Wish.of(B, PinSpec.DEFAULT, true));
+    assertEquals(List.of("us1"), pin(B).allocations());
+
+    startServer();
+    run();
+    assertHolders(A, "eu1", "eu2");
+    assertHolders(B, "eu1", "eu2");
+    assertFalse(services.classes().isChanging(bob.number()));
+  }
+
+  @Test
+  void set_queuedPin_isNotFetchedInTheOldClass() {
+    want(bob, A, Samples.EVERYWHERE);
+    services.classes().set(bob.number(), "eu", null);
+    run();
+    assertEquals(Set.of("eu1", "eu2"), everFetched);
+    assertEquals(everFetched, pin(A).placements().keySet());
+  }
+
+  @Test
+  void set_retainedRoot_followsTheOwnerUnlikeANamedClass() {
+    RequestId old = want(alice, A, PinSpec.DEFAULT).id();
+    run();
+    services.pins().replace(alice, old, B, named("ap"), null);
+    services.classes().set(alice.number(), "us", null);
+    run();
+    assertHolders(A, "us1");
+    assertHolders(B);
+    assertEquals(SIZE, bytes(alice, "us"));
+  }
+
+  @Test
+  void handOver_inheritedClass_becomesTheHeirs() {
+    want(alice, A, PinSpec.DEFAULT);
+    run();
+    services.departures().handOver("alice", "bob");
+    run();
+    assertHolders(A, "us1");
+    assertEquals(List.of(0L, SIZE), List.of(bytes(alice, "eu"), bytes(bob, "us")));
+  }
+
+  @Test
+  void heartbeat_otherTags_copiesBeforeItReleases() {
+    want(bob, A, PinSpec.DEFAULT);
+    run();
+    regions.putAll(Map.of("us1", "eu", "eu1", "us"));
+    paused.add("eu1");
+    run();
+    assertHolders(A, "us1");
+    assertEquals(PinHealth.MISPLACED, services.health().of(pin(A)));
+    paused.clear();
+    run();
+    assertHolders(A, "eu1");
+  }
+
+  @Test
+  void start_classRemovedAndRedefined_keepsAndThenMovesItsReplicas() {
+    want(alice, A, Samples.some(1, 2));
+    run();
+    classes.clear();
+    startServer();
+    want(alice, B, PinSpec.DEFAULT);
+    run();
+    assertHolders(A, "eu1", "eu2");
+    assertHolders(B);
+    assertEquals(ClassAlerts.UNDEFINED, services.classAlerts().list().getFirst().name());
+
+    classes.put("eu", in("us", 1));
+    startServer();
+    run();
+    assertHolders(A, "us1");
+    assertHolders(B, "us1");
+  }
+
+  @Test
+  void restore_holderOutsideTheClass_staysUntilTheCopyExists() {
+    holders(A).add("eu1");
+    services
+        .pins()
+        .restore(
+            bob, List.of(new PinService.Imported(A, Samples.some(1, 1), START, List.of("eu1"))))
+        .getFirst()
+        .orThrow();
+    run();
+    assertHolders(A, "us1");
+    assertEquals(Set.of("us1"), everFetched);
+  }
+
+  @Test
+  void closeDays_afterAClassChange_splitsTheOwnersByteSeconds() {
+    UsageLedger ledger = new UsageLedger(services);
+    ledger.closeDays(() -> false);
+    LocalDate day = UsageChange.dayOf(clock.instant());
+    want(alice, A, PinSpec.DEFAULT);
+    run();
+    services.classes().set(alice.number(), "us", null);
+    run();
+    clock.advance(Duration.ofDays(1));
+    ledger.closeDays(() -> false);
+    assertTrue(ledger.progress().firstOpen().isAfter(day));
+
+    UsageLedger.Breakdown usage = ledger.breakdown(alice.number(), day, day, ledger.progress());
+    long inEurope = 120 * SIZE;
+    assertEquals(
+        List.of(inEurope, usage.total().getFirst().byteSeconds().longValueExact() - inEurope),
+        usage.classes().values().stream()
+            .flatMap(List::stream)
+            .map(each -> each.byteSeconds().longValueExact())
+            .toList());
+  }
+}
