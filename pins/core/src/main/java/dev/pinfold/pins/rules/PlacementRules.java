@@ -361,15 +361,17 @@ public final class PlacementRules {
   }
 
   /// Returns the number of replicas with which a pin is pinned. A request with a class is accepted
-  /// even if it has too few peers, and must not delay the other requests then.
+  /// even if it has too few peers, and must not delay or fail the other requests then.
   private static int needed(Pin pin, SortedMap<String, Placement> placements) {
     int min = pin.replicationMin();
-    if (min > placements.size() && !PlacementNotes.labels(pin).isEmpty()) {
+    if (pin.requests().size() > 1 && !PlacementNotes.labels(pin).isEmpty()) {
+      long viable =
+          placements.values().stream().filter(each -> isPinned(each) || isFetching(each)).count();
       min =
           pin.requests().stream()
               .filter(RequestRef::isActive)
               .mapToInt(RequestRef::replicationMin)
-              .filter(own -> own <= placements.size())
+              .filter(own -> own <= viable)
               .max()
               .orElse(min);
     }

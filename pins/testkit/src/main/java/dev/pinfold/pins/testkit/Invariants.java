@@ -16,6 +16,7 @@ import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.model.Requirement;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.rules.OverQuota;
@@ -79,7 +80,8 @@ public final class Invariants {
     }
     if (pin.isReleased()) {
       assertEquals(Set.of(), held, () -> "nobody is to hold what nobody wants: " + pin);
-    } else if (pin.replicationMin() < 0) {
+    } else if (pin.replicationMin() < 0
+        && Requirement.of(pin).getFirst().storageClass().isEmpty()) {
       assertEquals(List.of(), pin.allocations(), "none is chosen where all are wanted");
     } else {
       assertEquals(
