@@ -5,6 +5,7 @@ import static dev.pinfold.node.config.ConfigAssertions.assertMistake;
 import static dev.pinfold.node.config.ConfigAssertions.parse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.ServiceSettings;
 import java.time.Duration;
@@ -17,6 +18,7 @@ class BehaviourConfigTest {
   void defaultsAreThoseOfTheService() {
     assertEquals(ServiceSettings.DEFAULT, DEFAULTS.service());
     assertEquals(RetryPolicy.DEFAULT, DEFAULTS.retry());
+    assertEquals(RepairLimits.DEFAULT, DEFAULTS.repair());
   }
 
   @Test
@@ -31,6 +33,7 @@ class BehaviourConfigTest {
             lease: 10m
             operations-kept: P2D
             retry: {first: 1s, longest: 2h, attempts: 5}
+            repair: {transfers: 8, bytes: 1MB, suspend-percent: 50}
             """);
     assertEquals(
         new ServiceSettings(
@@ -43,6 +46,7 @@ class BehaviourConfigTest {
             Duration.ofDays(2)),
         config.service());
     assertEquals(new RetryPolicy(Duration.ofSeconds(1), Duration.ofHours(2), 5), config.retry());
+    assertEquals(new RepairLimits(8, 1_000_000, 50), config.repair());
   }
 
   @Test

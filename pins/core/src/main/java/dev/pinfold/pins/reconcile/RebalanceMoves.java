@@ -94,9 +94,9 @@ final class RebalanceMoves implements MoveFinder.Sink {
     return pending.size();
   }
 
-  /// Describes a failed copy, or returns an empty string.
-  String failure() {
-    return failure;
+  /// Explains why moves are pending, or returns an empty string if none is.
+  String delay() {
+    return failure.isEmpty() && !pending.isEmpty() ? "waiting for the last copies" : failure;
   }
 
   long pendingBytes() {
@@ -104,7 +104,7 @@ final class RebalanceMoves implements MoveFinder.Sink {
   }
 
   /// Removes the moves that have finished or were abandoned.
-  void prune() {
+  void prune(FleetState current) {
     failedBytes.clear();
     failure = "";
     Set<Cid> ended = new LinkedHashSet<>(pending.keySet());
@@ -121,6 +121,8 @@ final class RebalanceMoves implements MoveFinder.Sink {
                     failure =
                         "waiting for %s on %s: %s"
                             .formatted(pin.cid(), peer, placement.waitReason());
+                  } else if (!current.isLive(peer) && pin.allocations().contains(peer)) {
+                    failure = "waiting for the peer " + peer + ", which is down";
                   }
                 });
       } else if (!pin.allocations().contains(move.from())) {

@@ -193,7 +193,7 @@ public final class Rebalancer {
   /// Decides whether to pause, search again or finish, and stores the progress.
   private void tick(RebalanceMoves current, FleetState state, boolean repairing) {
     boolean quiet = current.pending() == 0;
-    current.prune();
+    current.prune(state);
     String reason = repairing ? "a repair or a drain is running" : pauseReason(state);
     Rebalance.State next = Rebalance.State.RUNNING;
     MoveFinder search = finder;
@@ -202,7 +202,7 @@ public final class Rebalancer {
       finder = null;
     } else if (search != null && search.isExhausted() && !quiet) {
       current.found = true;
-      reason = current.failure();
+      reason = current.delay();
     } else if (search != null && search.isExhausted() && !current.found) {
       next = Rebalance.State.DONE;
       reason = current.balance().isBalanced() ? "" : "no allowed move improves the balance";
@@ -239,7 +239,11 @@ public final class Rebalancer {
     }
     if (!counts.current()
         && state.members().stream()
-            .anyMatch(peer -> !state.isLive(peer.id()) && context.modes().held(peer.id()) > 0)) {
+            .anyMatch(
+                peer ->
+                    !state.isLive(peer.id())
+                        && !state.isLost(peer.id())
+                        && context.modes().held(peer.id()) > 0)) {
       return "a peer is down, and its pins may be under-replicated";
     }
     return context.fleet().holdsUnpins() ? "unpins are held after a restore" : "";

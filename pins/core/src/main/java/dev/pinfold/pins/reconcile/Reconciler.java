@@ -171,7 +171,7 @@ public final class Reconciler {
 
   /// Does the work of [#step] without resting.
   public synchronized Step advance() {
-    lease.start(fleet.now());
+    lease.start();
     if (switched) {
       queue.all().keySet().forEach(queue::begin);
       discardMemory();
@@ -195,7 +195,8 @@ public final class Reconciler {
     }
 
     Step swept = sweep(ready);
-    boolean repairing = ready.stream().anyMatch(each -> rank(each) == 0);
+    boolean repairing =
+        ready.stream().anyMatch(each -> rank(each) == 0 && each.getValue().result == null);
     Step balanced = rebalancing ? rebalancer.step(fleet.state(), repairing) : Step.IDLE;
     return swept.compareTo(balanced) > 0 ? swept : balanced;
   }

@@ -6,11 +6,12 @@ import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Selects the one server that moves replicas, so that the limits hold for the whole cluster. No
-/// replica's safety depends on it. A server that has just started takes the lease at once, so a
+/// replica's safety depends on it. A server may take the lease that it found at its start, so a
 /// failover does not wait for it.
 ///
 /// Not thread-safe.
@@ -23,6 +24,7 @@ final class ReconcilerLease {
   private final Runnable onTakeover;
   private final String self = UUID.randomUUID().toString();
   private boolean started;
+  private byte @Nullable [] inherited;
   private boolean held;
 
   /// @param onTakeover runs when this server succeeds another one
@@ -31,10 +33,10 @@ final class ReconcilerLease {
     this.onTakeover = onTakeover;
   }
 
-  /// Takes the lease on the first call.
-  void start(Instant now) {
+  /// Reads the lease of the predecessor on the first call.
+  void start() {
     if (!started) {
-      RecordKind.RECONCILER_LEASE.put(registry, ID, encode(now));
+      inherited = RecordKind.RECONCILER_LEASE.get(registry, ID);
       started = true;
     }
   }
@@ -61,6 +63,7 @@ final class ReconcilerLease {
 
   private boolean isDue(byte @Nullable [] stored, Instant now) {
     return stored == null
+        || Arrays.equals(stored, inherited)
         || Reconciler.hasElapsed(
             isOwn(stored) ? TERM.dividedBy(3) : TERM,
             Instant.ofEpochMilli(RecordJson.read(stored).path("renewed").asLong()),

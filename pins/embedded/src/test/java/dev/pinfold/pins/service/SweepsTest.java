@@ -16,6 +16,7 @@ import dev.pinfold.pins.move.MoveStatus;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.move.Phase;
 import dev.pinfold.pins.reconcile.Reconciler;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -313,6 +314,17 @@ class SweepsTest {
     assertTrue(placements("c") > some);
     stage.sweep();
     assertEquals(PINS, placements("c"));
+  }
+
+  @Test
+  void advance_recordOfAnEarlierRelease_resumesAtItsCursor() {
+    want(0, PINS, Stage.everywhere());
+    stage.alive("c");
+    String record =
+        "{\"run\":\"1\",\"after\":\"%s\"}".formatted(stage.store.page(null, 1_000).getLast().cid());
+    stage.registry.put("sweeps", "JOINED c", record.getBytes(StandardCharsets.UTF_8));
+    stage.sweep();
+    assertEquals(PINS - 1_000, placements("c"));
   }
 
   @Test
