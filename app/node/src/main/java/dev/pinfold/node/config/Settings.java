@@ -579,6 +579,7 @@ final class Settings {
             + " token in admin.token-file is the password of root.");
     sections.put("mongodb.tls", "");
     sections.put("replication", "Default replication factors for pins that specify none.");
+    sections.put("repair", "Limits on repairs, drains and rebalancing.");
     sections.put("retry", "Retries after a peer fails to pin.");
     sections.put("limits", "Request limits and timeouts, applied to each API.");
     sections.put("ipfs", "");
