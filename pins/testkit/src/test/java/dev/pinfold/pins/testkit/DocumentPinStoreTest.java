@@ -8,6 +8,7 @@ import dev.pinfold.pins.rules.RetryPolicy;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Objects;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the store contract on the embedded store.
@@ -36,5 +37,12 @@ class DocumentPinStoreTest extends PinStoreContract {
         Database.open(directory),
         new PinRules(Objects.requireNonNull(retries)),
         Objects.requireNonNull(clock));
+  }
+
+  @Nested
+  class Reconciling extends ReconcilerCases {
+    Reconciling() {
+      super(DocumentPinStoreTest.this);
+    }
   }
 }

@@ -1,0 +1,158 @@
+package dev.pinfold.pins.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.hosts.PeerMode;
+import dev.pinfold.pins.reconcile.Obstacle;
+import dev.pinfold.pins.reconcile.OutageImpact;
+import dev.pinfold.pins.reconcile.Rebalance;
+import dev.pinfold.pins.reconcile.RepairLimits;
+import dev.pinfold.pins.service.RestoreMark;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// The behavior of the reconciler that does not depend on the kind of store.
+abstract class ReconcilerCases extends FleetSection {
+
+  ReconcilerCases(PinStoreContract contract) {
+    super(contract);
+  }
+
+  @Test
+  void repair_byteLimit_copiesLargePinsAloneAndLetsNewPinsPass() {
+    fleet.services.peers().limitRepairs(new RepairLimits(WINDOW, FakeHosts.PIN_BYTES / 2, 25));
+    fleet.join("r", "a", "b", "c");
+    List<Cid> cids = fleet.pin(3, 2, "a", "b");
+    fleet.host("c").working = false;
+    fleet.stop("a");
+    fleet.run(8);
+    assertEquals(1, queued("c"));
+    Pin copy =
+        cids.stream()
+            .map(this::pin)
+            .filter(pin -> pin.placements().containsKey("c"))
+            .findFirst()
+            .orElseThrow();
+    assertEquals(RequestId.RETENTION_OWNER, fleet.services.work().assignment("c", copy).owner());
+    fleet.host("c").working = true;
+    fleet.until(fleet::isReplicated);
+  }
+
+  @Test
+  void repair_manyPeersDown_copiesOnlyLastReplicasUntilTheOverride() {
+    fleet.join("r", "a", "b", "c", "d", "e", "f");
+    Cid last = fleet.pin(1, 2, "a", "d").getFirst();
+    Cid two = fleet.pin(1, 3, "b", "d", "e").getFirst();
+    Cid none = fleet.pin(1, 1, "c").getFirst();
+    fleet.stop("a", "b", "c");
+    fleet.run(10);
+    assertEquals(Set.of("a", "b", "c"), reconciler().status().suspended());
+    assertEquals(List.of(2L, 2L), List.of(fleet.copies(last), fleet.copies(two)));
+    assertEquals(List.of("c"), pin(none).allocations());
+    assertEquals(0, reconciler().pending());
+
+    reconciler().modes().resumeRepairs();
+    fleet.failOver();
+    fleet.until(() -> fleet.copies(two) == 3);
+    Stream.of("a", "b", "c").forEach(peer -> fleet.host(peer).up = true);
+    fleet.run(2);
+    fleet.stop("a", "b", "c");
+    fleet.until(() -> reconciler().status().suspended().size() == 3);
+  }
+
+  @Test
+  void maintenance_peerStaysDown_isRepairedOnlyAfterTheDeadline() {
+    fleet.join("r", "a", "b", "c");
+    fleet.pin(2, 2, "a", "b");
+    reconciler().modes().maintain("a", clock.instant().plusSeconds(12));
+    fleet.pin(1, 2, "a");
+    assertEquals(List.of(2), sizes("a"));
+    fleet.stop("a");
+    fleet.failOver();
+    fleet.run(9);
+    assertEquals(0, fleet.copied);
+    fleet.until(fleet::isReplicated);
+    assertEquals(PeerMode.ACTIVE, fleet.services.peers().mode("a"));
+  }
+
+  @Test
+  void drain_deadPeer_isBlockedOnlyByItsLastReplicas() {
+    fleet.join("r", "a", "b", "c", "d");
+    fleet.pin(3, 2, "a", "c");
+    List<Cid> only = fleet.pin(1, 1, "b");
+    assertEquals(
+        new OutageImpact(only, 3, null),
+        OutageImpact.of(store, List.of("a", "b"), Set.of("a", "b", "c", "d"), null));
+    fleet.stop("a");
+    set(PeerMode.DRAINING, "a");
+    awaitSafe("a");
+
+    fleet.stop("b");
+    fleet.run(4);
+    set(PeerMode.DRAINING, "b");
+    awaitBlocked("b", Obstacle.Reason.NO_SOURCE);
+    fleet.host("b").up = true;
+    awaitSafe("a", "b");
+  }
+
+  @Test
+  void drain_unpinsAreHeld_isSafeUntilTheNewHolderFails() {
+    fleet.join("r", "a", "b");
+    fleet.pin(2, 1, "a");
+    RestoreMark.set(registry, clock.instant());
+    fleet.failOver();
+    set(PeerMode.DRAINING, "a");
+    awaitSafe("a");
+    assertEquals(List.of(2, 2), sizes("a", "b"));
+    fleet.stop("b");
+    awaitBlocked("a", Obstacle.Reason.PEER_DOWN);
+  }
+
+  @Test
+  void drain_stalledTargetThenUndo_reportsItAndCancelsTheCopies() {
+    fleet.join("r", "a");
+    fleet.pin(4, 1);
+    fleet.join("r", "b");
+    fleet.host("b").working = false;
+    set(PeerMode.DRAINING, "a");
+    fleet.until(() -> !drain("a").obstacles().isEmpty());
+    assertEquals(Obstacle.Reason.SLOW, drain("a").obstacles().getFirst().reason());
+    assertEquals(WINDOW / 2, queued("b"));
+
+    set(PeerMode.ACTIVE, "a");
+    fleet.until(() -> queued("b") == 0 && reconciler().pending() == 0);
+    assertEquals(List.of(4, 0), sizes("a", "b"));
+  }
+
+  @Test
+  void rebalance_continuous_respectsRacksPreferencesAndRepairs() {
+    fleet.join("east", "a");
+    fleet.join("west", "b");
+    fleet.pin(4, 2);
+    List<Cid> preferring = fleet.pin(4, 2, "b");
+    reconciler().rebalancer().start(0, true);
+    awaitRebalance(Rebalance.State.DONE);
+
+    reconciler().modes().maintain("a", clock.instant().plus(Duration.ofDays(1)));
+    fleet.stop("a");
+    fleet.until(() -> fleet.services.health().counts().of(PinHealth.UNDER_REPLICATED) > 0);
+    fleet.join("west", "c");
+    awaitRebalance(Rebalance.State.PAUSED);
+    assertEquals(0, fleet.copied);
+
+    fleet.host("a").up = true;
+    set(PeerMode.ACTIVE, "a");
+    awaitRebalance(Rebalance.State.DONE);
+    fleet.run(35);
+    assertEquals(List.of(8, 4, 4), sizes("a", "b", "c"));
+    assertEquals(Set.copyOf(preferring), fleet.host("b").content);
+    assertEquals(4, fleet.copied);
+  }
+}
