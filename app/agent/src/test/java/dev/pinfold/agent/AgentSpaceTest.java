@@ -59,8 +59,10 @@ class AgentSpaceTest extends AgentFixture {
   private void awaitCollection(State state) {
     Await.until(
         "the collection is " + state,
-        () ->
-            server.heartbeat().collection() instanceof GarbageCollection gc && gc.state() == state);
+        () -> {
+          GarbageCollection gc = server.heartbeat().collection();
+          return gc != null && gc.state() == state;
+        });
   }
 
   @Test

@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -134,7 +135,7 @@ public final class AgentResource {
                 told == null ? "" : told.id(),
                 outcome == null ? null : outcome.error(),
                 !collections.isPending(
-                    id -> peers.find(id) instanceof Peer known && peers.isAlive(known)));
+                    id -> Stream.ofNullable(peers.find(id)).anyMatch(peers::isAlive)));
     return requested == null ? scheduled : requested;
   }
 
