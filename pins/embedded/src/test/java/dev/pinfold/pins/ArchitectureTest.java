@@ -122,6 +122,7 @@ class ArchitectureTest {
             "requests",
             "quotas",
             "space",
+            "classes",
             "reconcile",
             "service",
             "move",

@@ -32,8 +32,8 @@ class ClassesTest {
                   "anywhere",
                   new StorageClass(Map.of(), 1, 1, null),
                   "eu",
-                  new StorageClass(Map.of("region", "eu"), 1, 1, null)));
-      server.beat("untagged", "one");
+                  new StorageClass(Map.of("region", "eu", "disk", "ssd"), 1, 1, null)));
+      server.beat("hdd-peer", "one");
       assertContains(
           "are: anywhere, eu", server.post("/v1/owners", "{\"name\":\"dave\",\"class\":\"mars\"}"));
       assertEquals(201, server.post("/v1/owners", "{\"name\":\"dave\",\"class\":\"eu\"}").status());
@@ -43,8 +43,8 @@ class ClassesTest {
       assertContains("class_not_allowed", server.put("/v1/owners/dave" + pin, named));
       assertContains("\"class_inherited\":false", server.put("/v1/owners/erin" + pin, named));
       assertContains("storage class eu: 0 of 1", server.put("/v1/owners/dave" + pin, "{}"));
-      assertContains("\"peers\":[\"untagged\"]", server.get("/v1/classes"));
-      assertContains("untagged", server.get("/v1" + pin));
+      assertContains("\"peers\":[\"hdd-peer\"]", server.get("/v1/classes"));
+      assertContains("hdd-peer", server.get("/v1" + pin));
       assertFalse(server.get("/v1" + pin).body().contains("@"));
 
       server.askAs(new Principal("dave", Right.READ, true));
@@ -53,7 +53,7 @@ class ClassesTest {
       for (String path : List.of(pin, pin + "/events")) {
         Answer response = server.get("/v1" + path);
         assertContains("dave", response);
-        assertFalse(response.body().matches("(?s).*(untagged|anywhere|erin).*"), response.body());
+        assertFalse(response.body().matches("(?s).*(hdd-peer|anywhere|erin).*"), response.body());
       }
     }
   }

@@ -12,10 +12,13 @@ import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Priority;
-import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.StorageClass;
+import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
+import dev.pinfold.pins.requests.SpecRules;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.Owners;
@@ -29,6 +32,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -46,12 +50,13 @@ class OpenApiTest {
   private PinService service;
   private Owners owners;
   private Peers peers;
+  private DocumentRegistry registry;
   private OpenApiText description;
 
   @BeforeEach
   void open() throws IOException {
     database = Database.open(directory, DatabaseOptions.DEFAULT.with(Durability.BUFFERED));
-    Registry registry = new DocumentRegistry(database);
+    registry = new DocumentRegistry(database);
     SecureRandom random = new SecureRandom();
     peers = new Peers(registry, ServiceSettings.DEFAULT, CLOCK);
     service =
@@ -83,7 +88,12 @@ class OpenApiTest {
   @Test
   void describesPinsAsTheyArePrinted() {
     Cid cid = Cid.parse("bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy");
-    PinSpec spec = new PinSpec.Builder().tags(List.of("a")).priority(Priority.HIGH).build();
+    peers.defineClasses(Map.of("eu", new StorageClass(Map.of("disk", "none"), 1, 1, null)));
+    new OwnerClasses(registry, () -> peers.topology().classes(), new SpecRules(1, 1), CLOCK)
+        .set(owners.ensure("alice").number(), "eu", null);
+    PinSpec spec =
+        PlacementNotes.naming(
+            new PinSpec.Builder().tags(List.of("a")).priority(Priority.HIGH).build(), "eu");
     Pin pin =
         Objects.requireNonNull(
             service.want(owners.ensure("alice"), Wish.of(cid, spec, true)).pin());
