@@ -228,7 +228,8 @@ public final class Reconciler {
             .filter(each -> isReady(each.getKey(), each.getValue(), state))
             .sorted(
                 Comparator.comparingInt(Reconciler::rank)
-                    .thenComparing(each -> Math.max(Urgency.LAST_REPLICA, each.getValue().level)))
+                    .thenComparingInt(
+                        each -> Math.max(Urgency.LAST_REPLICA, each.getValue().level)))
             .toList();
     Map<Obstacle.Reason, Obstacle> sums = new EnumMap<>(Obstacle.Reason.class);
     all.values().forEach(record -> record.obstacles().forEach(each -> each.addTo(sums)));

@@ -72,6 +72,8 @@ public final class SweepTriggers {
     queue.beginTwice(SweepId.ALL);
   }
 
+  /// Starts a sweep for the work that is due by a clock that was ahead.
+  ///
   /// @param now the time by the right clock
   public void clockSetBack(Instant now) {
     queue.begin(new SweepId(SweepId.Reason.CLOCK, now.toString()));
