@@ -12,7 +12,7 @@ await server.ask('POST', 'tokens', { label: 'grafana', right: 'read' })
 const hers = await server.token('alice')
 
 const PLACES = {
-  ...Object.fromEntries(['overview', 'pins', 'upload', 'import', 'work', 'jobs', 'owners', 'usage', 'webhooks', 'denylist', 'peers', 'tokens', 'system', 'events']
+  ...Object.fromEntries(['overview', 'pins', 'upload', 'import', 'work', 'jobs', 'owners', 'usage', 'webhooks', 'denylist', 'peers', 'fleet', 'tokens', 'system', 'events']
     .map(name => [name, name])),
   filters: 'pins?tags=odd&status=failed',
   pin: `pin?cid=${cidOf('archive.tar')}`,

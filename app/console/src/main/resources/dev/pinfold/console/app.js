@@ -26,6 +26,7 @@ const PAGES = new Map(Object.entries({
   denylist: {},
   peers: {},
   peer: { under: 'peers' },
+  fleet: {},
   tokens: {},
   system: {},
   events: {}

@@ -1,9 +1,9 @@
 import { html } from '../lit-html/lit-html.js'
-import { change, path } from '../core/api.js'
+import { ask, change, path } from '../core/api.js'
 import { link } from '../core/place.js'
 import { t } from '../core/text.js'
-import { button, card, facts, heading, ownerLink, quiet, text, time } from '../parts/bits.js'
-import { dialog, tick, typedDialog } from '../parts/form.js'
+import { button, card, chips, facts, heading, ownerLink, quiet, text, time } from '../parts/bits.js'
+import { choice, dialog, tick, typedDialog } from '../parts/form.js'
 import { live } from '../parts/live.js'
 import { ownerField } from '../parts/owner-field.js'
 import { retryingOf, statusTiles } from '../parts/summaries.js'
@@ -14,6 +14,22 @@ const edit = owner => dialog(t('quota'), [quotaFields(owner), tick('suspended', 
   label: t('save'),
   act: typed => change('PATCH', path`owners/${owner.name}`, { ...quota(typed), suspended: Boolean(typed.suspended) })
 })
+
+async function changeClass (owner) {
+  const { classes } = await ask('GET', 'classes')
+  if (!classes.length && !owner.class) return dialog(t('class'), quiet(t('classes.none')))
+  const names = [...new Set([...classes.map(one => one.name), owner.class].filter(Boolean))]
+  return dialog(t('class'), html`
+    ${choice('class', t('class'), owner.class, [['', t('class.none')], ...names.map(name => [name, name])])}
+    ${quiet(t('class.warning'))}
+    <div role="group" aria-label=${t('class.allowed')}>
+      <p>${t('class.allowed')}</p>
+      ${names.map(name => tick(`allow ${name}`, text(name), owner.allowed_classes?.includes(name)))}
+    </div>`, {
+    label: t('save'),
+    act: typed => change('PATCH', path`owners/${owner.name}`, { class: typed.class, allowed_classes: names.filter(name => typed[`allow ${name}`]) })
+  })
+}
 
 const remove = ({ name, requests }) => typedDialog(t('owner.remove'), html`
   <p>${t('owner.warning', { count: requests.total })}</p>
@@ -31,10 +47,13 @@ const view = ([owner, retrying]) => html`
   <div class="tiles">${statusTiles(owner.requests, retrying, owner.name)}</div>
   ${card(t('quota'), facts([
     ...figures().map(([name, figure]) => [name, figure(owner)]),
+    [t('class'), [text(owner.class || t('class.none')), owner.class_changing ? quiet(t('class.changing')) : '']],
+    [t('class.allowed'), chips(owner.allowed_classes ?? [])],
     [t('created'), time(owner.created)],
     [t('owner.heir'), ownerLink(owner.departure?.to)]
   ]), owner.leaving ? '' : [
     button(t('action.change'), () => edit(owner), { right: 'administer' }),
+    button(t('class.change'), () => changeClass(owner), { right: 'administer' }),
     button(t('owner.remove'), () => remove(owner), { right: 'administer' })
   ])}`
 

@@ -3,6 +3,7 @@ import { change, path } from '../core/api.js'
 import { go } from '../core/place.js'
 import { number, size, t } from '../core/text.js'
 import { ago, button, card, chips, copyable, facts, heading, pairs, peerName, pinLink, quiet, text, time } from '../parts/bits.js'
+import { modeCard } from '../parts/fleet.js'
 import { dialog } from '../parts/form.js'
 import { propose } from '../parts/job.js'
 import { live } from '../parts/live.js'
@@ -24,15 +25,25 @@ const remove = id => dialog(t('peer.remove'), html`
   }
 })
 
+const collect = id => dialog(t('gc.now'), html`<p>${t('gc.warning')}</p>`, {
+  label: t('gc.now'),
+  kind: 'danger',
+  act: () => change('POST', path`peers/${id}/gc`)
+})
+
 const view = peer => card(text(peerName(peer.id, peer.name)), facts([
   ...figures().map(([name, figure]) => [name, figure(peer)]),
   [t('used'), size(peer.ipfs.repo_bytes)],
+  [t('space.allocated'), size(peer.space.allocated_bytes)],
+  [t('space.pending'), size(peer.space.pending_bytes)],
+  [t('space.reserve'), size(peer.space.reserve_bytes)],
   [t('tags'), pairs(peer.tags)],
   [t('addresses'), chips(peer.ipfs.addresses)],
   [t('peer.daemon'), text(peer.ipfs.version)],
   [t('peer.agent'), text(peer.agent_version)],
   [t('peer.joined'), time(peer.joined)]
-]), failures(peer.placements) ? button(t('retry.all'), () => propose({ action: 'retry', failing: true, peer: peer.id }), { right: 'pin' }) : '')
+]), button(t('gc.now'), () => collect(peer.id), { right: 'administer' }),
+failures(peer.placements) ? button(t('retry.all'), () => propose({ action: 'retry', failing: true, peer: peer.id }), { right: 'pin' }) : '')
 
 const DAMAGED_SHOWN = 10
 
@@ -50,5 +61,5 @@ const scrubCard = id => card(t('scrub'), live(path`peers/${id}/scrub`, scrubView
 export default ({ id }) => html`
   ${heading(t('peer'), button(t('peer.remove'), () => remove(id), { right: 'administer' }))}
   ${copyable(id)}
-  ${live(path`peers/${id}`, view, { absent: quiet(t('peer.unknown')) })}
+  ${live(path`peers/${id}`, peer => [view(peer), modeCard(peer)], { absent: quiet(t('peer.unknown')) })}
   ${scrubCard(id)}`

@@ -26,6 +26,8 @@ const requestView = request => html`
       [t('created'), time(request.created)],
       [t('expires'), request.expire_at && time(request.expire_at)],
       [t('copies'), copies(request)],
+      [t('class'), request.class && text(request.class)],
+      [t('obstacle'), request.waiting && text(request.waiting)],
       [t('priority'), word('priority', request.priority)],
       [t('tags'), chips(request.tags)],
       [t('metadata'), pairs(request.metadata)],

@@ -4,7 +4,7 @@ import { html } from '../lit-html/lit-html.js'
 import { isOperator, query } from '../core/api.js'
 import { go, link } from '../core/place.js'
 import { dateAs, number, size, t } from '../core/text.js'
-import { command, heading, next, quiet } from '../parts/bits.js'
+import { command, heading, next, quiet, text } from '../parts/bits.js'
 import { choice, form, submit } from '../parts/form.js'
 import { live } from '../parts/live.js'
 import { ownerField } from '../parts/owner-field.js'
@@ -38,6 +38,10 @@ function dailyPlots ({ from, to }, { owner, days }) {
   </div>`
 }
 
+const byClass = ({ classes = [] }) => classes.some(one => one.class)
+  ? classes.map(one => html`<br><small>${text(one.class ?? t('class.none'))}: ${number(one.byte_hours / GIB)}</small>`)
+  : ''
+
 const view = month => page => html`
   ${page.complete ? '' : html`<p class="notice">${t('usage.incomplete')}</p>`}
   ${page.owners[0]?.days ? dailyPlots(page, page.owners[0]) : ''}
@@ -46,7 +50,7 @@ const view = month => page => html`
     [t('pins'), row => number(row.pins), 'figure'],
     [t('storage.used'), row => size(row.bytes), 'figure'],
     [t('usage.peak'), row => size(row.peak_bytes), 'figure'],
-    [t('usage.byte_hours'), row => number(row.byte_hours / GIB), 'figure'],
+    [t('usage.byte_hours'), row => [number(row.byte_hours / GIB), byClass(row)], 'figure'],
     [t('usage.pin_hours'), row => number(row.pin_hours), 'figure']
   ], page.next ? t('usage.skipped') : next(t('usage.none', { since: page.ledger_since }), t('pins.first'), link('pins')))}
   ${pager(page.next)}

@@ -51,7 +51,11 @@ export function peerLink (id, name) {
   return html`<a href=${link('peer', { id })}>${name ? text(peerName(id, name)) : html`<pf-peer .peer=${id}></pf-peer>`}</a>`
 }
 
-export const peerStatus = peer => badge(!peer.alive ? 'silent' : peer.ipfs.up ? 'up' : 'daemon_down')
+export const peerStatus = peer => [
+  badge(!peer.alive ? 'silent' : peer.ipfs.up ? 'up' : 'daemon_down'),
+  peer.mode === 'active' ? '' : [' ', badge(peer.mode)],
+  peer.space.full ? [' ', badge('full')] : ''
+]
 
 export const room = (used, free) => used >= 0 && free >= 0
   ? html`<progress aria-label=${t('used')} max=${used + free} value=${used}></progress> ${t('free', { size: size(free) })}`

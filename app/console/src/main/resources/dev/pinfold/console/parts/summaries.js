@@ -59,6 +59,9 @@ export const workTable = (pins, empty) => table(pins, [
 function alertItem ({ source, name, subject, message }) {
   const health = HEALTHS.find(one => name === `pins_${one}`)
   if (health) return html`<li><a href=${link('health', { health })}>${t('health')}</a>: ${word('alert', name)}</li>`
+  if (/^(class|fleet|repair)_/.test(name) && source === 'peers') {
+    return html`<li><a href=${link('fleet')}>${t('fleet')}</a>: ${word('alert', name)} ${text(message)}</li>`
+  }
   const ofPeers = source === 'peers'
   return html`<li>
     ${ofPeers && subject ? peerLink(subject) : html`<a href=${link(['peers', 'webhooks', 'denylist'].includes(source) ? source : 'system')}>${component(source)}</a>`}:

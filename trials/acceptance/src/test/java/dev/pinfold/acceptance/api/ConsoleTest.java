@@ -23,7 +23,7 @@ class ConsoleTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"use.js", "access.js", "trouble.js", "looks.js"})
+  @ValueSource(strings = {"use.js", "access.js", "trouble.js", "looks.js", "fleet.js"})
   void itsChecksPass(String script) throws Exception {
     run(script);
   }
