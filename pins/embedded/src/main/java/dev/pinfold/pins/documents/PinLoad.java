@@ -75,6 +75,20 @@ public final class PinLoad {
     loader.mark(commands.get() + Integer.MAX_VALUE + " " + reached);
   }
 
+  /// Adds a finished pin, such as one with a known size. It replaces an earlier pin of its CID.
+  ///
+  /// @throws IllegalArgumentException unless the pin has exactly one request
+  public void add(Pin pin) {
+    if (pin.requests().size() != 1) {
+      throw new IllegalArgumentException("a loaded pin must have one request: " + pin.cid());
+    }
+    loader.put(
+        DocumentPinStore.PINS,
+        pin.cid().toString(),
+        commands.incrementAndGet(),
+        out -> PinDocument.write(pin, out));
+  }
+
   private List<Outcome> apply(List<Submission> submissions) {
     Instant now = Instant.ofEpochMilli(clock.millis());
     long version = loader.database().nextSequence();

@@ -200,7 +200,7 @@ final class PinningPart {
     cluster.ask("POST", "/pins/" + cid, "", "").orThrow();
   }
 
-  private static void pinDirectly(RawHttp daemon, String cid) throws IOException {
+  static void pinDirectly(RawHttp daemon, String cid) throws IOException {
     daemon.ask("POST", "/api/v0/pin/add?arg=" + cid, "", "").orThrow();
   }
 

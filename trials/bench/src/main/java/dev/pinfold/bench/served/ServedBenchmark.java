@@ -1,6 +1,7 @@
 package dev.pinfold.bench.served;
 
 import dev.pinfold.bench.Report;
+import dev.pinfold.bench.served.fleet.FleetPart;
 import dev.pinfold.bench.served.harness.PinSets;
 import dev.pinfold.bench.served.harness.Plan;
 import dev.pinfold.bench.served.harness.Plan.Part;
@@ -94,6 +95,8 @@ public final class ServedBenchmark {
       case VERIFICATION -> new VerificationPart(plan, sets, report).run();
       case FOLLOWERS -> new FollowersPart(plan, sets, report).run();
       case HEALTH -> new HealthPart(plan, sets, report).run();
+      case FLEET -> FleetPart.run(plan, sets, report);
+      case DRAIN -> DrainPart.run(plan, sets, report);
       case WAKING -> {
         for (int peers : List.of(20, 200)) {
           new WakingPart(plan, report).run(sets.empty("waking"), peers);

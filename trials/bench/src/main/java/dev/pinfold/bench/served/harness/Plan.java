@@ -48,9 +48,9 @@ public record Plan(
       Usage: ./dev bench-pins [OPTIONS] [PART...]
 
       Parts: import load cql-load cql-sstables
-             post post-loaded waking verification followers health
+             post post-loaded waking verification followers health fleet
              growth lists export start disk memory backup cluster (needs etcd)
-      shards console (needs chromedriver) search feeds sinks caches drivers queries pinning (the last five need micromamba)
+      shards console (needs chromedriver) search feeds sinks caches drivers queries pinning drain (the last six need micromamba)
       ipfs-cluster ipfs-cluster-writes ipfs-cluster-large (need IPFS Cluster and a network namespace).
       The default is all parts.
         --pins N       pins in the large data set (10,000,000; with --quick 50,000)
@@ -94,6 +94,8 @@ public record Plan(
     VERIFICATION,
     FOLLOWERS,
     HEALTH,
+    FLEET,
+    DRAIN,
     GROWTH,
     PINNING,
     IPFS_CLUSTER,
