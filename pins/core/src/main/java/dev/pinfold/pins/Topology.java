@@ -112,8 +112,7 @@ public final class Topology {
   }
 
   /// Returns a pin without the requests and replicas that belong only to other classes than those
-  /// of
-  /// the selected requests. Its status follows from the remaining replicas.
+  /// of the selected requests. Its status follows from the remaining replicas.
   public Pin view(Pin pin, Predicate<RequestRef> selected) {
     Map<RequestId, ClassLabel> labels =
         pin.requests().size() > 1 ? PlacementNotes.labels(pin) : Map.of();

@@ -25,7 +25,7 @@ public final class ClassAlerts {
 
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  /// @param subject a peer id or a class name
+  /// A firing alert, whose subject is a peer id or a class name.
   public record Alert(String name, String subject, String message) {}
 
   private final ClassRecords records;

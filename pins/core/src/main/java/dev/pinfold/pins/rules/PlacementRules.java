@@ -47,8 +47,7 @@ public final class PlacementRules {
   }
 
   /// Returns the pin as a [dev.pinfold.pins.Command.Assign] would leave it. If that changes
-  /// nothing,
-  /// the result equals `pin`.
+  /// nothing, the result equals `pin`.
   public static Pin preview(Pin pin, Allocator allocator) {
     Command.Assign assign = new Command.Assign(pin.cid(), allocator, null, null);
     return Objects.requireNonNullElse(
@@ -284,8 +283,7 @@ public final class PlacementRules {
   }
 
   /// Reallocates a pin if a peer needs a substitute or the pin may have too many peers. It starts
-  /// no
-  /// move for a better spread, which would retry a peer that has just failed.
+  /// no move for a better spread, which would retry a peer that has just failed.
   static Pin settle(
       Pin pin, @Nullable Allocator allocator, Instant now, long version, List<PinEvent> events) {
     if (allocator == null || pin.isReleased() || !needsReview(pin, allocator.confirmations())) {

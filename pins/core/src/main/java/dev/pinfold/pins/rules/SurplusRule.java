@@ -241,7 +241,7 @@ public final class SurplusRule {
     Placement placement = pin.placements().get(peer);
     Topology topology = confirmations.topology();
     return confirmations.isLive(peer)
-        && (placement != null && placement.due() == null
+        && ((placement != null && placement.due() == null)
             ? placement.status() == PlacementStatus.PINNED
             : topology.isActive(peer) && !topology.isFull(peer));
   }
