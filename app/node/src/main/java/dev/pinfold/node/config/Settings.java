@@ -578,6 +578,7 @@ final class Settings {
         "The MongoDB wire protocol: a document database and read-only access to pins. The"
             + " token in admin.token-file is the password of root.");
     sections.put("mongodb.tls", "");
+    sections.put("gc", "Scheduled garbage collection on the peers.");
     sections.put("replication", "Default replication factors for pins that specify none.");
     sections.put("repair", "Limits on repairs, drains and rebalancing.");
     sections.put("retry", "Retries after a peer fails to pin.");
