@@ -8,6 +8,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.hosts.HostReport;
+import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.PeerWork;
 import dev.pinfold.pins.service.PinChecks;
@@ -124,7 +125,11 @@ final class SimulatedPeer {
 
   private HostReport report(Instant now) {
     return new HostReport(
-        "start " + starts, "", true, new HostReport.Progress(0, confirmed, now.toEpochMilli()));
+        "start " + starts,
+        "",
+        true,
+        new HostReport.Progress(0, confirmed, now.toEpochMilli()),
+        new PeerSpace.Disk(ROOMY, 0, true, 0));
   }
 
   private Observation pin(Cid cid) {
