@@ -26,6 +26,7 @@ public final class FleetCommand {
       Usage: ./dev fleet [OPTIONS] SEED | FIRST..LAST | FILE | 'STEP; STEP; ...'  (one or more)
         --trace        print all steps, requests, commits and log lines
         --no-shrink    report failures without shrinking them
+        --stop-after N stop after N failures
         --mutant NAME  revert one fix first:""";
 
   private final List<Stream<Scenario>> scenarios = new ArrayList<>();
@@ -33,6 +34,7 @@ public final class FleetCommand {
   private final long start = System.nanoTime();
   private int finished;
   private int failed;
+  private int failuresMax = Integer.MAX_VALUE;
   private boolean trace;
   private boolean shrink = true;
 
@@ -42,6 +44,8 @@ public final class FleetCommand {
       switch (argument) {
         case "--trace" -> trace = true;
         case "--no-shrink" -> shrink = false;
+        case "--stop-after" ->
+            failuresMax = Integer.parseInt(arguments.hasNext() ? arguments.next() : "");
         case "--mutant" ->
             mutation.addAll(Mutant.valueOf(arguments.hasNext() ? arguments.next() : "").patches());
         default -> scenarios.add(scenarios(argument));
@@ -85,6 +89,7 @@ public final class FleetCommand {
     Simulator simulator = new Simulator(mutation);
     scenarios.stream()
         .flatMap(Function.identity())
+        .takeWhile(_ -> failed < failuresMax)
         .forEach(
             scenario -> {
               if (finished > 0 && finished % PROGRESS_INTERVAL == 0) {

@@ -79,7 +79,25 @@ enum Mutant {
       Patch.delegate(
           "http.admin.parts.DenylistResource", "printIfDenied", RevertedCode.class, "denylist")),
   /// A dry run omits an upload's temporary pin.
-  PURGE_OMITS_UPLOADS(Patch.assuming("http.cluster.Uploads", "temporaryPins", "isEmpty", 1));
+  PURGE_OMITS_UPLOADS(Patch.assuming("http.cluster.Uploads", "temporaryPins", "isEmpty", 1)),
+  /// The allocator ignores the size of a pin.
+  ASSIGNED_WITHOUT_ROOM(Patch.returning("pins.hosts.PeerSpace", "fits", true)),
+  /// The agent ignores the size that a root block declares.
+  UNGUARDED_FETCH(Patch.assuming("agent.space.DiskBudget", "claimDag", "of", 0L)),
+  /// Every peer belongs to every storage class.
+  CLASS_IGNORED(Patch.returning("pins.Topology$Pool", "contains", true)),
+  /// No bytes are billed to a storage class.
+  CLASS_NOT_BILLED(Patch.assuming("pins.classes.OwnerClasses", "label", "intValue", 0)),
+  /// A rebalance also makes the moves that do not improve the balance.
+  ENDLESS_REBALANCE(Patch.returning("pins.reconcile.Balance", "helps", true)),
+  /// The return of a rack revisits no pins.
+  RACK_NOT_AWAITED(Patch.skip("pins.allocation.Candidates", "missAbsent")),
+  /// A draining peer is safe to remove before its replicas are copied.
+  EARLY_DRAIN(Patch.skip("pins.reconcile.DrainRule", "judge")),
+  /// A drain accepts no replica on another peer.
+  ENDLESS_DRAIN(Patch.returning("pins.rules.SurplusRule", "suffice", false)),
+  /// Collections are scheduled while unpins are held.
+  COLLECTION_AFTER_RESTORE(Patch.skip("pins.space.CollectionScheduler", "suspension"));
 
   @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
   private final List<Patch> patches;

@@ -26,11 +26,25 @@ public record Block(String name, Cid cid, byte[] data, List<Block> links, boolea
   static Block node(String name, Block... links) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (Block link : links) {
-      out.writeBytes(field(2, field(1, link.cid.bytes())));
+      out.writeBytes(field(2, link.encodeLink()));
     }
     out.writeBytes(field(1, payload(name)));
     byte[] data = out.toByteArray();
     return new Block(name, Cid.v1(Cid.DAG_PB, hash(data, 32)), data, List.of(links), false);
+  }
+
+  /// Encodes the CID and the true cumulative size, which has at most 14 bits.
+  private byte[] encodeLink() {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    out.writeBytes(field(1, cid.bytes()));
+    out.write(3 << 3);
+    int size = (int) dagBytes();
+    if (size > 0x7f) {
+      out.write(size | 0x80);
+      size >>= 7;
+    }
+    out.write(size);
+    return out.toByteArray();
   }
 
   private static byte[] payload(String name) {

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -34,6 +35,9 @@ public final class Daemon {
 
   /// The time to fetch a block, to list all pins, or to remove a block in a collection.
   public long latency = NORMAL_LATENCY;
+
+  /// Observes each block that was fetched from another daemon.
+  public Consumer<Block> onFetch = _ -> {};
 
   final Swarm swarm;
   private final String name;
@@ -135,6 +139,7 @@ public final class Daemon {
         () -> disk.files.containsKey(hash) || swarm.find(this, hash).isPresent());
     if (!disk.files.containsKey(hash)) {
       put(hash, download(hash));
+      Optional.ofNullable(Contents.of(cid)).ifPresent(onFetch);
     }
     return read(cid);
   }

@@ -30,7 +30,15 @@ public final class Repository {
   public final Map<Cid, Block> guards = new LinkedHashMap<>();
 
   public final Map<Multihash, BlockFile> files = new LinkedHashMap<>();
-  public long capacity = LARGE;
+
+  /// The size of the file system.
+  public long size = LARGE;
+
+  /// The bytes that other programs use on the file system.
+  public long foreignBytes;
+
+  /// Kubo reports this limit, and does not enforce it.
+  public long storageMax = LARGE;
 
   private final Scheduler scheduler;
 
@@ -40,6 +48,10 @@ public final class Repository {
 
   public long usedBytes() {
     return files.values().stream().mapToLong(file -> file.data.length).sum();
+  }
+
+  public long freeBytes() {
+    return Math.max(0, size - foreignBytes - usedBytes());
   }
 
   public @Nullable BlockFile file(Block block) {
@@ -69,7 +81,7 @@ public final class Repository {
     if (old != null && old.intact && old.readable) {
       return;
     }
-    if (usedBytes() + data.length > capacity) {
+    if (data.length > freeBytes()) {
       throw new KuboError("write blocks/.temp: no space left on device");
     }
     files.put(hash, new BlockFile(data, true, true, false, scheduler.now() + WRITEBACK));

@@ -26,6 +26,9 @@ public final class RpcHandler {
 
     default void removing(Block block) {}
 
+    /// A pin call is about to fetch what the daemon lacks of a DAG.
+    default void pinning(Block root) {}
+
     /// The client is about to read a corrupt block for the first time.
     default void detecting() {}
   }
@@ -92,8 +95,9 @@ public final class RpcHandler {
               "{'RepoSize':"
                   + daemon.disk.usedBytes()
                   + ",'StorageMax':"
-                  + daemon.disk.capacity
+                  + daemon.disk.storageMax
                   + "}");
+      case "diag/sys" -> json("{'environment':{'IPFS_PATH':'/simulated'}}");
       case "repo/gc" ->
           daemon.collect(hash -> json("{'Key':{'/':'" + Cid.v1(Cid.RAW, hash) + "'}}"));
       case "repo/verify" -> dropBadBlocks();
@@ -205,6 +209,9 @@ public final class RpcHandler {
     Thread ticker = isSet("progress") ? daemon.process().start(this::reportProgress) : null;
     try {
       for (Block root : roots()) {
+        if (!isSet("offline") || daemon.disk.file(root) != null) {
+          listener.pinning(direct ? root.alone() : root);
+        }
         daemon.pin(
             direct ? root.alone() : root,
             isSet("offline"),

@@ -43,8 +43,12 @@ public record Patch(String type, String method, BiConsumer<CodeBuilder, MethodMo
         method,
         (code, original) -> {
           boolean found = false;
+          boolean delegates = false;
           for (CodeElement element : original.code().orElseThrow()) {
             code.with(element);
+            delegates |=
+                element instanceof InvokeInstruction overload
+                    && overload.name().equalsString(method);
             if (!found
                 && element instanceof InvokeInstruction call
                 && call.name().equalsString(callee)) {
@@ -52,7 +56,7 @@ public record Patch(String type, String method, BiConsumer<CodeBuilder, MethodMo
               (result instanceof Long ? code.pop2() : code.pop()).loadConstant(result);
             }
           }
-          if (!found) {
+          if (!found && !delegates) {
             throw new IllegalArgumentException(type + "." + method + " does not call " + callee);
           }
         });

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 ///
 /// In a template, `x|y` is a random choice. `$p` and `$q` are two hosts, `$c` and `$d` two DAGs,
 /// `$block` is a block of `$c`, `$factor` a minimum and maximum, and `$time` a number of seconds.
-/// `$owner` is an owner, and `$quota` a number of bytes.
+/// `$owner` is an owner, `$rack` a rack, and `$quota` and `$size` are numbers of bytes.
 /// Each seed uses only some of the episodes, so that it repeats and combines them.
 public final class Generator {
   private static final String PIN = "pin $owner $c $factor";
@@ -83,13 +83,45 @@ public final class Generator {
           "join p5 local",
           "second-agent $p; wait $time; " + PIN + "; wait $time; factor $c 1 1");
 
+  /// The episodes of the seeds whose hosts have racks, regions and small disks.
+  private static final List<String> FLEET_EPISODES =
+      List.of(
+          // Capacity.
+          "disk|storage-max $p $size",
+          "storage-max all $size; " + PIN + "; unpin $d",
+          // Correlated outages.
+          "power-off $rack; wait $time; " + PIN + "; wait $time; start $rack",
+          "partition $rack; wait 100; heal $rack",
+          "partition all; wait 100; heal $p; wait $time; heal $q; wait $time; heal all",
+          "kill-agent|power-off all; start $p; wait 100; resume-repairs; wait $time; start all",
+          // Modes.
+          "drain $p; retire $p 20|100",
+          "drain $p; wait $time; pin|upload $owner $c $factor; retire $p 0|20",
+          "join p6 local $rack eu|us; drain $p; wait $time; retire $p 0|100",
+          "corrupt $q $block; drain $p; retire $p 100",
+          "drain $p|$rack; wait $time; uncordon $p",
+          "cordon $p; " + PIN + "; wait $time; uncordon $p|$q",
+          "maintenance $p 30|120|300; power-off $p; wait 100; start $p",
+          // Rebalancing.
+          "rebalance|keep-balanced 0|20",
+          "join p6 local $rack eu|us; rebalance 0|20; wait $time; stop-rebalance",
+          // Storage classes.
+          "class $owner eu|us",
+          "class alice eu|us; pin alice $c $factor; wait $time; class alice|alice,eu|alice,us",
+          PIN + " eu|us");
+
   private final SplittableRandom random;
+  private final boolean operated;
   private final List<String> hosts;
   private final List<Block> contents = new ArrayList<>(Contents.ROOTS);
 
   private Generator(long seed) {
     random = new SplittableRandom(seed);
-    hosts = IntStream.rangeClosed(1, pick(List.of(2, 3, 3, 4))).mapToObj(i -> "p" + i).toList();
+    operated = random.nextBoolean();
+    hosts =
+        IntStream.rangeClosed(1, pick(operated ? List.of(3, 4, 4, 5) : List.of(2, 3, 3, 4)))
+            .mapToObj(i -> "p" + i)
+            .toList();
     Collections.shuffle(contents, random);
     contents.subList(random.nextInt(2, 5), contents.size()).clear();
   }
@@ -105,9 +137,23 @@ public final class Generator {
     List<String> steps =
         expand("set reallocate-after 0|40|40|60; set servers 1|1|1|2; set attempts 2|1000|1000");
     steps.addAll(expand("set upload-host 0|1; quota carol $quota"));
+    if (operated) {
+      steps.addAll(expand("set racks 0|1|1; set gc-watermark 0|50|80; set transfers 1|128"));
+    }
+    boolean small = operated && random.nextBoolean();
     for (String host : hosts) {
       steps.addAll(
-          expand("join " + host + " local|local|local|local|local|remote|released|hash-on-read"));
+          expand(
+              "join "
+                  + host
+                  + " local|local|local|local|local|remote|released|hash-on-read"
+                  + (operated ? " $rack eu|eu|us" : "")));
+      if (small) {
+        steps.addAll(expand("disk|storage-max " + host + " $size"));
+      }
+    }
+    if (operated) {
+      steps.addAll(expand("class alice|bob,eu|bob,us|carol,eu"));
     }
     for (Block root : contents.subList(1, contents.size())) {
       steps.addAll(expand(PIN.replace("$c", root.name())));
@@ -118,7 +164,9 @@ public final class Generator {
 
   private List<String> episodes() {
     List<String> enabled = new ArrayList<>(RELEASES);
-    Stream.generate(() -> pick(EPISODES)).limit(random.nextInt(3, 12)).forEach(enabled::add);
+    Stream.generate(() -> pick(operated && random.nextBoolean() ? FLEET_EPISODES : EPISODES))
+        .limit(random.nextInt(3, 12))
+        .forEach(enabled::add);
     List<String> steps = new ArrayList<>();
     List<List<String>> open = new ArrayList<>();
     for (int left = random.nextInt(5, 13); left > 0 || !open.isEmpty(); ) {
@@ -139,6 +187,8 @@ public final class Generator {
         template
             .replace("$owner", "alice|bob|carol")
             .replace("$quota", "0|300|600|600|1100|1600")
+            .replace("$size", "450|900|1400|2000|4000")
+            .replace("$rack", pick(List.of("r1", "r2", "r3")))
             .replace("$p", host)
             .replace("$q", pickOther(hosts, host))
             .replace("$c", root.name())

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +32,9 @@ final class Accounts {
   private static final int LATER_DAYS = 4;
 
   private record Holding(String owner, Block root) {}
+
+  /// @param storageClass empty for the owner's total
+  private record Account(String owner, String storageClass) {}
 
   private final World world;
 
@@ -59,13 +63,22 @@ final class Accounts {
     world.servers.request(
         "POST",
         "/v1/owners",
-        "{\"name\":\"" + owner + "\",\"bytes_max\":" + quotas.get(owner) + "}");
+        "{\"name\":\""
+            + owner
+            + "\",\"bytes_max\":"
+            + quotas.get(owner)
+            + ",\"allowed_classes\":[\"eu\",\"us\"]}");
   }
 
   /// Removes an owner with its requests, or hands them over, and then creates a new owner of that
   /// name.
   void removeOwner(String owner, boolean handOver) {
     List<Clients.Accepted> requests = world.clients.forget(owner);
+    if (handOver) {
+      requests.stream()
+          .flatMap(request -> Stream.concat(Stream.of(request), request.replaced().stream()))
+          .forEach(request -> world.classes.requesting(HEIR, request.root(), request.spec()));
+    }
     world.servers.call(
         services ->
             handOver
@@ -83,6 +96,7 @@ final class Accounts {
       Owner heir = world.servers.call(services -> services.owners().require(HEIR));
       requests.forEach(request -> world.clients.inherit(heir, request));
     }
+    world.classes.ownerRemoved(owner);
     create(owner);
   }
 
@@ -238,37 +252,62 @@ final class Accounts {
           possible.stream()
               .anyMatch(
                   root -> world.lies.isAbout(root) && world.convergence.honestCopies(root) == 0);
-      long billed = day(owner, today()).end().bytes();
-      if (billed < bytes(certain.stream()) || (!unchecked && billed > bytes(possible.stream()))) {
-        throw new Violation(
-            "ledger",
-            "%s is billed for %d bytes, but has at least %s (%d) and at most %s (%d)"
-                .formatted(
-                    owner,
-                    billed,
-                    certain,
-                    bytes(certain.stream()),
-                    possible,
-                    bytes(possible.stream())));
+      checkBill(new Account(owner, ""), certain, possible, unchecked);
+      for (String name : StorageClasses.NAMES) {
+        // A CID counts once per owner, in any one of the classes in which the owner keeps it.
+        checkBill(
+            new Account(owner, name),
+            certain.stream().filter(root -> classes(owner, root).equals(Set.of(name))).toList(),
+            possible.stream().filter(root -> classes(owner, root).contains(name)).toList(),
+            unchecked);
       }
+    }
+  }
+
+  private Set<String> classes(String owner, Block root) {
+    return requests(owner)
+        .flatMap(world.convergence::kept)
+        .filter(request -> request.root().cid().equals(root.cid()))
+        .map(world.classes::of)
+        .collect(Collectors.toSet());
+  }
+
+  private void checkBill(
+      Account account, List<Block> certain, List<Block> possible, boolean unchecked) {
+    long billed = day(account, today()).end().bytes();
+    if (billed < bytes(certain.stream()) || (!unchecked && billed > bytes(possible.stream()))) {
+      throw new Violation(
+          "ledger",
+          "%s is billed for %d bytes, but has at least %s (%d) and at most %s (%d)"
+              .formatted(
+                  account,
+                  billed,
+                  certain,
+                  bytes(certain.stream()),
+                  possible,
+                  bytes(possible.stream())));
     }
   }
 
   /// Closes the next days, each of which must bill the usage that [#checkLedger] has accepted.
   void checkLaterDays() {
     LocalDate today = today();
-    Map<String, Long> kept = new TreeMap<>();
-    quotas.keySet().forEach(owner -> kept.put(owner, day(owner, today).end().bytes()));
+    Map<Account, Long> kept = new LinkedHashMap<>();
+    for (String owner : quotas.keySet()) {
+      Stream.concat(Stream.of(""), StorageClasses.NAMES.stream())
+          .map(name -> new Account(owner, name))
+          .forEach(account -> kept.put(account, day(account, today).end().bytes()));
+    }
     world.servers.setClock(Duration.ofDays(LATER_DAYS + 2).toNanos());
     world.servers.closeDays();
     kept.forEach(
-        (owner, bytes) -> {
+        (account, bytes) -> {
           for (int i = 1; i <= LATER_DAYS; i++) {
-            UsageDay day = day(owner, today.plusDays(i));
+            UsageDay day = day(account, today.plusDays(i));
             if (!day.byteSeconds()
                 .equals(BigInteger.valueOf(bytes * Duration.ofDays(1).toSeconds()))) {
               throw new Violation(
-                  "ledger", owner + " keeps " + bytes + " bytes, but is billed " + day);
+                  "ledger", account + " keeps " + bytes + " bytes, but is billed " + day);
             }
           }
         });
@@ -282,13 +321,20 @@ final class Accounts {
     return world.servers.running.getFirst().ledger();
   }
 
-  private UsageDay day(String owner, LocalDate day) {
-    List<UsageDay> days =
+  private UsageDay day(Account account, LocalDate day) {
+    UsageLedger.Breakdown all =
         world.servers.call(
             services ->
                 ledger()
-                    .days(
-                        services.owners().require(owner).number(), day, day, ledger().progress()));
+                    .breakdown(
+                        services.owners().require(account.owner).number(),
+                        day,
+                        day,
+                        ledger().progress()));
+    List<UsageDay> days =
+        account.storageClass.isEmpty()
+            ? all.total()
+            : all.classes().getOrDefault(account.storageClass, List.of());
     return days.isEmpty() ? new UsageDay(day, Usage.ZERO, 0, BigInteger.ZERO) : days.getFirst();
   }
 }

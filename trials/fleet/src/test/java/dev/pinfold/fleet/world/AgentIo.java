@@ -1,8 +1,10 @@
 package dev.pinfold.fleet.world;
 
+import dev.pinfold.agent.space.FileSystems;
 import dev.pinfold.content.http.Deadline;
 import dev.pinfold.content.http.Request;
 import dev.pinfold.content.http.Response;
+import dev.pinfold.fleet.kubo.Repository;
 import dev.pinfold.fleet.runtime.Patch;
 import dev.pinfold.fleet.runtime.Pipe;
 import dev.pinfold.fleet.runtime.SimulatedProcess;
@@ -13,15 +15,17 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Replaces the sockets of agents and servers, and the agent's `sync` command.
+/// Replaces the sockets of agents and servers, and the agent's access to the disk.
 public final class AgentIo {
   public static final List<Patch> PATCHES =
       List.of(
           Patch.delegate("content.http.HttpEndpoint", "send", AgentIo.class, "base"),
           Patch.delegate("agent.verify.DiskSync", "flush", AgentIo.class),
+          Patch.delegate("agent.space.FileSystems", "read", AgentIo.class),
           // The model has no block cache.
           Patch.skip("content.kubo.KuboBlocks", "evictCachedKeys"));
 
@@ -66,6 +70,11 @@ public final class AgentIo {
     } catch (Throwable e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  public static FileSystems.Usage read(Path directory) {
+    Repository disk = ((AgentProcess) SimulatedProcess.current()).host.daemon.disk;
+    return new FileSystems.Usage(disk.size, disk.freeBytes(), 0, 0);
   }
 
   public static void flush() {

@@ -24,7 +24,10 @@ import java.net.ConnectException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// One run of the real agent, and its connections to the server and the daemon.
 final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
@@ -36,6 +39,10 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
   final Host host;
   final Map<Block, Safety.Handout> unpins = new HashMap<>();
   final Map<Block, Safety.Handout> narrowings = new HashMap<>();
+
+  /// The replicas that this run has reported as pinned, and whose sizes it has yet to report.
+  final Set<Block> unmeasured = new HashSet<>();
+
   private final World world;
   private final Agent agent;
   private final int serverChoice;
@@ -70,7 +77,13 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
         URI.create(host.kind == Host.Kind.REMOTE ? "http://kubo.invalid" : "http://127.0.0.1");
     Agent started =
         new Agent(
-            AgentOptions.of(name()).with(times),
+            new AgentOptions(
+                name(),
+                name(),
+                "pinfold",
+                host.location.tags(),
+                AgentOptions.Limits.DEFAULT,
+                times),
             new KuboClient(daemon, KuboTimeouts.DEFAULT),
             new HttpCoordinator(SERVER, null, Duration.ofSeconds(30)),
             world.scheduler.clock(),
@@ -140,17 +153,28 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
 
   private String outgoing(String target, String body) {
     if (target.endsWith("/acks")) {
+      body.lines().map(AgentProcess::parse).forEach(this::observeReport);
       return world.lies.distort(host, body);
     }
     if (host.kind == Host.Kind.RELEASED && target.endsWith("/" + name())) {
-      return parse(body).without("confirmation").toString();
+      return parse(body).without(List.of("confirmation", "disk")).toString();
     }
     return body;
+  }
+
+  private void observeReport(JsonNode report) {
+    Block root = Contents.of(Cid.parse(report.path("cid").asText()));
+    if (report.path("state").asText().equals("pinned") && !report.has("size_bytes")) {
+      unmeasured.add(root);
+    } else {
+      unmeasured.remove(root);
+    }
   }
 
   private void observe(String target, int status, String answer) {
     if (target.endsWith("/" + name())) {
       removed = status == 409;
+      world.operator.heartbeatAnswered(answer);
     } else if (status == 200 && (target.contains("/work?") || target.endsWith("/acks"))) {
       for (JsonNode item : answer.lines().map(AgentProcess::parse).toList()) {
         Block root = Contents.of(Cid.parse(item.path("cid").asText()));
@@ -159,6 +183,7 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
               world.safety.unpinHandedOut(this, unpins, root, item.path("epoch").asLong());
           case "pin" -> {
             world.convergence.pinHandedOut(name(), root);
+            world.classes.pinHandedOut(host, root);
             if (item.path("narrow").asBoolean()) {
               world.safety.unpinHandedOut(this, narrowings, root, item.path("epoch").asLong());
             }
@@ -169,7 +194,7 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
     }
   }
 
-  private static ObjectNode parse(String json) {
+  static ObjectNode parse(String json) {
     try {
       return (ObjectNode) JSON.readTree(json);
     } catch (IOException e) {

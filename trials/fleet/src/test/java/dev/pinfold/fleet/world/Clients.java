@@ -7,6 +7,7 @@ import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.rules.OverQuota;
@@ -122,9 +123,10 @@ final class Clients {
                 .anyMatch(ref -> ref.id().equals(request.id) && ref.isRejected()));
   }
 
-  void pin(String owner, Block root, int min, int max) {
+  void pin(String owner, Block root, int min, int max, String storageClass) {
     origin.add(root);
-    want(owner, root, withMode(PinSpec.DEFAULT.toBuilder().replication(min, max).build(), root));
+    PinSpec spec = PinSpec.DEFAULT.toBuilder().replication(min, max).build();
+    want(owner, root, PlacementNotes.naming(withMode(spec, root), storageClass));
   }
 
   private static PinSpec withMode(PinSpec spec, Block root) {
@@ -170,6 +172,7 @@ final class Clients {
             .toList();
     accepted.removeAll(own);
     roots.forEach(root -> world.accounts.requesting(owner, root));
+    roots.forEach(root -> world.classes.requesting(owner, root, spec));
     List<RequestId> results = world.servers.call(call);
     accepted.addAll(own);
     for (int i = 0; results != null && i < roots.size(); i++) {
@@ -211,9 +214,17 @@ final class Clients {
   }
 
   void inherit(Owner heir, Accepted old) {
-    accepted.add(
-        new Accepted(
-            heir.name(), old.id.of(heir.number()), old.root, old.spec, old.since, old.replaced));
+    accepted.add(handedOver(heir, old));
+  }
+
+  private static Accepted handedOver(Owner heir, Accepted old) {
+    return new Accepted(
+        heir.name(),
+        old.id.of(heir.number()),
+        old.root,
+        old.spec,
+        old.since,
+        old.replaced.stream().map(earlier -> handedOver(heir, earlier)).toList());
   }
 
   /// Returns the request whose root must stay until `successor` has its minimum of copies.
@@ -255,6 +266,7 @@ final class Clients {
     origin.add(successor);
     world.accounts.requesting(old.owner, successor);
     PinSpec spec = withMode(old.spec, successor);
+    world.classes.requesting(old.owner, successor, spec);
 
     accepted.remove(old);
     Outcome.Done done =

@@ -6,16 +6,18 @@ import dev.pinfold.fleet.scenario.Violation;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.rules.OverQuota;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The invariants that must come to hold once the faults have stopped.
 final class Convergence {
@@ -27,6 +29,7 @@ final class Convergence {
 
   private final Set<Replica> assigned = new HashSet<>();
 
+  private final Map<String, Long> removals = new HashMap<>();
   private boolean restored;
 
   Convergence(World world) {
@@ -41,7 +44,16 @@ final class Convergence {
     abandoned.add(new Replica(peer, root));
   }
 
+  /// A command that was in flight can still place a pin on a removed peer.
+  void placed(String peer, Block root) {
+    if (world.scheduler.now() - removals.getOrDefault(peer, Long.MIN_VALUE / 2)
+        < Servers.HEARTBEAT.toNanos()) {
+      abandon(peer, root);
+    }
+  }
+
   void peerRemoved(String peer) {
+    removals.put(peer, world.scheduler.now());
     Contents.ROOTS.stream()
         .filter(root -> world.servers.placement(peer, root) != null)
         .forEach(root -> abandon(peer, root));
@@ -54,22 +66,26 @@ final class Convergence {
         .forEach(abandoned::add);
   }
 
-  /// Returns the first invariant that does not hold yet, or null.
-  @Nullable Violation check() {
-    try {
-      for (Block root : Contents.ROOTS) {
-        Block target = target(root);
-        checkReplicated(target);
-        checkNothingUnwanted(target);
-        checkBill(target);
-      }
-      world.takedowns.checkFinished();
-      world.accounts.checkLedger();
-      world.servers.running.forEach(this::checkHealth);
-      return null;
-    } catch (Violation violation) {
-      return violation;
+  /// Checks the invariants that hold even with small disks and hosts that are not active.
+  void checkRestricted() {
+    world.movement.checkQuiet();
+    world.operator.checkRebalanced();
+    Contents.ROOTS.forEach(root -> checkReplicated(target(root)));
+  }
+
+  /// Throws the violation of the first invariant that does not hold yet.
+  void check() {
+    world.operator.checkFinished();
+    for (Block root : Contents.ROOTS) {
+      Block target = target(root);
+      checkReplicated(target);
+      checkNothingUnwanted(target);
+      checkPlaced(target);
+      checkBill(target);
     }
+    world.takedowns.checkFinished();
+    world.accounts.checkLedger();
+    world.servers.running.forEach(this::checkHealth);
   }
 
   private void require(boolean condition, String invariant, Block root, String problem) {
@@ -92,20 +108,21 @@ final class Convergence {
       return request.replaced().stream();
     }
     return request.replaced().isEmpty()
-            || active(request.root())
-                .allMatch(
-                    other -> copies(other.root()).size() >= minimumWithRetained(request.root()))
+            || active(request.root()).allMatch(other -> withRetained(other.root()).hasMinimum())
         ? Stream.of(request)
         : Stream.concat(Stream.of(request), request.replaced().stream());
   }
 
   /// The retentions on a root also count for the minimum at which its requests are `pinned`.
-  private int minimumWithRetained(Block root) {
-    return world.clients.requests().stream()
-        .flatMap(request -> request.replaced().stream())
-        .filter(old -> old.root().cid().equals(root.cid()))
-        .mapToInt(Clients.Accepted::minimum)
-        .reduce(minimum(root), Math::max);
+  private Layout withRetained(Block root) {
+    return Layout.of(
+        world,
+        root,
+        Stream.concat(
+            active(root),
+            world.clients.requests().stream()
+                .flatMap(request -> request.replaced().stream())
+                .filter(old -> old.root().cid().equals(root.cid()))));
   }
 
   /// Returns the DAG, or only its root block if the peers are to pin it directly. The store decides
@@ -143,28 +160,56 @@ final class Convergence {
     return configured < 0 ? Math.max(1, world.hosts.size()) : configured;
   }
 
-  /// Returns the highest minimum of the requests for a root. None of them is `pinned` with fewer
-  /// copies.
-  private int minimum(Block root) {
-    return active(root)
-        .mapToInt(request -> factor(request.spec().replicationMin()))
-        .max()
-        .orElse(0);
+  private void checkReplicated(Block root) {
+    Layout layout = Layout.of(world, root, active(root));
+    for (Layout.Need need : layout.needs()) {
+      long possible =
+          need.among(layout.hosts()).stream()
+              .filter(host -> layout.copies().contains(host) || canReceive(host, root))
+              .count();
+      require(
+          need.among(layout.copies()).size() >= Math.min(layout.min(need), possible),
+          "repair",
+          root,
+          "has a source, but too few copies for " + need);
+    }
   }
 
-  private void checkReplicated(Block root) {
-    int min = minimum(root);
+  private boolean canReceive(Host host, Block root) {
+    return canFetch(host, root)
+        && host.space.room() >= root.dagBytes()
+        && world.operator.isActive(host);
+  }
+
+  private boolean canFetch(Host host, Block root) {
+    return world.swarm.provides(root) && canRepair(host, root) && !hasExceededQuota(host, root);
+  }
+
+  /// Returns whether some hosts can all fetch a root, and suffice for the minimum of each of its
+  /// classes.
+  boolean canBeKeptBy(List<Host> hosts, Block root) {
+    return Layout.of(world, root, keeping(root)).needs().stream()
+        .allMatch(
+            need ->
+                need.among(hosts).size() >= need.min()
+                    && need.among(hosts).stream().allMatch(host -> canFetch(host, target(root))));
+  }
+
+  private void checkPlaced(Block root) {
+    Layout layout = Layout.of(world, root, keeping(root));
     require(
-        copies(root).size()
-                >= Math.min(
-                    min,
-                    world.hosts.values().stream()
-                        .filter(host -> canRepair(host, root) && !hasExceededQuota(host, root))
-                        .count())
-            || !world.swarm.provides(root),
-        "repair",
+        pinning(root).noneMatch(layout::isOutside) || !canBeKeptBy(layout.hosts(), root.whole()),
+        "class",
         root,
-        "has a source, but fewer than " + min + " copies");
+        "stays outside " + layout.needs());
+    require(
+        !world.settings.racks()
+            || keeping(root)
+                .anyMatch(request -> !PlacementNotes.preferred(request.spec()).isEmpty())
+            || !Layout.of(world, root, active(root)).isPoorlySpread(host -> canReceive(host, root)),
+        "spread",
+        root,
+        "could be in more racks");
   }
 
   private boolean hasExceededQuota(Host host, Block root) {
@@ -185,17 +230,17 @@ final class Convergence {
   }
 
   private void checkNothingUnwanted(Block root) {
-    int max =
-        keeping(root).mapToInt(request -> factor(request.spec().replicationMax())).max().orElse(0);
+    Layout layout = Layout.of(world, root, keeping(root));
+    int max = layout.max();
     require(
-        copies(root).size() < max || pinning(root.alone()).count() <= max,
+        !layout.hasMaximum() || pinning(root.alone()).count() <= max,
         "unwanted",
         root,
         "is pinned on more than " + max + " daemons");
     require(
         root.dagBytes() == root.whole().dagBytes()
             || restored
-            || copies(root).size() < max
+            || !layout.hasMaximum()
             || pinning(root.whole())
                 .allMatch(
                     host ->
@@ -205,7 +250,7 @@ final class Convergence {
         root,
         "is pinned recursively");
     require(
-        copies(root).size() < max || !world.uploader.hasSeparatePin(root),
+        !layout.hasMaximum() || !world.uploader.hasSeparatePin(root),
         "unwanted",
         root,
         "is still pinned on the upload's daemon");
@@ -217,7 +262,10 @@ final class Convergence {
   }
 
   long honestCopies(Block root) {
-    return copies(root).stream().filter(host -> !world.lies.isAbout(host.name, root)).count();
+    return copies(root).stream()
+        .filter(host -> !world.lies.isAbout(host.name, root))
+        .filter(host -> !(world.lies.isAbout(root) && host.lostMeasurements.contains(root.whole())))
+        .count();
   }
 
   /// Two honest holders outvote a wrong report. One can only keep the bill from rising.
@@ -240,15 +288,22 @@ final class Convergence {
       Block root = target(Contents.of(pin.cid()));
       PinHealth health = server.process().call(() -> monitor.of(pin));
       int copies = copies(root).size();
-      int min = factor(pin.replicationMin());
+      Layout most = Layout.of(world, root, keeping(root));
+      Layout least = Layout.of(world, root, active(root));
+      int min =
+          most.hasClasses() ? Math.max(1, pin.replicationMin()) : factor(pin.replicationMin());
+      boolean lacking = copies < min || (most.hasClasses() && !most.hasMinimum());
       boolean isTrue =
           switch (health) {
-            case HEALTHY -> copies >= min;
-            case UNDER_REPLICATED -> copies > 0 && copies < min;
+            case HEALTHY ->
+                copies >= min
+                    && (!most.hasClasses() || least.hasMinimum())
+                    && most.copies().stream().noneMatch(most::isOutside);
+            case UNDER_REPLICATED -> copies > 0 && lacking;
             case UNAVAILABLE -> copies == 0;
-            case PENDING -> copies < min;
+            case PENDING -> lacking;
             case EXEMPT -> copies == 0 && active(root).findAny().isEmpty();
-            case MISPLACED -> false;
+            case MISPLACED -> most.hasClasses() && !canBeKeptBy(most.hosts(), root.whole());
           };
       require(
           isTrue, "health", root, "is " + health + " with " + copies + " of " + min + " copies");

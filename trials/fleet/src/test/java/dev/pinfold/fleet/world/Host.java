@@ -3,11 +3,12 @@ package dev.pinfold.fleet.world;
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
 import dev.pinfold.fleet.kubo.Daemon;
-import dev.pinfold.fleet.kubo.Repository;
 import dev.pinfold.fleet.kubo.RpcHandler;
 import dev.pinfold.fleet.runtime.Scheduler;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// A storage host: a daemon, its agents and the faults of its network.
@@ -27,9 +28,14 @@ final class Host {
   final String name;
   final Kind kind;
   final Daemon daemon;
+  final Location location;
+  final DiskSpace space;
 
   /// The running agents by peer ID. The regular agent's ID is the host's name.
   final Map<String, AgentProcess> agents = new TreeMap<>();
+
+  /// The replicas whose sizes a killed agent had not reported.
+  final Set<Block> lostMeasurements = new HashSet<>();
 
   boolean partitioned;
   boolean dropsResponses;
@@ -37,11 +43,14 @@ final class Host {
   private final World world;
   private long downSince;
 
-  Host(World world, String name, Kind kind) {
+  Host(World world, String name, Kind kind, Location location) {
     this.world = world;
     this.name = name;
     this.kind = kind;
     this.daemon = new Daemon(world.swarm, name);
+    this.location = location;
+    this.space = new DiskSpace(world, this);
+    daemon.onFetch = space::fetched;
     daemon.hashOnRead = kind == Kind.HASH_ON_READ;
   }
 
@@ -68,6 +77,7 @@ final class Host {
     AgentProcess agent = agents.remove(peer);
     if (agent != null) {
       agent.kill();
+      lostMeasurements.addAll(agent.unmeasured);
     }
   }
 
@@ -136,7 +146,7 @@ final class Host {
     daemon.isolated = false;
     daemon.blocked.clear();
     daemon.latency = Daemon.NORMAL_LATENCY;
-    daemon.disk.capacity = Repository.LARGE;
+    daemon.disk.foreignBytes = 0;
     Contents.BLOCKS.forEach(block -> daemon.disk.setReadable(block, true));
     agents.values().forEach(AgentProcess::resume);
     world.swarm.changed();

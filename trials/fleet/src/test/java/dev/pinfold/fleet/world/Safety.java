@@ -89,6 +89,12 @@ final class Safety {
       }
 
       @Override
+      public void pinning(Block root) {
+        agent.host.space.checkFetch(root);
+        world.classes.checkFetch(agent.host, root);
+      }
+
+      @Override
       public void removing(Block block) {
         checkBlockRemoval(agent.host, block);
       }
@@ -243,6 +249,15 @@ final class Safety {
   /// it.
   void checkTemporaryUnpin(@Nullable Host host, Block root, long sent) {
     checkCopies(host, "the upload's daemon", root, Handout.of(root, 0, sent - REPORT));
+  }
+
+  /// Checks that the loss of a drained host is as safe as an unpin of all its replicas.
+  void checkRetirement(Host host, long drainStarted) {
+    for (Block root : Contents.TARGETS) {
+      if (world.convergence.pinning(root).anyMatch(host::equals)) {
+        checkCopies(host, host.name, root, Handout.of(root, drainStarted, world.scheduler.now()));
+      }
+    }
   }
 
   private void checkUnpin(Host host, String peer, Handout unpin) {

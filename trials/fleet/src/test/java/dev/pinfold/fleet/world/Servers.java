@@ -31,6 +31,7 @@ import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.move.Mover;
+import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.RestoreMark;
@@ -88,6 +89,7 @@ final class Servers {
 
   final MemoryPinStore store;
   final List<Server> running = new ArrayList<>();
+  boolean holdsUnpins;
   private final MemoryRegistry registry = new MemoryRegistry();
   private final MemoryPinStore storeBackup;
   private final MemoryRegistry registryBackup = new MemoryRegistry();
@@ -132,7 +134,7 @@ final class Servers {
             new ServiceSettings(
                 -1,
                 -1,
-                List.of(),
+                settings.racks() ? List.of("rack") : List.of(),
                 HEARTBEAT,
                 settings.reallocateAfter(),
                 defaults.lease(),
@@ -161,6 +163,15 @@ final class Servers {
             "cluster",
             Priority.NORMAL);
     services.pins().filter(world.takedowns);
+    services.peers().defineClasses(StorageClasses.definitions());
+    services
+        .peers()
+        .limitRepairs(
+            new RepairLimits(
+                settings.transfers(),
+                RepairLimits.DEFAULT.bytes(),
+                RepairLimits.DEFAULT.suspendPercent()));
+    services.work().space().collections().setWatermark(settings.gcWatermark());
     services.housekeeping().start();
     UsageLedger ledger = new UsageLedger(services);
     ledger.start();
@@ -216,7 +227,9 @@ final class Servers {
       for (Submission submission : batch) {
         Cid cid = submission.command().cid();
         String before = describe(cid);
+        Pin old = store.pin(cid);
         outcomes.add(store.apply(submission));
+        world.movement.committed(old, store.pin(cid));
         world.storeChanged();
         if (!describe(cid).equals(before)) {
           scheduler.markActive();
@@ -281,12 +294,18 @@ final class Servers {
   void failOver(long nanos) {
     kill();
     scheduler.sleep(nanos);
+    world.classes.serversWereDown(nanos);
     start();
   }
 
   private void kill() {
     running.forEach(server -> server.process.kill());
     running.clear();
+  }
+
+  void releaseUnpins() {
+    holdsUnpins = false;
+    call(services -> services.work().restoreMark().releaseUnpins());
   }
 
   void backUp() {
@@ -302,6 +321,7 @@ final class Servers {
       store.restore(storeBackup);
       registry.restore(registryBackup);
       RestoreMark.set(registry, backedUp);
+      holdsUnpins = true;
       whileStopped.run();
       start();
     }

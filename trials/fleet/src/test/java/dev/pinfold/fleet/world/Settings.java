@@ -8,13 +8,36 @@ import java.util.Map;
 /// The server configuration, from a scenario's `set NAME VALUE` steps.
 ///
 /// @param uploadHost the number of the host whose daemon receives uploads; 0 for a separate daemon
-record Settings(Duration reallocateAfter, int servers, int attempts, int uploadHost) {
+/// @param racks whether replicas are spread over racks
+/// @param transfers the limit on repairs in flight to one peer
+record Settings(
+    Duration reallocateAfter,
+    int servers,
+    int attempts,
+    int uploadHost,
+    boolean racks,
+    int gcWatermark,
+    int transfers) {
   private static final int ENDLESS = 1_000;
 
   static Settings of(Scenario scenario) {
     Map<String, Integer> values =
         new HashMap<>(
-            Map.of("reallocate-after", 0, "servers", 1, "attempts", ENDLESS, "upload-host", 0));
+            Map.of(
+                "reallocate-after",
+                0,
+                "servers",
+                1,
+                "attempts",
+                ENDLESS,
+                "upload-host",
+                0,
+                "racks",
+                0,
+                "gc-watermark",
+                0,
+                "transfers",
+                128));
     for (String step : scenario.steps()) {
       String[] words = step.split(" ", -1);
       if (words[0].equals("set")
@@ -26,7 +49,10 @@ record Settings(Duration reallocateAfter, int servers, int attempts, int uploadH
         Duration.ofSeconds(values.get("reallocate-after")),
         values.get("servers"),
         values.get("attempts"),
-        values.get("upload-host"));
+        values.get("upload-host"),
+        values.get("racks") > 0,
+        values.get("gc-watermark"),
+        values.get("transfers"));
   }
 
   boolean attemptsCanRunOut() {

@@ -3,10 +3,8 @@ package dev.pinfold.fleet.world;
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
 import dev.pinfold.fleet.runtime.Scheduler;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -15,12 +13,13 @@ import java.util.stream.Stream;
 final class Steps {
   private final World world;
   private final String step;
-  private final Iterator<String> words;
+  private final List<String> words;
+  private int position;
 
   private Steps(World world, String step) {
     this.world = world;
     this.step = step;
-    this.words = List.of(step.split(" ", -1)).iterator();
+    this.words = List.of(step.split(" ", -1));
   }
 
   static void perform(World world, String step) {
@@ -34,7 +33,7 @@ final class Steps {
       case "set" -> {} // Settings apply from the start.
       case "wait" -> world.scheduler.sleep(nanos());
 
-      case "pin" -> clients.pin(word(), block(), number(), number());
+      case "pin" -> clients.pin(word(), block(), number(), number(), optionalWord());
       case "upload" ->
           world.uploader.upload(
               word(),
@@ -51,6 +50,7 @@ final class Steps {
       case "clear-origin" -> clients.origin.disk.files.clear();
 
       case "quota" -> world.accounts.setQuota(word(), number());
+      case "class" -> world.classes.set(word(), optionalWord());
       case "hand-over" -> world.accounts.removeOwner(word(), true);
       case "remove-owner" -> world.accounts.removeOwner(word(), false);
       case "deny" -> world.takedowns.deny(block());
@@ -58,7 +58,10 @@ final class Steps {
       case "block" -> onHost(host -> host.daemon.blocked.add(block().cid()));
 
       case "join" ->
-          world.join(word(), Host.Kind.valueOf(word().toUpperCase(Locale.ROOT).replace('-', '_')));
+          world.join(
+              word(),
+              Host.Kind.valueOf(word().toUpperCase(Locale.ROOT).replace('-', '_')),
+              hasWord() ? new Location(word(), word()) : Location.DEFAULT);
       case "start" -> onHost(Host::start);
       case "second-agent" -> onHost(host -> host.startAgent(host.secondPeer()));
       case "stop-agent" -> onHost(Host::stopAgent);
@@ -72,8 +75,9 @@ final class Steps {
       case "replace-disk" -> onHost(Host::replaceDisk);
       case "corrupt" -> onHost(host -> host.corrupt(block()));
       case "unreadable" -> onHost(host -> host.daemon.disk.setReadable(block(), false));
-      case "fill-disk" ->
-          onHost(host -> host.daemon.disk.capacity = host.daemon.disk.usedBytes() + number());
+      case "fill-disk" -> onHost(host -> host.space.fill(number()));
+      case "disk" -> onHost(host -> host.space.setSize(number()));
+      case "storage-max" -> onHost(host -> host.space.setStorageMax(number()));
       case "slow-disk" -> onHost(host -> host.daemon.latency = nanos());
       case "daemon-gc" -> onHost(Host::collectGarbage);
 
@@ -93,36 +97,62 @@ final class Steps {
         clients.backUp();
         world.uploader.backedUp();
         world.accounts.backUp();
+        world.classes.backUp();
       }
       case "restore" ->
           servers.restore(
               () -> {
                 clients.restore();
                 world.accounts.restore();
+                world.classes.restore();
                 world.uploader.restored();
                 world.convergence.restored();
               });
-      case "release-unpins" ->
-          servers.call(services -> services.work().restoreMark().releaseUnpins());
+      case "release-unpins" -> servers.releaseUnpins();
 
       case "gc" -> onHost(host -> servers.call(services -> services.collections().ask(host.name)));
       case "scrub" -> servers.request("POST", "/v1/peers/" + word() + "/scrub", "");
       case "recover" -> clients.recover(block());
       case "remove-peer" -> world.removePeer(word());
 
+      case "cordon" -> onHost(host -> world.operator.setMode(host, "cordoned"));
+      case "uncordon" -> onHost(host -> world.operator.setMode(host, "active"));
+      case "drain" -> onHost(host -> world.operator.setMode(host, "draining"));
+      case "retire" -> onHost(host -> world.operator.retire(host, nanos()));
+      case "maintenance" -> onHost(host -> world.operator.maintain(host, number()));
+      case "rebalance" -> world.operator.rebalance(false, number());
+      case "keep-balanced" -> world.operator.rebalance(true, number());
+      case "stop-rebalance" -> servers.request("DELETE", "/v1/rebalance", "");
+      case "resume-repairs" -> servers.request("POST", "/v1/repair/resume", "");
       default -> throw new IllegalArgumentException("unknown step: " + step);
     }
   }
 
+  /// Applies a step to one host, to the hosts of a rack, or to `all`.
   private void onHost(Consumer<Host> action) {
-    Optional.ofNullable(world.hosts.get(word())).ifPresent(action);
+    String name = word();
+    int arguments = position;
+    for (Host host : List.copyOf(world.hosts.values())) {
+      if (List.of(host.name, host.location.rack(), "all").contains(name)) {
+        position = arguments;
+        action.accept(host);
+      }
+    }
+  }
+
+  private boolean hasWord() {
+    return position < words.size();
+  }
+
+  private String optionalWord() {
+    return hasWord() ? word() : "";
   }
 
   private String word() {
-    if (!words.hasNext()) {
+    if (!hasWord()) {
       throw new IllegalArgumentException("missing argument in step: " + step);
     }
-    return words.next();
+    return words.get(position++);
   }
 
   private Block block() {

@@ -3,7 +3,6 @@ package dev.pinfold.fleet.world;
 import dev.pinfold.content.http.Request;
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Daemon;
-import dev.pinfold.fleet.kubo.Repository;
 import dev.pinfold.fleet.kubo.RpcHandler;
 import dev.pinfold.fleet.runtime.Pipe;
 import dev.pinfold.http.cluster.IpfsDaemon;
@@ -66,8 +65,12 @@ final class Uploader {
 
   void upload(String owner, List<Block> roots, int min, int max) {
     Daemon daemon = daemon();
-    if (daemon.process() == null || daemon.disk.capacity < Repository.LARGE) {
+    if (daemon.process() == null
+        || daemon.disk.freeBytes() < roots.stream().mapToLong(Block::dagBytes).sum()) {
       return;
+    }
+    if (host() != null) {
+      host().space.beforeChange();
     }
     roots.forEach(daemon::add);
     recent.addAll(roots);

@@ -15,10 +15,13 @@ import dev.pinfold.fleet.scenario.Violation;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.rules.NoSpace;
+import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.service.Peer;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +39,9 @@ public final class World {
   /// Shorter than the hour after which an agent scrubs unasked, and would hide a missed repair.
   private static final long CONVERGENCE = 25 * 60 * Scheduler.SECOND;
 
+  /// Each recovery of a pin that exceeds its quota fetches blocks again.
+  private static final int QUOTA_RETRIES = 3;
+
   final Scheduler scheduler;
   final Settings settings;
   final Swarm swarm;
@@ -46,12 +52,16 @@ public final class World {
   final Convergence convergence = new Convergence(this);
   final Accounts accounts = new Accounts(this);
   final Takedowns takedowns = new Takedowns(this);
+  final StorageClasses classes = new StorageClasses(this);
+  final Movement movement = new Movement(this);
+  final Operator operator = new Operator(this);
   final Uploader uploader;
   final Map<String, Host> hosts = new TreeMap<>();
 
   /// The operator retries a request that has failed on its quota only once.
   private final Set<Block> readmitted = new HashSet<>();
 
+  private final Map<Block, Integer> quotaRetries = new HashMap<>();
   private final List<Host> destroyed = new ArrayList<>();
   private final @Nullable Consumer<DaemonCall> calls;
 
@@ -92,9 +102,10 @@ public final class World {
         });
   }
 
-  private void perform(String step) {
+  void perform(String step) {
     scheduler.trace(() -> "STEP " + step);
     scheduler.markActive();
+    classes.recordRequests();
     Steps.perform(this, step);
     checkSafety();
   }
@@ -138,10 +149,20 @@ public final class World {
               || (pin.requests().stream().anyMatch(RequestRef::isRejected) && readmitted.add(root));
       if (givenUp
           && !takedowns.denies(root.cid())
-          && (settings.attemptsCanRunOut() || lies.isAbout(root))) {
+          && (settings.attemptsCanRunOut() || wasOversized(pin) || lies.isAbout(root))
+          && !(OverQuota.hasFailed(pin)
+              && quotaRetries.merge(root, 1, Integer::sum) > QUOTA_RETRIES)) {
         perform("recover " + root);
       }
     }
+  }
+
+  /// A pin that is larger than the disks of all its peers fails, and needs a recovery once they
+  /// have grown.
+  private boolean wasOversized(Pin pin) {
+    return hosts.values().stream().noneMatch(host -> host.space.isSmall())
+        && pin.placements().values().stream()
+            .anyMatch(placement -> placement.due() == null && NoSpace.hasFailed(placement));
   }
 
   private boolean needsScrub(Host host) {
@@ -157,24 +178,74 @@ public final class World {
                         .anyMatch(file -> file != null && file.undetected()));
   }
 
-  /// Returns when the invariants have held at two checks in a row.
+  /// The fleet must first come to rest on its small disks and with its modes, and then converge
+  /// without them.
   private void awaitConvergence() {
-    long deadline = scheduler.now() + CONVERGENCE;
-    for (int passed = 0; passed < 2; ) {
-      scheduler.sleep(CHECK_INTERVAL);
-      checkSafety();
-      Violation violation = convergence.check();
-      if (violation != null && scheduler.now() > deadline) {
-        throw violation;
-      }
-      passed = violation == null ? passed + 1 : 0;
-      operate();
+    boolean restricted =
+        operator.hasActed() || hosts.values().stream().anyMatch(host -> host.space.isSmall());
+    if (restricted) {
+      await(1, convergence::checkRestricted, this::operate);
+      scheduler.trace(() -> "STEP (restrictions end)");
+      hosts.values().forEach(host -> host.space.enlarge());
+    }
+    boolean revisited = restricted || settings.racks();
+    await(
+        revisited ? 1 : 2,
+        convergence::check,
+        () -> {
+          operator.endModes();
+          operate();
+        });
+    if (revisited) {
+      // Further visits reveal an allocation that is not a fixed point. They also retry a preferred
+      // or better placed host that has failed.
+      long start = scheduler.now();
+      visitAll();
+      await(
+          1,
+          () -> {
+            movement.checkQuiet();
+            convergence.check();
+          },
+          () -> {
+            operate();
+            if (!movement.hasAbandonedSince(start)) {
+              visitAll();
+            }
+          });
     }
   }
 
-  void join(String name, Host.Kind kind) {
+  private void visitAll() {
+    servers.call(
+        services -> {
+          services.sweeps().visitAll();
+          return true;
+        });
+  }
+
+  /// Returns when the invariants have held at a number of checks in a row.
+  private void await(int checks, Runnable invariants, Runnable afterCheck) {
+    long deadline = scheduler.now() + CONVERGENCE;
+    for (int passed = 0; passed < checks; ) {
+      scheduler.sleep(CHECK_INTERVAL);
+      checkSafety();
+      try {
+        invariants.run();
+        passed++;
+      } catch (Violation violation) {
+        if (scheduler.now() > deadline) {
+          throw violation;
+        }
+        passed = 0;
+      }
+      afterCheck.run();
+    }
+  }
+
+  void join(String name, Host.Kind kind, Location location) {
     if (allHosts().noneMatch(host -> host.name.equals(name))) {
-      Host host = new Host(this, name, kind);
+      Host host = new Host(this, name, kind, location);
       hosts.put(name, host);
       host.start();
       scheduler.sleep(Scheduler.SECOND);

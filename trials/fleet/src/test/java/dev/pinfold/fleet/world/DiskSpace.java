@@ -1,0 +1,147 @@
+package dev.pinfold.fleet.world;
+
+import dev.pinfold.fleet.kubo.Block;
+import dev.pinfold.fleet.kubo.Contents;
+import dev.pinfold.fleet.kubo.Repository;
+import dev.pinfold.fleet.runtime.Scheduler;
+import dev.pinfold.fleet.scenario.Violation;
+import java.util.HashMap;
+import java.util.Map;
+
+/// The limits of one host's disk, with the invariant `reserve`.
+final class DiskSpace {
+  private static final int RESERVE_PERCENT = 3;
+
+  /// The time for which an agent relies on a measurement.
+  private static final long MEASUREMENT = 15 * Scheduler.SECOND;
+
+  /// The time until every server knows an idle agent's next measurement, or that the agent is down.
+  private static final long REPORT = 100 * Scheduler.SECOND;
+
+  /// An agent keeps the space for a fetch without progress only this long.
+  private static final long CLAIM = 3 * Scheduler.SECOND;
+
+  /// The size of a root block is unknown until it has arrived, so one can enter the reserve.
+  private static final int ROOT_BLOCK =
+      Contents.ROOTS.stream().mapToInt(root -> root.data().length).max().orElseThrow();
+
+  private final World world;
+  private final Host host;
+  private final Repository disk;
+
+  /// The last time at which the disk had room for each DAG.
+  private final Map<Block, Long> fitted = new HashMap<>();
+
+  private final Map<Block, Long> fetchesStarted = new HashMap<>();
+
+  /// When something other than a prompt fetch last reduced the free space.
+  private long changed;
+
+  DiskSpace(World world, Host host) {
+    this.world = world;
+    this.host = host;
+    this.disk = host.daemon.disk;
+  }
+
+  void setSize(long bytes) {
+    beforeChange();
+    disk.size = bytes;
+  }
+
+  void setStorageMax(long bytes) {
+    beforeChange();
+    disk.storageMax = bytes;
+  }
+
+  /// Lets another program fill the file system, except for some bytes.
+  void fill(long freeBytes) {
+    beforeChange();
+    disk.foreignBytes = Math.max(0, disk.size - disk.usedBytes() - freeBytes);
+  }
+
+  void enlarge() {
+    disk.size = Repository.LARGE;
+    disk.storageMax = Repository.LARGE;
+  }
+
+  boolean isSmall() {
+    return Math.min(disk.size, disk.storageMax) < Repository.LARGE;
+  }
+
+  void beforeChange() {
+    recordRoom(visibleRoom());
+    changed = world.scheduler.now();
+  }
+
+  /// Returns the free bytes outside the reserve, which are negative if the reserve is in use.
+  long room() {
+    return Math.min(disk.storageMax - disk.usedBytes(), disk.freeBytes())
+        - Math.min(disk.size, disk.storageMax) * RESERVE_PERCENT / 100;
+  }
+
+  /// A remote agent cannot measure the file system.
+  private long visibleRoom() {
+    return host.kind == Host.Kind.REMOTE
+        ? disk.storageMax - disk.usedBytes() - disk.storageMax * RESERVE_PERCENT / 100
+        : room();
+  }
+
+  private void recordRoom(long room) {
+    Contents.TARGETS.stream()
+        .filter(root -> root.dagBytes() <= room)
+        .forEach(root -> fitted.put(root, world.scheduler.now()));
+  }
+
+  void fetched(Block block) {
+
+    recordRoom(visibleRoom() + block.data().length);
+    if (Contents.ROOTS.contains(block)) {
+      // Each attempt of a waiting pin reads the declared size, even after a collection.
+      return;
+    }
+    world.movement.record(host + " fetches " + block);
+    if (world.scheduler.now() - fetchesStarted.getOrDefault(block, 0L) > CLAIM) {
+      changed = world.scheduler.now();
+    } else if (visibleRoom() < -ROOT_BLOCK
+        && world.scheduler.now() - changed > CLAIM + MEASUREMENT) {
+      throw new Violation(
+          "reserve",
+          "with block %s, %s uses %d bytes of its reserve".formatted(block, host, -visibleRoom()));
+    }
+  }
+
+  /// Checks that the blocks which a pin call will fetch fit outside the reserve.
+  void checkFetch(Block root) {
+    root.dag().forEach(block -> fetchesStarted.put(block, world.scheduler.now()));
+    long missing = missingBytes(root);
+
+    if (missing > Math.max(0, visibleRoom() + ROOT_BLOCK)
+        && world.scheduler.now() - changed > MEASUREMENT) {
+      throw new Violation(
+          "reserve",
+          "%s fetches %d bytes of %s, and has room for %d. %s"
+              .formatted(host, missing, root, visibleRoom(), world.describe(root)));
+    }
+  }
+
+  /// The daemon follows no link of an empty or unreadable file.
+  private long missingBytes(Block block) {
+    Repository.BlockFile file = disk.file(block);
+    if (file != null && (file.data().length == 0 || !file.readable())) {
+      return 0;
+    }
+    return (file == null ? block.data().length : 0)
+        + block.links().stream().mapToLong(this::missingBytes).sum();
+  }
+
+  /// Checks a new placement of content whose true size the server knows.
+  void checkAssignment(Block root) {
+    recordRoom(visibleRoom());
+    if (world.scheduler.now() - fitted.getOrDefault(root, 0L) > REPORT) {
+      throw new Violation(
+          "reserve",
+          "%s is assigned %s, and has room for %d bytes. %s"
+              .formatted(host, root, visibleRoom(), world.describe(root)));
+    }
+  }
+}
