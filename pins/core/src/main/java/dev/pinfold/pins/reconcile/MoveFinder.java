@@ -6,15 +6,16 @@ import dev.pinfold.model.PinDigests;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.allocation.Allocators;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the moves of a rebalance and of its dry run. It reads the pins of the fullest peers, at
-/// most twice: for moves across the mean, and then for any move that helps. The second phase evens
-/// out a failure domain or a class that cannot reach the mean.
+/// most once per [Phase].
 ///
 /// Not thread-safe.
 final class MoveFinder {
@@ -23,6 +24,18 @@ final class MoveFinder {
 
   /// Limits the peers that one search tries while windows are full.
   private static final int WAITING_MAX = 8;
+
+  /// The share of a page's bytes that its largest pins offer in the first phase.
+  private static final double LARGE_SHARE = 0.75;
+
+  private enum Phase {
+    /// Moves large pins across the mean. Each move costs the same number of commits.
+    LARGE,
+    /// Moves any pin across the mean.
+    DIRECT,
+    /// Makes any move that helps, for a failure domain or a class that cannot reach the mean.
+    ANY
+  }
 
   private static final class Cursor {
     private final Deque<Pin> pins = new ArrayDeque<>();
@@ -33,7 +46,7 @@ final class MoveFinder {
   private final PinStore store;
 
   private final Map<String, Cursor> cursors = new HashMap<>();
-  private boolean direct = true;
+  private Phase phase = Phase.LARGE;
   private boolean exhausted;
   private long visited;
 
@@ -62,6 +75,7 @@ final class MoveFinder {
 
   /// Offers the next pin of the fullest peer that can proceed, and returns false if there is none.
   boolean advance(Balance balance, FleetState state, Sink sink) {
+    boolean direct = phase != Phase.ANY;
     int waiting = 0;
     for (String source : balance.sources(direct)) {
       Cursor cursor = cursors.computeIfAbsent(source, _ -> new Cursor());
@@ -85,7 +99,7 @@ final class MoveFinder {
     }
     if (waiting == 0) {
       exhausted = !direct;
-      direct = false;
+      phase = phase == Phase.LARGE ? Phase.DIRECT : Phase.ANY;
       cursors.clear();
     }
     return waiting == 0 && !exhausted;
@@ -93,11 +107,23 @@ final class MoveFinder {
 
   private void read(String source, Cursor cursor, FleetState state) {
     PinStore.PinPage page = store.placed(source, PinDigests.allBuckets(), cursor.after, PAGE);
-    page.pins().stream().filter(pin -> isMovable(pin, source, state)).forEach(cursor.pins::add);
+    List<Pin> movable = page.pins().stream().filter(pin -> isMovable(pin, source, state)).toList();
+    cursor.pins.addAll(phase == Phase.LARGE ? largest(movable) : movable);
     String next = page.next();
     cursor.after = next == null ? null : Cid.parse(next);
     cursor.atEnd = next == null;
     visited += PAGE;
+  }
+
+  private static List<Pin> largest(List<Pin> pins) {
+    List<Pin> sorted =
+        pins.stream().sorted(Comparator.comparingLong(Pin::size).reversed()).toList();
+    long lacking = (long) (LARGE_SHARE * (double) pins.stream().mapToLong(Pin::size).sum());
+    int count = 0;
+    while (lacking > 0) {
+      lacking -= sorted.get(count++).size();
+    }
+    return sorted.subList(0, count);
   }
 
   /// Only a complete pin can release a replica.

@@ -244,6 +244,7 @@ public final class Peers {
         reappeared.add(id);
       }
       load(told, record);
+      checks.forget(id);
       kept.put(id, told.seen());
     }
   }
@@ -260,6 +261,7 @@ public final class Peers {
     kept.remove(id);
     hosts.remove(id);
     spaces.remove(id);
+    checks.forget(id);
     reappeared.remove(id);
     queues.remove(id);
     downSince.remove(id);

@@ -16,12 +16,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -42,7 +45,7 @@ public final class PinChecks {
   private static final int CIDS_MAX = 1_000;
 
   private static final Duration RETRY = Duration.ofSeconds(15);
-  private static final int REMEMBERED_MAX = 20_000;
+  private static final int REMEMBERED_MAX = 100_000;
   private static final JsonMapper JSON = new JsonMapper();
 
   /// The checks that one peer has to run.
@@ -55,6 +58,11 @@ public final class PinChecks {
   private final Registry registry;
   private final Cache<Check, Instant> requested =
       Caffeine.newBuilder().maximumSize(REMEMBERED_MAX).build();
+
+  /// The first requests of [#requestUnlessPending] to the peers that send heartbeats to this
+  /// server.
+  /// A write for each would cost more than the move that needs the check. Guarded by this object.
+  private final Map<String, Map<Cid, PinMode>> local = new HashMap<>();
 
   /// For each waiting caller, the checks without a result. Guarded by this object.
   private final Set<Set<Check>> awaited = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -77,14 +85,15 @@ public final class PinChecks {
   /// Requests checks for a caller that keeps asking until it has the results. Checks that were
   /// requested recently, or that exceed the limit, are skipped.
   void requestUnlessPending(String peer, List<Pin> pins, Instant now) {
-    List<Pin> due =
-        pins.stream()
-            .filter(
-                pin -> {
-                  Instant last = requested.getIfPresent(new Check(peer, pin.cid()));
-                  return last == null || Duration.between(last, now).abs().compareTo(RETRY) >= 0;
-                })
-            .toList();
+    List<Pin> due = new ArrayList<>();
+    for (Pin pin : pins) {
+      Instant last = requested.getIfPresent(new Check(peer, pin.cid()));
+      if (last == null
+          ? !requestLocally(peer, pin, now)
+          : Duration.between(last, now).abs().compareTo(RETRY) >= 0) {
+        due.add(pin);
+      }
+    }
     if (!due.isEmpty()) {
       update(
           peer,
@@ -96,6 +105,24 @@ public final class PinChecks {
           });
       due.forEach(pin -> requested.put(new Check(peer, pin.cid()), now));
     }
+  }
+
+  /// Returns false if the peer has sent no heartbeat to this server, or has too many checks.
+  private synchronized boolean requestLocally(String peer, Pin pin, Instant now) {
+    Map<Cid, PinMode> cids = local.get(peer);
+    if (cids == null || cids.size() >= CIDS_MAX) {
+      return false;
+    }
+    cids.put(pin.cid(), pin.mode());
+    requested.put(new Check(peer, pin.cid()), now);
+    return true;
+  }
+
+  /// Drops the checks in memory for a peer that was removed or now uses another server.
+  synchronized void forget(String peer) {
+    Objects.requireNonNullElse(local.remove(peer), Map.<Cid, PinMode>of())
+        .keySet()
+        .forEach(cid -> requested.invalidate(new Check(peer, cid)));
   }
 
   /// Requests a verification of all pins.
@@ -116,6 +143,20 @@ public final class PinChecks {
 
   /// Removes and returns the pending checks of a peer, or returns null if it has none.
   @Nullable Pending take(String peer) {
+    Pending pending =
+        Objects.requireNonNullElseGet(
+            takeStored(peer), () -> new Pending(false, new LinkedHashMap<>()));
+    synchronized (this) {
+      Map<Cid, PinMode> cids = local.computeIfAbsent(peer, _ -> new LinkedHashMap<>());
+      cids.entrySet().stream()
+          .limit(Math.max(0, CIDS_MAX - pending.cids().size()))
+          .forEach(check -> pending.cids().put(check.getKey(), check.getValue()));
+      cids.keySet().removeAll(pending.cids().keySet());
+    }
+    return pending.all() || !pending.cids().isEmpty() ? pending : null;
+  }
+
+  private @Nullable Pending takeStored(String peer) {
     byte[] stored = RecordKind.PEER_CHECKS.get(registry, peer);
     if (stored == null) {
       return null;

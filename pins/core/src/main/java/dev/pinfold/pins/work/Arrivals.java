@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 public final class Arrivals {
 
   private static final Duration SYNC_REQUEST_INTERVAL = Duration.ofMillis(900);
+  private static final Duration SYNC_REQUEST_INTERVAL_MAX = Duration.ofSeconds(10);
+
+  /// Limits the early heartbeats of a large fleet to 20 per second.
+  private static final Duration SYNC_REQUEST_SPACING = Duration.ofMillis(50);
 
   private final Map<String, Mailbox> peers = new ConcurrentHashMap<>();
   private volatile boolean ended;
@@ -94,12 +98,20 @@ public final class Arrivals {
   public void requestSync(String peer, Instant now) {
     Mailbox mailbox = of(peer);
     synchronized (mailbox) {
-      if (Duration.between(mailbox.syncRequested, now).abs().compareTo(SYNC_REQUEST_INTERVAL)
-          >= 0) {
+      if (Duration.between(mailbox.syncRequested, now).abs().compareTo(syncInterval()) >= 0) {
         mailbox.syncRequested = now;
         requestHeartbeat(peer);
       }
     }
+  }
+
+  /// Returns the minimum time between two requests for one peer's sync.
+  Duration syncInterval() {
+    return Duration.ofMillis(
+        Math.clamp(
+            SYNC_REQUEST_SPACING.toMillis() * peers.size(),
+            SYNC_REQUEST_INTERVAL.toMillis(),
+            SYNC_REQUEST_INTERVAL_MAX.toMillis()));
   }
 
   /// Returns and clears the flag that [#requestHeartbeat] sets.

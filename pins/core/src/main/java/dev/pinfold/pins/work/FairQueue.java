@@ -72,6 +72,8 @@ public final class FairQueue {
   private volatile int perGroup;
   private volatile boolean headChanged = true;
   private Instant lastTick = Instant.EPOCH;
+  private Instant unpinsRead = Instant.EPOCH;
+  private Duration unpinDelay = Duration.ZERO;
   private @Nullable String scanToken;
 
   /// @param mostUrgent returns the group of a pin's most urgent request
@@ -159,9 +161,11 @@ public final class FairQueue {
   /// @return whether the queue of pins continues after the part that was read
   private boolean takeHead(Poll poll, List<Pin> selected) {
     int unpins = free(WorkGroup.UNPINS, poll);
-    if (unpins > 0) {
+    if (unpins > 0 && Duration.between(unpinsRead, poll.now()).abs().compareTo(unpinDelay) >= 0) {
       int limit = leases.count(peer, WorkGroup.UNPINS) + unpins;
       takeAll(store.work(peer, PinIntent.RELEASED, poll.now(), limit), poll, selected);
+      unpinsRead = poll.now();
+      unpinDelay = poll.gate().retryDelay();
     }
     int before = selected.size();
     int limit =

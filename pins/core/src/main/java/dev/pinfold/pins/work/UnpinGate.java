@@ -7,6 +7,7 @@ import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.rules.SurplusRule;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -80,6 +81,11 @@ public final class UnpinGate {
       }
     }
     return verdict == SurplusRule.Verdict.PROCEED;
+  }
+
+  /// Returns the time after which the unpins that this poll has withheld are worth reading again.
+  Duration retryDelay() {
+    return awaited.isEmpty() ? Duration.ZERO : arrivals.syncInterval().dividedBy(2);
   }
 
   /// Cancels the work that has lost its justification, and asks for the awaited checks and
