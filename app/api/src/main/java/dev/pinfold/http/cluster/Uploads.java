@@ -11,7 +11,6 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
-import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
@@ -430,13 +429,7 @@ public final class Uploads implements AutoCloseable {
       return !livePeers(pin, PlacementStatus.PINNED).isEmpty()
           && livePeers(pin, PlacementStatus.QUEUED, PlacementStatus.PINNING).isEmpty()
           && (isAllocatedHere(pin)
-              || SurplusRule.safeCopies(pin, peers.confirmations(), clock.instant())
-                  >= minimum(pin));
-    }
-
-    /// A request for all peers needs one copy, but does not lower the minimum of the others.
-    private static int minimum(Pin pin) {
-      return pin.requests().stream().mapToInt(RequestRef::replicationMin).reduce(1, Math::max);
+              || SurplusRule.hasSafeMinimum(pin, peers.confirmations(), clock.instant()));
     }
 
     private List<Peer> livePeers(Pin pin, PlacementStatus... statuses) {

@@ -79,8 +79,7 @@ record Retention(Cid successorCid, RequestId successor) {
       return false;
     }
     return next.statusOf(request) != PinStatus.PINNED
-        || SurplusRule.safeCopies(
-                confirmations.topology().view(next, request::equals), confirmations, now)
+        || SurplusRule.safeCopies(next, request.id(), confirmations, now)
             < Math.max(1, request.replicationMin())
         || (request.replicationMin() < 0 && isAnyHolderFetching(root, next, confirmations, now));
   }

@@ -242,7 +242,9 @@ public final class Retentions {
       return List.of();
     }
     long safeCopies =
-        newest.isRejected() ? 0 : SurplusRule.safeCopies(newest.pin(), confirmations, now);
+        newest.isRejected()
+            ? 0
+            : SurplusRule.safeCopies(newest.pin(), replaced.id(), confirmations, now);
     List<Root> roots = new ArrayList<>();
     for (PinRequest retention : older) {
       Root root = root(retention);

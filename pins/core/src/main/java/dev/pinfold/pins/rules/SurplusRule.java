@@ -4,6 +4,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestId;
 import dev.pinfold.model.Requirement;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Topology;
@@ -110,12 +111,32 @@ public final class SurplusRule {
     return pin.placements().keySet().stream().anyMatch(peer -> isLeaving(pin, peer));
   }
 
-  /// Returns the number of replicas that can justify the release of a source that is not one of the
-  /// pin's placements: a replaced root, or the temporary pin of an upload.
-  public static long safeCopies(Pin pin, Confirmations confirmations, Instant now) {
+  /// Returns the number of replicas that can justify the release of the root that a request has
+  /// replaced. Those that belong only to the classes of other requests cannot.
+  public static long safeCopies(
+      Pin pin, RequestId request, Confirmations confirmations, Instant now) {
+    Pin own = confirmations.topology().view(pin, ref -> ref.id().equals(request));
+    return safePeers(own, confirmations, now).size();
+  }
+
+  /// Returns whether each class of a pin has its minimum number of safe replicas, which justifies
+  /// the release of an upload's temporary pin.
+  public static boolean hasSafeMinimum(Pin pin, Confirmations confirmations, Instant now) {
+    List<String> safe = safePeers(pin, confirmations, now);
+    for (Requirement requirement : Requirement.of(pin)) {
+      Topology.Pool pool = confirmations.topology().pool(requirement.storageClass());
+      if (safe.stream().filter(pool::contains).count() < requirement.min()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static List<String> safePeers(Pin pin, Confirmations confirmations, Instant now) {
     return pin.placements().entrySet().stream()
         .filter(entry -> isSafe(entry.getKey(), entry.getValue(), confirmations, now))
-        .count();
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /// Returns whether a replica is confirmed and on disk. An agent older than protocol version 3

@@ -19,6 +19,7 @@ import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.StorageClass;
 import dev.pinfold.pins.classes.ClassAlerts;
 import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.rules.SurplusRule;
 import dev.pinfold.pins.service.Housekeeping;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
@@ -276,6 +277,28 @@ abstract class ClassesContract extends ContractSection {
     assertHolders(A, "us1");
     assertHolders(B);
     assertEquals(SIZE, bytes(alice, "us"));
+  }
+
+  @Test
+  void replace_successorStoredOnlyInAnotherClass_keepsItsSources() {
+    RequestId first = want(bob, A, PinSpec.DEFAULT).id();
+    want(alice, B, PinSpec.DEFAULT);
+    run();
+    paused.add("us1");
+    PinRequest second =
+        Objects.requireNonNull(
+            services.pins().replace(bob, first, B, PinSpec.DEFAULT, null).request());
+    run();
+    assertFalse(
+        SurplusRule.hasSafeMinimum(pin(B), services.peers().confirmations(), clock.instant()));
+    services.pins().replace(bob, second.id(), Samples.v1(3), PinSpec.DEFAULT, null);
+    run();
+    assertFalse(pin(A).isReleased());
+
+    paused.clear();
+    run();
+    assertTrue(
+        SurplusRule.hasSafeMinimum(pin(B), services.peers().confirmations(), clock.instant()));
   }
 
   @Test
