@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,10 @@ public final class Rebalancer {
 
   /// New pins outdate the model of the peers.
   private static final Duration MODEL_AGE_MAX = Duration.ofSeconds(30);
+
+  /// Limits the pause for pins that no repair helps, such as one with more replicas than its class
+  /// has peers. Moves can even make room for them.
+  private static final Duration REPAIR_WAIT = Duration.ofMinutes(10);
 
   private static final int PLANNED_MAX = 200_000;
 
@@ -44,6 +49,9 @@ public final class Rebalancer {
 
   private Instant ticked = Instant.EPOCH;
   private Instant measured = Instant.EPOCH;
+
+  /// The time since which pins have been under-replicated without an outage, or null.
+  private @Nullable Instant lackingSince;
 
   /// The time, the fleet and the cost of the last search that found no move.
   private Instant settled = Instant.EPOCH;
@@ -231,20 +239,33 @@ public final class Rebalancer {
     }
   }
 
+  /// Returns whether a peer is down, and the repair of its replicas has yet to start.
+  private boolean isAwaited(String peer, FleetState state) {
+    return !state.isLive(peer)
+        && !state.isDraining(peer)
+        && (!state.isLost(peer) || state.suspended().contains(peer))
+        && context.modes().held(peer) > 0;
+  }
+
   /// Returns why no move may start, or an empty string.
   private String pauseReason(FleetState state) {
     HealthMonitor.Counts counts = health.counts();
-    if (counts.of(PinHealth.UNDER_REPLICATED) > 0) {
-      return "pins are under-replicated";
+    boolean lacking = counts.of(PinHealth.UNDER_REPLICATED) > 0;
+    if (lacking || !counts.current()) {
+      for (FleetState.Member peer : state.members()) {
+        if (isAwaited(peer.id(), state)) {
+          lackingSince = null;
+          return "the peer "
+              + peer.id()
+              + " is down, and its pins may be under-replicated; restart, drain or remove it";
+        }
+      }
     }
-    if (!counts.current()
-        && state.members().stream()
-            .anyMatch(
-                peer ->
-                    !state.isLive(peer.id())
-                        && !state.isLost(peer.id())
-                        && context.modes().held(peer.id()) > 0)) {
-      return "a peer is down, and its pins may be under-replicated";
+    lackingSince = lacking ? Objects.requireNonNullElse(lackingSince, state.now()) : null;
+    if (lackingSince != null && !Reconciler.hasElapsed(REPAIR_WAIT, lackingSince, state.now())) {
+      return "pins are under-replicated; waiting up to "
+          + REPAIR_WAIT.toMinutes()
+          + " minutes for their repair";
     }
     return context.fleet().holdsUnpins() ? "unpins are held after a restore" : "";
   }

@@ -103,7 +103,8 @@ public final class CollectionScheduler {
     }
     HealthMonitor.Counts counts = health.counts();
     if (counts.of(PinHealth.UNAVAILABLE) > 0) {
-      return "some pins are unavailable, and unpinned blocks may be their last copy";
+      return "some pins are unavailable, and unpinned blocks may be their last copy; recover or remove"
+          + " the pins in \"pinfold pin ls --health unavailable\", or give up those blocks with \"pinfold peer gc\"";
     }
     return counts.pins().isEmpty() || counts.failure() != null || !health.hasCountedPeers()
         ? "the server is still counting unavailable pins"

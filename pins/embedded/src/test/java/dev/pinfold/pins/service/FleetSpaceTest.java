@@ -259,6 +259,7 @@ class FleetSpaceTest {
     assertNull(stage.work.space().collections().heartbeat("a", "", null, true));
     assertNull(offered("a"));
     assertTrue(alerts().contains("peer_garbage"));
+    assertTrue(stage.work.space().alerts().toString().contains("pin ls --health unavailable"));
   }
 
   @Test

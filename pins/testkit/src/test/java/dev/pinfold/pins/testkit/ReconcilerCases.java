@@ -132,6 +132,23 @@ abstract class ReconcilerCases extends FleetSection {
   }
 
   @Test
+  void rebalance_pinThatCannotBeRepaired_pausesOnlyForAWhile() {
+    fleet.join("r", "a");
+    fleet.pin(4, 1);
+    fleet.join("r", "lost");
+    fleet.pin(1, -1);
+    fleet.stop("lost");
+    fleet.join("r", "b");
+    fleet.run(10);
+    reconciler().rebalancer().start(0, false);
+    awaitRebalance(Rebalance.State.PAUSED);
+
+    awaitRebalance(Rebalance.State.DONE);
+    fleet.until(() -> sizes("a", "b").equals(List.of(3, 3)));
+    assertEquals(1, fleet.services.health().counts().of(PinHealth.UNDER_REPLICATED));
+  }
+
+  @Test
   void rebalance_continuous_respectsRacksPreferencesAndRepairs() {
     fleet.join("east", "a");
     fleet.join("west", "b");
