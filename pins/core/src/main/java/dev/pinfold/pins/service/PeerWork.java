@@ -328,6 +328,7 @@ public final class PeerWork {
   /// Wakes all waiting agents, because the new store may receive work without notifying them.
   public void storeSwitched() {
     reconciler.storeSwitched();
+    space.storeSwitched();
     queues.values().forEach(FairQueue::rereadHead);
     arrivals.arriveForAll();
   }

@@ -461,6 +461,7 @@ public final class Peers {
         this::space,
         this::isAvailable,
         this::markFull,
+        (peer, pins) -> checks().requestUnlessPending(peer, pins, clock.instant()),
         () -> uncounted,
         mark::holdsUnpins);
   }

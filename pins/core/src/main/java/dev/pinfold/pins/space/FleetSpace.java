@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,12 +37,14 @@ public final class FleetSpace {
   ///
   /// @param available selects the peers whose agent and daemon are up
   /// @param markFull records that a peer's daemon has failed to write
+  /// @param requestChecks asks a peer whether its daemon has some pins
   /// @param olderWrite the last heartbeat that a version without [PeerBytes] has stored
   public record Fleet(
       Supplier<List<String>> peers,
       Function<String, PeerSpace> spaces,
       Predicate<String> available,
       Consumer<String> markFull,
+      BiConsumer<String, List<Pin>> requestChecks,
       Supplier<Instant> olderWrite,
       BooleanSupplier holdsUnpins) {}
 
@@ -57,6 +60,7 @@ public final class FleetSpace {
   private final GrowthHistory growth;
   private final CollectionScheduler collections;
   private Instant checked = Instant.EPOCH;
+  private volatile boolean switched;
 
   public FleetSpace(
       Fleet fleet,
@@ -77,10 +81,20 @@ public final class FleetSpace {
     return collections;
   }
 
+  /// Discards the running recount and the corrections, which belong to the previous store.
+  public void storeSwitched() {
+    switched = true;
+  }
+
   /// Runs a step of the background work, and returns whether there is more.
   public synchronized boolean step() {
     List<String> peers = fleet.peers().get();
     Instant now = clock.instant();
+    if (switched) {
+      switched = false;
+      recounts.cancel();
+      checked = Instant.EPOCH;
+    }
     if (Duration.between(checked, now).abs().compareTo(CHECK_EVERY) >= 0) {
       recounts.check(peers, fleet.olderWrite().get());
       long used = total(PeerSpace::usedBytes);
@@ -95,17 +109,19 @@ public final class FleetSpace {
   }
 
   /// Returns the work that a peer may start, and passes a failure for each other item to `fail`. An
-  /// older agent would fetch onto a full disk. A current one can still pin local content.
+  /// older agent would fetch onto a full disk, so it is only asked whether it has the pins already.
   public List<Pin> allowed(String peer, List<Pin> work, Consumer<List<Command.Acknowledge>> fail) {
     PeerSpace space = fleet.spaces().apply(peer);
     if (!space.isFull() || space.disk() != null) {
       return work;
     }
     List<Pin> allowed = new ArrayList<>();
+    List<Pin> withheld = new ArrayList<>();
     List<Command.Acknowledge> failures = new ArrayList<>();
     for (Pin pin : work) {
       Placement placement = Objects.requireNonNull(pin.placements().get(peer));
       if (placement.status().intent() == PinIntent.HELD && !DirectRules.isNarrowing(pin)) {
+        withheld.add(pin);
         failures.add(
             new Command.Acknowledge(
                 pin.cid(), peer, placement.epoch(), Command.Observation.FAILED, NoSpace.FULL, 0));
@@ -115,6 +131,7 @@ public final class FleetSpace {
     }
     if (!failures.isEmpty()) {
       fail.accept(failures);
+      fleet.requestChecks().accept(peer, withheld);
     }
     return allowed;
   }

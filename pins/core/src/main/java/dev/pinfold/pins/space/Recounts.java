@@ -114,6 +114,10 @@ final class Recounts {
         && Math.abs(clock.millis() - record.path("at").asLong()) > REPEAT_AFTER.toMillis();
   }
 
+  void cancel() {
+    scan = null;
+  }
+
   /// Reads one page, and returns whether there are more.
   boolean step() {
     if (scan == null) {

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.testkit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,7 +9,13 @@ import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.reconcile.ModeChanges.DrainState;
 import dev.pinfold.pins.reconcile.Obstacle;
 import dev.pinfold.pins.reconcile.Rebalance;
+import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.usage.PeerBytes;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /// Repairs, drains and rebalancing across a failover, judged by the content of [FakeHosts].
@@ -58,6 +65,36 @@ abstract class RepairsContract extends FleetSection {
     awaitSafe("a", "b");
     fleet.until(() -> sizes("a", "b").equals(List.of(0, 0)));
     assertEquals(14, fleet.copied);
+  }
+
+  @Test
+  void recount_wrongTotalAfterARollback_isCorrectedOnEveryServer() {
+    fleet.join("r", "a", "b");
+    fleet.pin(3, 1, "a");
+    fleet.pin(1, 1, "b");
+    long bytes = 3 * FakeHosts.PIN_BYTES;
+    fleet.until(() -> store.peerBytes("a").pinned() == bytes);
+    // This has the effect of an earlier release, which changes a size without counting it.
+    long[] error = new long[PeerBytes.VALUES];
+    error[1] = 70;
+    RecordKind.PEER_RECOUNTS.put(
+        registry, "a", ("{\"correction\":" + Arrays.toString(error) + "}").getBytes(UTF_8));
+    assertEquals(bytes + 70, allocatedOnNewServer("a"));
+
+    RecordKind.PEERS.update(
+        registry,
+        "a",
+        json -> RecordJson.write(RecordJson.read(Objects.requireNonNull(json)).without("disk")));
+    assertEquals(bytes, allocatedOnNewServer("a"));
+    assertEquals(bytes, allocatedOnNewServer("a"));
+  }
+
+  private long allocatedOnNewServer(String peer) {
+    Services server = fleet.addServer();
+    while (server.work().space().step()) {
+      // Each step is one page.
+    }
+    return server.peers().space(peer).allocatedBytes();
   }
 
   @Test

@@ -129,7 +129,7 @@ final class SimulatedPeer {
         "",
         true,
         new HostReport.Progress(0, confirmed, now.toEpochMilli()),
-        new PeerSpace.Disk(ROOMY, 0, true, 0));
+        world.guardsDisks() ? new PeerSpace.Disk(ROOMY, 0, true, 0) : null);
   }
 
   private Observation pin(Cid cid) {

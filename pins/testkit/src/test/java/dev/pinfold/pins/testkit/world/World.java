@@ -141,6 +141,11 @@ final class World {
         new Housekeeping(service, known, sweeps, settings, clock));
   }
 
+  /// Returns false if the agents are of a release that does not guard the disk.
+  boolean guardsDisks() {
+    return seed % 2 != 0;
+  }
+
   Server server() {
     return server;
   }
@@ -165,6 +170,8 @@ final class World {
       }
     }
     pass(CALM / 4);
+    // Peers that have left for good can suspend reallocation until the operator overrides it.
+    server.sweeps().reconciler().modes().resumeRepairs();
     for (Pin pin : store.page(null, 10_000)) {
       server.service().recover(pin.cid(), null);
     }

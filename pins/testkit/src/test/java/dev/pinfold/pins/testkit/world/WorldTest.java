@@ -42,9 +42,10 @@ class WorldTest {
   }
 
   /// A lost peer behind one that returns; an unpin that is taken back before it is done; a new peer
-  /// that was to unpin a failed pin, and is given it.
+  /// that was to unpin a failed pin, and is given it; a full peer with an older agent that has the
+  /// content; a suspended repair.
   @ParameterizedTest
-  @ValueSource(longs = {2_464, 53_581, 38_468, 62_453})
+  @ValueSource(longs = {2_464, 53_581, 38_468, 62_453, 862, 4_740})
   void copiesAreKeptInRareWorlds(long seed) {
     run(seed, 1, MemoryPinStore::new);
   }
