@@ -198,8 +198,9 @@ public final class PinRules {
     }
     Pin after = pin.with(placements, PlacementRules.status(pin, placements), now, version);
     after = SizeRules.measured(after, told, now, version);
-    if (OverQuota.hasStopped(after)) {
-      // A substitute would only fetch the same excess.
+    if (OverQuota.hasStopped(after) && (OverQuota.hasFailed(after) || !NoSpace.isError(error))) {
+      // A substitute would only fetch the same excess. A full peer needs one, because it would
+      // never send the second report.
       return changed(pin, after, events);
     }
     after = PlacementRules.settle(after, told.allocator(), now, version, events);

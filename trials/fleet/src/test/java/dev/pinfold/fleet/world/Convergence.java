@@ -2,6 +2,7 @@ package dev.pinfold.fleet.world;
 
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
+import dev.pinfold.fleet.kubo.Repository;
 import dev.pinfold.fleet.scenario.Violation;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
@@ -192,7 +193,22 @@ final class Convergence {
         .allMatch(
             need ->
                 need.among(hosts).size() >= need.min()
-                    && need.among(hosts).stream().allMatch(host -> canFetch(host, target(root))));
+                    && need.among(hosts).stream()
+                        .allMatch(
+                            host ->
+                                canFetch(host, target(root))
+                                    && !cannotTakeOver(host, target(root))));
+  }
+
+  /// A released agent repairs a damaged replica only after the server has accepted it, which the
+  /// server does not do during a move.
+  private static boolean cannotTakeOver(Host host, Block root) {
+    Repository disk = host.daemon.disk;
+    return host.kind == Host.Kind.RELEASED
+        && root.dag().stream()
+            .anyMatch(
+                block ->
+                    !disk.isIntact(block) && (disk.isPinned(root) || disk.file(block) != null));
   }
 
   private void checkPlaced(Block root) {
@@ -206,7 +222,8 @@ final class Convergence {
         !world.settings.racks()
             || keeping(root)
                 .anyMatch(request -> !PlacementNotes.preferred(request.spec()).isEmpty())
-            || !Layout.of(world, root, active(root)).isPoorlySpread(host -> canReceive(host, root)),
+            || !Layout.of(world, root, active(root))
+                .isPoorlySpread(host -> canReceive(host, root) && !cannotTakeOver(host, root)),
         "spread",
         root,
         "could be in more racks");
