@@ -4240,7 +4240,7 @@ components:
         type: object
         required: [reason, message, pins, example]
         properties:
-          reason: {type: string, enum: [no_target, no_source, peer_down, suspended, transfer_failed, slow]}
+          reason: {type: string, enum: [no_target, no_source, peer_down, suspended, transfer_failed, upload, slow]}
           message: {type: string}
           pins: {type: integer}
           example: {type: string, description: A CID with any details.}

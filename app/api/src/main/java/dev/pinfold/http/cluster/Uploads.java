@@ -16,6 +16,7 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.hosts.PeerSpace;
+import dev.pinfold.pins.reconcile.PendingUploads;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SurplusRule;
@@ -63,7 +64,7 @@ public final class Uploads implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Uploads.class);
 
   // Keys continue with the daemon's ID, because servers that share a store have separate daemons.
-  private static final String ROOT_KEY = "upload ";
+  private static final String ROOT_KEY = PendingUploads.ROOT_KEY;
   private static final String NAME_KEY = "uploading ";
 
   private static final String PIN_NAME = "pinfold-upload-";

@@ -64,7 +64,8 @@ record Replicas(
     }
     boolean lacking = copies < min;
     boolean arriving = expected >= min;
-    for (int i = 0; requirements.size() > 1 && i < requirements.size(); i++) {
+    boolean classed = !requirements.isEmpty() && !requirements.getFirst().storageClass().isEmpty();
+    for (int i = 0; classed && i < requirements.size(); i++) {
       Requirement requirement = requirements.get(i);
       Topology.Pool pool = topology.pool(requirement.storageClass());
       // A replica outside all classes is only misplaced. One of another class does not count.

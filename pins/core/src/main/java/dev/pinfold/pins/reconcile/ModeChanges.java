@@ -31,12 +31,15 @@ public final class ModeChanges {
       DrainState state, Instant started, long total, long left, List<Obstacle> obstacles) {}
 
   private final PinStore store;
+  private final PendingUploads uploads;
   private final Fleet fleet;
   private final SweepQueue queue;
   private final Runnable wake;
 
-  ModeChanges(PinStore store, Fleet fleet, SweepQueue queue, Runnable wake) {
+  ModeChanges(
+      PinStore store, PendingUploads uploads, Fleet fleet, SweepQueue queue, Runnable wake) {
     this.store = store;
+    this.uploads = uploads;
     this.fleet = fleet;
     this.queue = queue;
     this.wake = wake;
@@ -48,12 +51,18 @@ public final class ModeChanges {
     if (mode == PeerMode.MAINTENANCE) {
       throw new IllegalArgumentException("maintenance requires a deadline");
     }
+    SweepId drain = SweepId.ofDrain(peer);
+    boolean cancelled = mode != PeerMode.DRAINING && queue.get(drain) != null;
     long held = held(peer);
     Instant now = fleet.now();
     fleet.changeMode(peer, old -> old.withBase(mode, now, held).withDeadline(Instant.EPOCH));
-    SweepId drain = SweepId.ofDrain(peer);
-    if (mode == PeerMode.DRAINING || queue.get(drain) != null) {
+
+    if (mode == PeerMode.DRAINING || cancelled) {
       queue.begin(drain);
+    }
+    if (cancelled && fleet.state().confirmations().topology().hasDomains()) {
+      // As after a join, any pin may now have a better spread.
+      queue.beginTwice(SweepId.ALL);
     }
     wake.run();
   }
@@ -103,6 +112,15 @@ public final class ModeChanges {
           && result.fleet == now.fingerprint()) {
         state = DrainState.BLOCKED;
       }
+    }
+    Obstacle upload = state == DrainState.SAFE ? uploads.find(peer, now) : null;
+    if (upload != null) {
+      return new Drain(
+          now.isLive(peer) ? DrainState.COPYING : DrainState.BLOCKED,
+          setting.since(),
+          Math.max(upload.pins(), setting.replicas()),
+          upload.pins(),
+          List.of(upload));
     }
     long left = state == DrainState.SAFE ? 0 : held(peer);
     return new Drain(

@@ -16,6 +16,7 @@ public record Obstacle(Reason reason, long pins, String example) {
     PEER_DOWN("another peer of the pin is down; restart or drain that peer"),
     SUSPENDED("reallocation is suspended; see \"pinfold peer repair\""),
     TRANSFER_FAILED("a transfer has failed; \"pinfold pin recover\" retries it immediately"),
+    UPLOAD("an upload to the peer's daemon has too few replicas; send uploads to another daemon"),
     SLOW("a transfer or its confirmation is taking more than a minute");
 
     private final String message;

@@ -88,7 +88,8 @@ public final class Reconciler {
     this.queue = new SweepQueue(registry, fleet);
     this.triggers = new SweepTriggers(store, registry, fleet, queue);
     this.transfers = new Transfers(store, fleet);
-    this.modes = new ModeChanges(store, fleet, queue, this::wake);
+    this.modes =
+        new ModeChanges(store, new PendingUploads(store, registry), fleet, queue, this::wake);
     this.context = new Sweep.Context(store, writer, arrivals, fleet, queue, transfers, modes);
     this.rebalancer = new Rebalancer(context, registry, health, this::wake);
     this.lease = new ReconcilerLease(registry, this::discardMemory);

@@ -1,0 +1,52 @@
+package dev.pinfold.pins.reconcile;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.rules.OverQuota;
+import dev.pinfold.pins.rules.SurplusRule;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the uploads that still depend on a draining peer's daemon. Their temporary pins have no
+/// placement, so the drain's sweep does not see them.
+public record PendingUploads(PinStore store, Registry registry) {
+  /// The start of the key of a temporary pin's record. The daemon's ID, a space and the root
+  /// follow.
+  public static final String ROOT_KEY = "upload ";
+
+  private static final int PAGE = 500;
+
+  /// Returns the first page of uploads that lack their minimum of safe replicas, or null if there
+  /// are none.
+  @Nullable Obstacle find(String peer, FleetState state) {
+    FleetState.Member member = state.find(peer);
+    if (member == null) {
+      return null;
+    }
+    String prefix = ROOT_KEY + member.host().daemon().id() + " ";
+    for (String after = prefix; ; ) {
+      List<String> keys =
+          RecordKind.SERVER.list(registry, after, PAGE).keySet().stream()
+              .filter(key -> key.startsWith(prefix))
+              .toList();
+      if (keys.isEmpty()) {
+        return null;
+      }
+      List<Cid> roots =
+          keys.stream().map(key -> Cid.parse(key.substring(prefix.length()))).toList();
+      List<Pin> pending =
+          Planner.read(store, roots).stream()
+              .filter(pin -> !pin.isReleased() && !OverQuota.hasFailed(pin))
+              .filter(pin -> !SurplusRule.hasSafeMinimum(pin, state.confirmations(), state.now()))
+              .toList();
+      if (!pending.isEmpty()) {
+        return new Obstacle(
+            Obstacle.Reason.UPLOAD, pending.size(), pending.getFirst().cid().toString());
+      }
+      after = keys.getLast();
+    }
+  }
+}
