@@ -104,7 +104,7 @@ public final class DocumentPinStore implements MovablePinStore {
     this.installing = new ImageInstaller(database, versions);
     this.lists = new Lists(database);
     this.requests = new RequestLists(database);
-    this.usage = new DocumentUsage(database);
+    this.usage = new DocumentUsage(database, clock);
     this.placements = new PlacementIndex(database);
     PinIndexes.create(database);
   }

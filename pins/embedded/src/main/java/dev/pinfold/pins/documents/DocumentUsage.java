@@ -11,6 +11,7 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.usage.Usage;
 import dev.pinfold.pins.usage.UsageChange;
 import dev.pinfold.pins.usage.UsageCounters;
+import java.time.Clock;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -29,11 +30,14 @@ import org.jspecify.annotations.Nullable;
 /// usage-day/<epoch day>/<owner>/<0 to 4>     the values of a UsageChange
 /// usage-check                                the counted requests and replicas, see checksum
 /// usage-internal                             the counted internal requests
+/// usage-class-check                          like usage-check, for the class accounts
 /// ```
 ///
 /// Older versions maintain the counters of requests and placements, but not these. If `usage-check`
 /// disagrees with them, such a version has written to the store, and the pins are counted again.
-/// `usage-internal` does the same for the release that billed no retentions.
+/// `usage-internal` does the same for the release that billed no retentions, and
+/// `usage-class-check`
+/// for those without storage classes.
 final class DocumentUsage implements UsageCounters {
 
   private static final String CURRENT = "usage/";
@@ -41,14 +45,17 @@ final class DocumentUsage implements UsageCounters {
   private static final String TOTAL = CURRENT + "bytes";
   private static final String CHECK = "usage-check";
   private static final String INTERNAL = "usage-internal";
+  private static final String CLASS_CHECK = "usage-class-check";
 
   /// Counters per transaction when days are deleted.
   private static final int FORGET_MAX = 10_000;
 
   private final Database database;
+  private final Clock clock;
   private volatile boolean complete;
 
-  DocumentUsage(Database database) {
+  DocumentUsage(Database database, Clock clock) {
+    this.clock = clock;
     this.database = database;
   }
 
@@ -94,6 +101,7 @@ final class DocumentUsage implements UsageCounters {
           };
       changed.accept(TOTAL, total);
       changed.accept(CHECK, check);
+      changed.accept(CLASS_CHECK, check);
       changed.accept(INTERNAL, internal);
       current.forEach(
           (owner, usage) -> {
@@ -206,19 +214,31 @@ final class DocumentUsage implements UsageCounters {
   public boolean isComplete() {
     if (!complete) {
       try (ReadView view = database.readView()) {
-        long[] requests = {0};
-        view.counters(CounterDeltas.REQUESTS, (_, count) -> requests[0] += count);
-        long replicas = view.counter(CounterDeltas.placements(null, PlacementStatus.PINNED));
+        long expected = expectedChecksum(view);
         long[] internal = {0};
         view.counters(
             CounterDeltas.REQUESTS + RequestId.RETENTION_OWNER + '/',
             (_, count) -> internal[0] += count);
         complete =
-            view.counter(CHECK) == checksum(requests[0], replicas)
+            view.counter(CHECK) == expected
+                && (view.counter(CLASS_CHECK) == expected || !hasClassAccounts(view))
                 && view.counter(INTERNAL) == internal[0];
       }
     }
     return complete;
+  }
+
+  private static long expectedChecksum(ReadView view) {
+    long[] requests = {0};
+    view.counters(CounterDeltas.REQUESTS, (_, count) -> requests[0] += count);
+    return checksum(
+        requests[0], view.counter(CounterDeltas.placements(null, PlacementStatus.PINNED)));
+  }
+
+  private static boolean hasClassAccounts(ReadView view) {
+    boolean[] any = {false};
+    view.counters(CURRENT + '-', (_, _) -> any[0] = true);
+    return any[0];
   }
 
   /// Counts the pins of a snapshot, and adds the difference from the counters of that snapshot.
@@ -241,9 +261,34 @@ final class DocumentUsage implements UsageCounters {
       view.counters(CURRENT, (name, value) -> corrections.put(name, -value));
       corrections.put(CHECK, -view.counter(CHECK));
       corrections.put(INTERNAL, -view.counter(INTERNAL));
+      corrections.put(CLASS_CHECK, -view.counter(CLASS_CHECK));
       found.forEach((name, value) -> corrections.merge(name, value, Long::sum));
+      if (view.counter(CHECK) == expectedChecksum(view)) {
+        // The older version kept the ledger, which undated corrections would rewrite from midnight.
+        corrections.putAll(changesOfToday(corrections));
+      }
     }
     add(corrections);
+  }
+
+  /// Returns the increments that make corrections of the current usage take effect now.
+  private Map<String, Long> changesOfToday(Map<String, Long> corrections) {
+    Instant now = clock.instant();
+    Map<String, Long> changes = new HashMap<>();
+    for (String name : corrections.keySet()) {
+      if (name.startsWith(CURRENT) && !name.equals(TOTAL)) {
+        int owner = Integer.parseInt(name, CURRENT.length(), name.lastIndexOf('/'), 10);
+        Usage difference =
+            new Usage(
+                corrections.getOrDefault(pins(owner), 0L),
+                corrections.getOrDefault(bytes(owner), 0L));
+        long[] values = UsageChange.of(difference, now).values();
+        for (int i = 0; !difference.equals(Usage.ZERO) && i < values.length; i++) {
+          changes.put(change(owner, UsageChange.dayOf(now), i), values[i]);
+        }
+      }
+    }
+    return changes;
   }
 
   @Override
