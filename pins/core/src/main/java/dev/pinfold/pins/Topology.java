@@ -131,10 +131,12 @@ public final class Topology {
     }
     PinSpec spec = PlacementNotes.withLabel(pin.spec(), labels.get(lead));
     Pin own =
-        PlacementNotes.carry(
-            pin, pin.withRequests(refs, spec, pin.created()), lead, labels.get(lead));
-    List<Requirement> all = Requirement.of(pin);
-    List<Requirement> visible = Requirement.of(own);
+        refs.size() == pin.requests().size()
+            ? pin
+            : PlacementNotes.carry(
+                pin, pin.withRequests(refs, spec, pin.created()), lead, labels.get(lead));
+    List<Requirement> all = Requirement.of(pin, labels);
+    List<Requirement> visible = Requirement.of(own, labels);
     Map<String, Placement> placements = new TreeMap<>(pin.placements());
     placements.keySet().removeIf(peer -> isOutside(visible, peer) && !isOutside(all, peer));
     PinStatus status =

@@ -19,7 +19,11 @@ public record Requirement(String storageClass, int min, int max) {
   /// Returns the requirements of a pin. The one without a class is last, because the replicas of
   /// the others can satisfy it.
   public static List<Requirement> of(Pin pin) {
-    Map<RequestId, ClassLabel> labels = PlacementNotes.labels(pin);
+    return of(pin, PlacementNotes.labels(pin));
+  }
+
+  /// Returns the requirements of a pin whose labels the caller has already decoded.
+  public static List<Requirement> of(Pin pin, Map<RequestId, ClassLabel> labels) {
     if (labels.isEmpty() && pin.requests().size() == 1 && !pin.isReleased()) {
       return List.of(of("", pin.requests().getFirst()));
     }

@@ -14,6 +14,7 @@ import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.rules.Change;
@@ -21,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// Safe for use by many threads.
 final class ChangePlanner {
 
-  /// Maximum size of a pin, or of a request on it.
+  /// Maximum size of a pin, or of a request on it. The class labels of its requests do not count,
+  /// or
+  /// they could block its repairs. They add up to 1.5 MB.
   private static final int BYTES_MAX = 1 << 20;
 
   private final PrimaryRowReader truth;
@@ -238,7 +242,12 @@ final class ChangePlanner {
   /// The encoded size of the pin or of its largest request, whichever is greater.
   private static long bytes(Change change, long number, long leadVersion) {
     Pin after = change.after();
-    long bytes = after == null ? 0 : Columns.size(Columns.of(after, number, leadVersion));
+    long bytes = 0;
+    if (after != null) {
+      Map<String, Object> columns = Columns.of(after, number, leadVersion);
+      columns.replace("user_allocations", PlacementNotes.preferred(after.spec()));
+      bytes = Columns.size(columns);
+    }
     for (PinRequest request : change.put()) {
       bytes = Math.max(bytes, Columns.size(Columns.of(request)));
     }
