@@ -21,6 +21,9 @@ final class DrainRule {
   /// A copy that has failed this often blocks the drain, although it is still retried.
   private static final int ATTEMPTS_MAX = 3;
 
+  /// Starts the progress report of an agent whose daemon lacks the root block.
+  private static final String NO_ROOT = "no provider found for ";
+
   /// @param obstacle why the pin depends on the peer
   /// @param awaited whether the dependency is expected to end soon
   /// @param unsynced the peers whose next heartbeats can end it
@@ -37,7 +40,9 @@ final class DrainRule {
       return null;
     }
     // Before its first attempt, a daemon can have an upload or an import that it has not reported.
-    if (pin.size() == 0 && !Planner.hasHolder(pin) && own.attempts() > 0) {
+    if (pin.size() == 0
+        && !Planner.hasHolder(pin)
+        && (own.attempts() > 0 || own.error().startsWith(NO_ROOT))) {
       return null;
     }
 

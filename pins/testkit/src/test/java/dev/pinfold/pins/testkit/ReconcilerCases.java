@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.Command;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.hosts.PeerMode;
+import dev.pinfold.pins.reconcile.ModeChanges;
 import dev.pinfold.pins.reconcile.Obstacle;
 import dev.pinfold.pins.reconcile.OutageImpact;
 import dev.pinfold.pins.reconcile.Rebalance;
@@ -14,6 +16,7 @@ import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.service.RestoreMark;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -100,6 +103,25 @@ abstract class ReconcilerCases extends FleetSection {
     awaitBlocked("b", Obstacle.Reason.NO_SOURCE);
     fleet.host("b").up = true;
     awaitSafe("a", "b");
+  }
+
+  @Test
+  void drain_contentWithoutAProvider_isSafeDuringTheFirstAttempt() {
+    fleet.join("r", "a", "b");
+    Stream.of("a", "b").forEach(peer -> fleet.host(peer).working = false);
+    Cid cid = Samples.v1(1);
+    store.apply(keyed(ALICE, cid, Samples.some(1, 1), Samples.firstOf("a"))).orThrow();
+    set(PeerMode.DRAINING, "a");
+    fleet.run(5);
+    assertEquals(ModeChanges.DrainState.COPYING, drain("a").state());
+
+    long epoch = Objects.requireNonNull(pin(cid).placements().get("a")).epoch();
+    store
+        .apply(
+            new Command.Acknowledge(
+                cid, "a", epoch, Command.Observation.PINNING, "no provider found for 9 s", 0))
+        .orThrow();
+    awaitSafe("a");
   }
 
   @Test

@@ -41,6 +41,7 @@ final class PeerDrainCommand extends PeerModeCommands.OnPeers {
     Map<String, JsonNode> modes = new LinkedHashMap<>();
     targets.ids().forEach(id -> modes.put(id, targets.set(id, Json.object("mode", "draining"))));
     if (wait) {
+      targets.output().note("draining; waiting for the replicas to be copied and confirmed");
       await(targets, modes);
     }
     modes.forEach(targets::print);
