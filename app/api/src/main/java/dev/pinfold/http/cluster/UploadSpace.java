@@ -32,6 +32,13 @@ final class UploadSpace implements AutoCloseable {
     if (all > free) {
       // Release at once, so that competing uploads do not all fail.
       close();
+      if (bytes > space.capacityBytes()) {
+        throw new ProblemException(
+            Problem.of(
+                Problem.Kind.UNAVAILABLE,
+                ErrorCodes.DISK_FULL,
+                "The upload is larger than the IPFS daemon's whole disk space. Split it, or ask the operator for more space."));
+      }
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,

@@ -13,6 +13,7 @@ import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.rules.NoSpace;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Peers;
@@ -178,6 +179,7 @@ final class PinStatusJson {
                     || (!failed && placement.status() == PlacementStatus.PINNING))
         .filter(placement -> !placement.error().isEmpty())
         .map(failed ? Placement::error : Placement::waitReason)
+        .map(NoSpace::summary)
         .distinct()
         .limit(ERRORS_MAX)
         .collect(Collectors.joining("; "));

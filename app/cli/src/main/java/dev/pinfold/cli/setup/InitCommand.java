@@ -334,6 +334,7 @@ public final class InitCommand implements Callable<Integer> {
             + (tls ? " --ca authority.pem" : "")
             + " --from ~/.ipfs-cluster");
     lines.add("--from takes over that host's IPFS Cluster peer. Omit it on a new host.");
+    lines.add("For a new host's disk and tags, see docs/operations/storage-hosts.md.");
     List<String> tags = made.config().service().allocateBy();
     if (!tags.isEmpty()) {
       lines.add("A new host needs --tag KEY=VALUE for each of: " + String.join(", ", tags) + ".");
@@ -348,7 +349,7 @@ public final class InitCommand implements Callable<Integer> {
       }
       return lines;
     }
-    lines.add("Point clients of the old cluster to");
+    lines.add("Point clients of the IPFS Cluster API to");
     lines.add("  " + made.url(made.config().cluster().endpoint()));
     lines.add(
         "with the user and password in "

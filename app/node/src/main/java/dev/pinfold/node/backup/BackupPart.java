@@ -143,7 +143,9 @@ public final class BackupPart implements Part {
     Map<String, String> alerts =
         new LinkedHashMap<>(work == null ? Map.of() : work.status().alerts());
     if (mark.holdsUnpins()) {
-      alerts.put("unpins_held", "");
+      alerts.put(
+          "unpins_held",
+          "unpins are held after a restore; review them, and run \"pinfold backup release-unpins\"");
     }
     if (mark.isCopy()) {
       alerts.put("restored_copy", copyAlert(mark.role()));

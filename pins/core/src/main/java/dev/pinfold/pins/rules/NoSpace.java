@@ -61,6 +61,14 @@ public final class NoSpace {
     return pin.with(placements, PlacementRules.status(pin, placements), now, version);
   }
 
+  /// Returns an error without the sizes of the peer's disk, which are of no use to an owner.
+  public static String summary(String error) {
+    if (!isError(error)) {
+      return error;
+    }
+    return isTemporary(error) ? PREFIX : TOO_LARGE;
+  }
+
   /// Returns whether freeing space could remedy an error.
   public static boolean isTemporary(String error) {
     return isError(error) && !error.startsWith(TOO_LARGE);

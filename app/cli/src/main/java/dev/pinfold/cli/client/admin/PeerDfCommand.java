@@ -8,6 +8,7 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -42,7 +43,11 @@ final class PeerDfCommand implements Callable<Integer> {
             Column.number("ALLOCATED"),
             Column.number("GARBAGE"),
             Column.number("ROOM"))) {
-      fleet.path("peers").forEach(peer -> print(peer, table));
+      fleet
+          .path("peers")
+          .valueStream()
+          .sorted(Comparator.comparing(peer -> peer.path("name").asText()))
+          .forEach(peer -> print(peer, table));
     }
     if (output.isText()) {
       output.line("");
