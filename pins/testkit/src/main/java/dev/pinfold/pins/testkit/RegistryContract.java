@@ -4,17 +4,29 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.Owners;
+import dev.pinfold.pins.service.Peer;
+import dev.pinfold.pins.service.ServiceSettings;
+import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Tokens;
+import dev.pinfold.pins.space.CollectionScheduler;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -24,6 +36,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +65,51 @@ public abstract class RegistryContract {
 
   private Tokens tokens() {
     return new Owners(registry, Clock.systemUTC(), new SecureRandom()).tokens();
+  }
+
+  /// Starts a server to which one nearly full peer reports.
+  private CollectionScheduler schedulerOf(String peer) {
+    Instant now = ContractSection.START;
+    Clock clock = new SettableClock(now);
+    Services server =
+        Services.over(
+            new MemoryPinStore(new PinRules(RetryPolicy.DEFAULT), clock),
+            registry,
+            ReadCache.NONE,
+            ServiceSettings.DEFAULT,
+            Duration.ofDays(1),
+            clock,
+            new SecureRandom());
+    server.health().disable();
+    server
+        .work()
+        .heartbeat(
+            new Peer(peer, peer, peer, List.of(), "", 100, 900, Map.of(), "1", now, now),
+            "session");
+    CollectionScheduler scheduler = server.work().space().collections();
+    scheduler.setWatermark(80);
+    return scheduler;
+  }
+
+  @Test
+  void collectionLease_twoServersAtOnce_admitsOnePeerAtATime() throws Exception {
+    List<String> peers = List.of("a", "b");
+    List<CollectionScheduler> servers = peers.stream().map(this::schedulerOf).toList();
+    List<Callable<@Nullable String>> heartbeats =
+        List.of(
+            () -> servers.get(0).heartbeat("a", "", null, true),
+            () -> servers.get(1).heartbeat("b", "", null, true));
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      List<Future<@Nullable String>> offers = threads.invokeAll(heartbeats);
+      int winner = peers.indexOf(Objects.requireNonNull(servers.getFirst().running()));
+      int loser = 1 - winner;
+      assertNull(offers.get(loser).get());
+
+      String id = Objects.requireNonNull(offers.get(winner).get());
+      assertNull(servers.get(loser).heartbeat(peers.get(winner), id, "", true));
+      assertNotNull(heartbeats.get(loser).call());
+      assertEquals(peers.get(loser), servers.get(winner).running());
+    }
   }
 
   /// Each attempt has its own [Tokens], like the servers that share a store.
