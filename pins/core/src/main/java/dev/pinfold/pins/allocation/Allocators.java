@@ -68,6 +68,18 @@ public final class Allocators {
         given.outOfSpace());
   }
 
+  /// Adds a peer that has the content already, whether or not it is needed.
+  public static Allocator including(Allocator allocator, String holder) {
+    return new Adapter(allocator) {
+      @Override
+      public List<String> allocate(Demand demand, Constraints given) {
+        Set<String> peers = new LinkedHashSet<>(demand.current());
+        peers.add(holder);
+        return List.copyOf(peers);
+      }
+    };
+  }
+
   /// Allocates for content whose size is known before the pin records it.
   public static Allocator sized(Allocator allocator, long bytes) {
     return new Adapter(allocator) {

@@ -4,14 +4,17 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
+import dev.pinfold.model.ClassLabel;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestQuery;
@@ -26,12 +29,15 @@ import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +95,10 @@ public final class ClassChanges {
   private final PinWriter writer;
   private final Supplier<Candidates> candidates;
   private final IntConsumer visitOwner;
+  private final Supplier<Instant> olderWrite;
   private final Clock clock;
+
+  private Instant rollbackChecked = Instant.EPOCH;
 
   private Instant idleSince = Instant.EPOCH;
 
@@ -98,6 +107,8 @@ public final class ClassChanges {
 
   private boolean progressed;
 
+  /// @param olderWrite the last write of a release without classes, whose requests lack their
+  /// labels
   public ClassChanges(
       OwnerClasses classes,
       Registry registry,
@@ -105,6 +116,7 @@ public final class ClassChanges {
       PinWriter writer,
       Supplier<Candidates> candidates,
       IntConsumer visitOwner,
+      Supplier<Instant> olderWrite,
       Clock clock) {
     this.classes = classes;
     this.registry = registry;
@@ -112,6 +124,7 @@ public final class ClassChanges {
     this.writer = writer;
     this.candidates = candidates;
     this.visitOwner = visitOwner;
+    this.olderWrite = olderWrite;
     this.clock = clock;
   }
 
@@ -125,6 +138,11 @@ public final class ClassChanges {
   public boolean step() {
     if (!hasPassed(POLL, idleSince)) {
       return false;
+    }
+    if (hasPassed(SETTLE, rollbackChecked)) {
+      new ClassRecords(registry)
+          .forEachOwnerAfter(olderWrite.get(), owner -> schedule(registry, owner, clock.instant()));
+      rollbackChecked = clock.instant();
     }
     SortedMap<String, byte[]> page = RecordKind.CLASS_CHANGES.list(registry, last, PAGE);
     for (Map.Entry<String, byte[]> change : page.entrySet()) {
@@ -159,9 +177,11 @@ public final class ClassChanges {
             progress.retentions() ? Retentions.queryOf(owner) : RequestQuery.of(owner),
             PAGE,
             after == null ? null : store.tokenBehind(after));
+    Map<RequestId, ClassLabel> applied = labelsOnPins(page.requests());
     List<Submission> changes =
         page.requests().stream()
-            .flatMap(request -> Stream.ofNullable(relabel(owner, request)))
+            .flatMap(
+                request -> Stream.ofNullable(relabel(owner, request, applied.get(request.id()))))
             .toList();
     if (!changes.isEmpty() && !progress.relabelled()) {
       // Stored first, because a repeated page would find nothing and omit the visit.
@@ -207,9 +227,29 @@ public final class ClassChanges {
         stored -> stored != null && Progress.decode(stored).equals(expected) ? record : stored);
   }
 
-  private @Nullable Submission relabel(int owner, PinRequest request) {
+  /// An older release drops a pin's labels when its leading request changes.
+  private Map<RequestId, ClassLabel> labelsOnPins(List<PinRequest> requests) {
+    Set<RequestId> ids = requests.stream().map(PinRequest::id).collect(Collectors.toSet());
+    Map<RequestId, ClassLabel> labels = new HashMap<>();
+    for (Pin pin :
+        PinBatches.abridged(store, requests.stream().map(PinRequest::cid).distinct().toList())) {
+      if (pin != null) {
+        PlacementNotes.labels(pin)
+            .forEach(
+                (id, label) -> {
+                  if (ids.contains(id)) {
+                    labels.put(id, label);
+                  }
+                });
+      }
+    }
+    return labels;
+  }
+
+  private @Nullable Submission relabel(int owner, PinRequest request, @Nullable ClassLabel onPin) {
     PinSpec spec = classes.relabel(owner, request.spec());
-    if (spec.equals(request.spec()) || isRejected(request)) {
+    if ((spec.equals(request.spec()) && Objects.equals(onPin, PlacementNotes.label(spec)))
+        || isRejected(request)) {
       return null;
     }
     // The reconciler copies stored content within its limits. Other pins get their peers now.

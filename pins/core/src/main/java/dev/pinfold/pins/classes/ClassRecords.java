@@ -6,11 +6,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// 42          {"class": "eu", "allowed": ["ssd"], "accounts": {"eu": -7, "ssd": -8}}
-/// accounts    {"count": 8, "classes": {"eu": true, "ssd": true}}
+/// accounts    {"count": 8, "classes": {"eu": true, "ssd": true}, "rollback": MILLIS}
 /// ```
 ///
 /// An account is a negative number that the usage counters and the ledger treat like an owner
@@ -112,6 +114,23 @@ public final class ClassRecords {
         .propertyStream()
         .map(Map.Entry::getKey)
         .toList();
+  }
+
+  /// Visits the owners that have ever had a class, once for each rollback.
+  ///
+  /// @param olderWrite the last write of a release without classes
+  void forEachOwnerAfter(Instant olderWrite, IntConsumer visitor) {
+    byte[] record = RecordKind.OWNER_CLASSES.get(registry, ACCOUNTS);
+    if (record != null && parse(record).path("rollback").asLong() < olderWrite.toEpochMilli()) {
+      RecordKind.OWNER_CLASSES.forEach(
+          registry,
+          (id, _) -> {
+            if (!id.equals(ACCOUNTS)) {
+              visitor.accept(Integer.parseInt(id));
+            }
+          });
+      update(ACCOUNTS, node -> node.put("rollback", olderWrite.toEpochMilli()));
+    }
   }
 
   void forEach(Consumer<Setting> visitor) {

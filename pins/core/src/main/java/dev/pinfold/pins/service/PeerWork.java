@@ -6,10 +6,12 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
+import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.allocation.Allocators;
 import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.hosts.HostState;
 import dev.pinfold.pins.quotas.FetchLimits;
@@ -465,6 +467,9 @@ public final class PeerWork {
     found.stream().filter(each -> denied.stops(each.cid(), each.peer())).forEach(unchecked::add);
     Iterator<Outcome> applied =
         record(found.stream().filter(each -> !unchecked.contains(each)).toList()).iterator();
+    if (mark.holdsUnpins()) {
+      adopt(filter.unassigned(found));
+    }
     return found.stream()
         .map(
             each ->
@@ -472,6 +477,25 @@ public final class PeerWork {
                     ? new Outcome.Stale(PinIntent.RELEASED, 0)
                     : applied.next())
         .toList();
+  }
+
+  /// Records the replicas that were created after the restore point, which nothing would unpin
+  /// otherwise. The reconciler then releases the surplus ones.
+  private void adopt(Set<Command.Verify> replicas) {
+    List<Submission> assignments = new ArrayList<>();
+    for (Command.Verify replica : replicas) {
+      if (!denied.stops(replica.cid(), replica.peer())) {
+        Allocator allocator = Allocators.including(peers.allocator(), replica.peer());
+        assignments.add(Submission.of(new Command.Assign(replica.cid(), allocator, null, null)));
+      }
+    }
+    if (!assignments.isEmpty()) {
+      writer.apply(assignments);
+      replicas.stream()
+          .map(Command.Verify::peer)
+          .distinct()
+          .forEach(reconciler.triggers()::visitPeer);
+    }
   }
 
   private boolean measures(String peer) {

@@ -455,14 +455,20 @@ public final class Peers {
     changes++;
   }
 
+  /// Returns the time of the last heartbeat that an earlier release has stored.
+  Instant olderWrite() {
+    return uncounted;
+  }
+
   FleetSpace.Fleet fleet(RestoreMark mark) {
     return new FleetSpace.Fleet(
         () -> List.copyOf(peers.keySet()),
         this::space,
         this::isAvailable,
+        this::topology,
         this::markFull,
         (peer, pins) -> checks().requestUnlessPending(peer, pins, clock.instant()),
-        () -> uncounted,
+        this::olderWrite,
         mark::holdsUnpins);
   }
 

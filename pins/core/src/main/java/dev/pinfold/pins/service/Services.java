@@ -119,6 +119,7 @@ public record Services(
                 pins.wiring().writer(),
                 peers::candidates,
                 sweeps::visitOwner,
+                peers::olderWrite,
                 clock)
             ::step,
         new PolicyWatch(registry, settings.allocateBy(), peers::topology, sweeps::visitAll, clock)

@@ -6,6 +6,7 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.rules.DirectRules;
@@ -43,6 +44,7 @@ public final class FleetSpace {
       Supplier<List<String>> peers,
       Function<String, PeerSpace> spaces,
       Predicate<String> available,
+      Supplier<Topology> topology,
       Consumer<String> markFull,
       BiConsumer<String, List<Pin>> requestChecks,
       Supplier<Instant> olderWrite,
@@ -72,7 +74,7 @@ public final class FleetSpace {
     this.fleet = fleet;
     this.clock = clock;
     this.recounts = new Recounts(store, registry, fleet.spaces(), clock);
-    this.waiting = new WaitingPins(store, writer, fleet.spaces());
+    this.waiting = new WaitingPins(store, writer, fleet);
     this.growth = new GrowthHistory(registry, clock);
     this.collections = new CollectionScheduler(registry, fleet, health, clock);
   }

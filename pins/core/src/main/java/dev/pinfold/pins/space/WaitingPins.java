@@ -1,10 +1,14 @@
 package dev.pinfold.pins.space;
 
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.Requirement;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.rules.NoSpace;
 import dev.pinfold.pins.work.PinWriter;
@@ -13,7 +17,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Requeues the placements that failed for lack of space when their peer has more. Without this,
@@ -23,7 +26,7 @@ final class WaitingPins {
 
   private final PinStore store;
   private final PinWriter writer;
-  private final Function<String, PeerSpace> spaces;
+  private final FleetSpace.Fleet fleet;
 
   /// The lowest free space of each peer since its placements were last requeued.
   private final Map<String, Long> lowest = new HashMap<>();
@@ -31,17 +34,17 @@ final class WaitingPins {
   private final Set<String> due = new LinkedHashSet<>();
   private @Nullable String token;
 
-  WaitingPins(PinStore store, PinWriter writer, Function<String, PeerSpace> spaces) {
+  WaitingPins(PinStore store, PinWriter writer, FleetSpace.Fleet fleet) {
     this.store = store;
     this.writer = writer;
-    this.spaces = spaces;
+    this.fleet = fleet;
   }
 
   /// Finds the peers that have gained a hundredth of their capacity.
   void check(List<String> peers) {
     lowest.keySet().retainAll(Set.copyOf(peers));
     for (String peer : peers) {
-      PeerSpace space = spaces.apply(peer);
+      PeerSpace space = fleet.spaces().apply(peer);
       long free = space.freeBytes();
       long low = lowest.getOrDefault(peer, 0L);
       boolean gained = free - low > space.capacityBytes() / 100;
@@ -58,7 +61,7 @@ final class WaitingPins {
       return;
     }
     String peer = due.iterator().next();
-    PeerSpace space = spaces.apply(peer);
+    PeerSpace space = fleet.spaces().apply(peer);
     // After a failure the scan restarts, because the token may belong to another store.
     String from = token;
     token = null;
@@ -68,7 +71,8 @@ final class WaitingPins {
             .filter(
                 pin ->
                     isWaiting(pin.placements().get(peer))
-                        && space.fits(PeerSpace.bytesOf(pin, spaces)))
+                        && space.fits(PeerSpace.bytesOf(pin, fleet.spaces()))
+                        && !hasSubstitutes(pin))
             .map(pin -> Submission.of(new Command.Recover(pin.cid(), peer)))
             .toList();
     if (!retries.isEmpty()) {
@@ -78,6 +82,29 @@ final class WaitingPins {
     if (token == null) {
       due.remove(peer);
     }
+  }
+
+  /// Returns whether enough other peers have or are fetching a pin, so that a retry would only
+  /// create garbage.
+  private boolean hasSubstitutes(Pin pin) {
+    List<String> others =
+        pin.placements().entrySet().stream()
+            .filter(
+                each ->
+                    each.getValue().status().intent() == PinIntent.HELD
+                        && each.getValue().status() != PlacementStatus.FAILED)
+            .map(Map.Entry::getKey)
+            .filter(fleet.available())
+            .toList();
+    Topology topology = fleet.topology().get();
+    for (Requirement requirement : Requirement.of(pin)) {
+      Topology.Pool pool = topology.pool(requirement.storageClass());
+      if (requirement.isEverywhere()
+          || others.stream().filter(pool::allows).count() < requirement.max()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static boolean isWaiting(@Nullable Placement placement) {

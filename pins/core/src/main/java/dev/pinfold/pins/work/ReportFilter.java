@@ -1,6 +1,7 @@
 package dev.pinfold.pins.work;
 
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.Placement;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
@@ -79,6 +80,18 @@ public record ReportFilter(
                 onlyMeasures.test(report.peer())
                     ? needsSize(pin, report.peer())
                     : !pin.placements().containsKey(report.peer()))
+        .keySet();
+  }
+
+  /// Returns the reports of wanted DAGs on peers that have no placement of them.
+  public Set<Command.Verify> unassigned(List<Command.Verify> found) {
+    return select(
+            found,
+            Command.Verify::held,
+            (report, pin) ->
+                !pin.isReleased()
+                    && pin.mode() == PinMode.RECURSIVE
+                    && !pin.placements().containsKey(report.peer()))
         .keySet();
   }
 

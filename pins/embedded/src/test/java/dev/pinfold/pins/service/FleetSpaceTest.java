@@ -165,6 +165,23 @@ class FleetSpaceTest {
   }
 
   @Test
+  void waitingPinIsRetriedOnlyOnAsManyPeersAsItNeeds() {
+    used("a", 800);
+    used("b", 900);
+    want(1);
+    for (String peer : List.of("a", "b")) {
+      report(peer, "not enough disk space: the content needs more", 0);
+    }
+    used("a", 0);
+    used("b", 0);
+    settle();
+    settle();
+    assertEquals(
+        List.of(PlacementStatus.QUEUED, PlacementStatus.FAILED),
+        List.of(on("a").status(), on("b").status()));
+  }
+
+  @Test
   void oversizedPinFailsOnlyWhenEveryPeerHasRejectedIt() {
     used("a", 0);
     used("b", 100);

@@ -2,6 +2,7 @@ package dev.pinfold.pins.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,12 +20,15 @@ import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.StorageClass;
 import dev.pinfold.pins.classes.ClassAlerts;
 import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.SurplusRule;
 import dev.pinfold.pins.service.Housekeeping;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Quota;
+import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.UsageLedger;
@@ -299,6 +303,40 @@ abstract class ClassesContract extends ContractSection {
     run();
     assertTrue(
         SurplusRule.hasSafeMinimum(pin(B), services.peers().confirmations(), clock.instant()));
+  }
+
+  @Test
+  void verify_copyMadeAfterTheRestorePoint_isReleasedUnlikeAForeignPin() {
+    want(alice, A, PinSpec.DEFAULT);
+    run();
+    holders(A).add("us1");
+    List<Command.Verify> found =
+        List.of(new Command.Verify(A, "us1", true), new Command.Verify(B, "us1", true));
+    services.work().verify(found);
+    assertEquals(Set.of("eu1", "eu2"), pin(A).placements().keySet());
+
+    RestoreMark.set(registry, clock.instant());
+    startServer();
+    services.work().verify(found);
+    services.work().restoreMark().releaseUnpins();
+    run();
+    assertHolders(A, "eu1", "eu2");
+    assertNull(store.pin(B));
+  }
+
+  @Test
+  void start_afterARollback_movesItsPinsToTheOwnersClass() {
+    run();
+    store.apply(keyed(bob.number(), A, Samples.some(1, 1), Samples.firstOf("eu1"))).orThrow();
+    work(pin(A));
+    RecordKind.PEERS.update(
+        registry,
+        "eu1",
+        json -> RecordJson.write(RecordJson.read(Objects.requireNonNull(json)).without("disk")));
+    startServer();
+    run();
+    assertHolders(A, "us1");
+    assertEquals(SIZE, bytes(bob, "us"));
   }
 
   @Test
