@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +36,9 @@ final class Sweep {
 
   /// Keeps the commits short, because requests wait behind them.
   static final int COPIES_PER_STEP = 64;
+
+  /// Each peer that receives work answers at once, so many in one step would delay other requests.
+  static final int TARGETS_PER_STEP = 6;
 
   /// Between reviews of the whole page, a step ends after this many pins that have to wait.
   private static final int MISSES_MAX = 32;
@@ -103,14 +107,19 @@ final class Sweep {
     List<Planner.Plan> plans = new ArrayList<>();
     int copies = 0;
     int misses = 0;
+    Set<String> targets = new HashSet<>();
     for (int left = waiting.size();
-        left > 0 && copies < COPIES_PER_STEP && (review || misses < MISSES_MAX);
+        left > 0
+            && copies < COPIES_PER_STEP
+            && targets.size() < TARGETS_PER_STEP
+            && (review || misses < MISSES_MAX);
         left--) {
       int before = waiting.size();
       Planner.Plan plan = visit(waiting.removeFirst(), state);
       if (plan != null) {
         plans.add(plan);
         copies += plan.copies().size();
+        targets.addAll(plan.copies());
       } else if (waiting.size() == before) {
         misses++;
       }

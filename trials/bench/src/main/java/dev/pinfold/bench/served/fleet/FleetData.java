@@ -10,16 +10,18 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
+import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.documents.PinLoad;
-import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.rules.LoadRules;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.Housekeeping;
+import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
@@ -28,6 +30,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +46,9 @@ record FleetData(int pins) {
   static final int PEERS = 200;
   static final String SESSION = "bench";
 
+  /// The time of the peers' first heartbeats, which is also the ID of their confirmations.
+  static final Instant JOINED = Instant.parse("2026-01-01T00:00:00Z");
+
   private static final int RACKS = 10;
 
   /// The digests of these pins start with zeros, which distinguishes them from later requests.
@@ -56,8 +62,16 @@ record FleetData(int pins) {
   /// Makes the peers about half full.
   private static final long CAPACITY_PER_REPLICA = 14L << 20;
 
+  private static final ServiceSettings SETTINGS =
+      new ServiceSettings(
+          2,
+          2,
+          List.of("rack"),
+          ServiceSettings.DEFAULT.heartbeat(),
+          Duration.ZERO,
+          ServiceSettings.DEFAULT.lease(),
+          ServiceSettings.DEFAULT.operationsKept());
   private static final PinSpec SPEC = new PinSpec.Builder().replication(2, 2).build();
-  private static final Clock CLOCK = Clock.systemUTC();
 
   static String id(int peer) {
     return "peer-%03d".formatted(peer);
@@ -99,23 +113,19 @@ record FleetData(int pins) {
   }
 
   /// Bulk-loads the store into a data directory.
-  void write(Path data) throws InterruptedException {
+  void write(Path data) {
     PinRules rules = new PinRules(RetryPolicy.DEFAULT);
     try (Loader loader = Loader.open(data.resolve("pins"), DatabaseOptions.DEFAULT, SESSION)) {
-      PinLoad load = new PinLoad(loader, rules, CLOCK, true);
-      Services services =
-          Services.over(
-              load.store(),
-              new DocumentRegistry(loader.database()),
-              ReadCache.NONE,
-              ServiceSettings.DEFAULT,
-              Duration.ofDays(1),
-              CLOCK,
-              new SecureRandom());
-      services.sweeps().markRules();
-      int owner = services.owners().ensure(PinSets.OWNER).number();
-      Instant now = Instant.ofEpochMilli(CLOCK.millis());
-      join(services);
+      PinLoad load = new PinLoad(loader, rules, Clock.systemUTC(), true);
+      Registry registry = new DocumentRegistry(loader.database());
+      Instant now = JOINED.plusSeconds(60);
+      for (Instant time = JOINED; time.isBefore(now); time = time.plusSeconds(12)) {
+        runAt(time, load.store(), registry);
+      }
+      int owner =
+          new Owners(registry, Clock.systemUTC(), new SecureRandom())
+              .ensure(PinSets.OWNER)
+              .number();
       long version = loader.database().nextSequence();
       LoadRules pinned = new LoadRules(rules, true);
       AtomicLong requests = new AtomicLong();
@@ -135,39 +145,31 @@ record FleetData(int pins) {
     }
   }
 
-  /// Registers the peers, and completes the sweeps for their arrival while the store is empty.
-  private void join(Services services) throws InterruptedException {
-    Instant end = CLOCK.instant().plus(services.settings().heartbeat().multipliedBy(4));
-    try (Housekeeping housekeeping = services.housekeeping();
-        HealthMonitor _ = services.health()) {
-      for (Instant now = CLOCK.instant(); now.isBefore(end); now = CLOCK.instant()) {
-        for (int peer = 0; peer < PEERS; peer++) {
-          String id = id(peer);
-          long confirmation = services.work().confirmationId(id);
-          services
-              .work()
-              .heartbeat(
-                  new Peer(
-                      id,
-                      id,
-                      id,
-                      List.of(),
-                      "",
-                      capacity(),
-                      0,
-                      Map.of("rack", rack(peer)),
-                      "",
-                      now,
-                      now),
-                  new HostReport(
-                      SESSION,
-                      "",
-                      true,
-                      new HostReport.Progress(0, confirmation, now.toEpochMilli())));
-        }
-        if (!housekeeping.round()) {
-          Thread.sleep(1_000);
-        }
+  /// Sends heartbeats and runs the background work, which is quick while the store is empty.
+  private void runAt(Instant now, PinStore store, Registry registry) {
+    Services services =
+        Services.over(
+            store,
+            registry,
+            ReadCache.NONE,
+            SETTINGS,
+            Duration.ofDays(1),
+            Clock.fixed(now, ZoneOffset.UTC),
+            new SecureRandom());
+    services.health().disable();
+    HostReport.Progress confirmed =
+        new HostReport.Progress(0, JOINED.toEpochMilli(), now.toEpochMilli());
+    for (int peer = 0; peer < PEERS; peer++) {
+      String id = id(peer);
+      Map<String, String> tags = Map.of("rack", rack(peer));
+      Peer host = new Peer(id, "", id, List.of(), "", capacity(), 0, tags, "", now, now);
+      services.work().heartbeat(host, new HostReport(SESSION, "", true, confirmed));
+    }
+    services.sweeps().reconciler().triggers().repeatDue();
+    try (Housekeeping housekeeping = services.housekeeping()) {
+      boolean more = true;
+      while (more) {
+        more = housekeeping.round();
       }
     }
   }

@@ -1,6 +1,7 @@
 package dev.pinfold.bench.served.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.bench.served.harness.Client;
 import dev.pinfold.bench.served.harness.ServerProcess;
 import java.io.IOException;
@@ -64,7 +65,12 @@ final class SimulatedHost implements AutoCloseable {
 
   void start(ServerProcess server) throws IOException, InterruptedException {
     Client client = Client.admin(List.of(server));
-    JsonNode first = heartbeat(client, Client.JSON.createObjectNode());
+    ObjectNode confirmed = Client.JSON.createObjectNode();
+    confirmed
+        .putObject("confirmation")
+        .put("id", FleetData.JOINED.toEpochMilli())
+        .put("time", System.currentTimeMillis());
+    JsonNode first = heartbeat(client, confirmed);
     tasks.add(threads.submit(() -> sendHeartbeats(client, first)));
     tasks.add(threads.submit(() -> work(server)));
   }
