@@ -1,13 +1,15 @@
 // Peer modes, capacity, rebalancing and storage classes.
 
 import { writeFileSync } from 'node:fs'
-import { check, equal, eventually, ok, same } from '../shared/checks.mjs'
+import { check, cidOf, equal, eventually, ok, same } from '../shared/checks.mjs'
 import { end, Tab } from './browser.js'
 import { judge } from './judge.js'
 import { directory, Server, TOKEN } from './server.js'
 
 writeFileSync(`${directory}/fleet.yaml`, 'classes: {eu: {tags: {region: eu}}, us: {tags: {region: us}}}\nreplication: {min: 2, max: 2}\n')
 const server = await Server.filled(['--config', 'fleet.yaml'])
+// A drain would wait for this unfinished fetch.
+for (const peer of ['a', 'b']) await server.ask('POST', `peers/${peer}/drift`, { cid: cidOf('film'), held: true })
 const tab = await Tab.open(server.url, TOKEN)
 const mode = async () => (await server.ask('GET', 'peers/a/mode')).mode
 
