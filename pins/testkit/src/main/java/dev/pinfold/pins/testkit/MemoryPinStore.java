@@ -246,16 +246,21 @@ public final class MemoryPinStore implements PinStore {
 
   @Override
   public RequestPage requests(RequestQuery query, int max, @Nullable String token) {
-    List<PinRequest> found = requests.values().stream().filter(query::matches).toList();
-    if (token != null || found.size() > max) {
-      throw unasked();
-    }
-    return new RequestPage(found.reversed(), null);
+    RequestId after = token == null ? null : RequestId.parse(token).orElseThrow();
+    List<PinRequest> found =
+        requests.values().stream()
+            .filter(query::matches)
+            .filter(request -> after == null || request.id().compareTo(after) < 0)
+            .toList()
+            .reversed();
+    return found.size() <= max
+        ? new RequestPage(found, null)
+        : new RequestPage(found.subList(0, max), tokenBehind(found.get(max - 1).id()));
   }
 
   @Override
   public String tokenBehind(RequestId id) {
-    throw unasked();
+    return id.toString();
   }
 
   @Override

@@ -246,11 +246,18 @@ final class Convergence {
                         .anyMatch(other -> other.daemon.disk.isIntact(block)));
   }
 
+  /// An agent reports only intact leftovers, so the server cannot repeat a lost unpin of a damaged
+  /// one.
+  private boolean isDamagedExcess(Host host, Block root) {
+    return hasExceededQuota(host, root) && !host.daemon.disk.hasCopy(root.whole());
+  }
+
   private void checkNothingUnwanted(Block root) {
     Layout layout = Layout.of(world, root, keeping(root));
     int max = layout.max();
     require(
-        !layout.hasMaximum() || pinning(root.alone()).count() <= max,
+        !layout.hasMaximum()
+            || pinning(root.alone()).filter(host -> !isDamagedExcess(host, root)).count() <= max,
         "unwanted",
         root,
         "is pinned on more than " + max + " daemons");
@@ -262,6 +269,7 @@ final class Convergence {
                 .allMatch(
                     host ->
                         world.lies.claims(host, root)
+                            || isDamagedExcess(host, root)
                             || abandoned.contains(new Replica(host.name, root.whole()))),
         "unwanted",
         root,
