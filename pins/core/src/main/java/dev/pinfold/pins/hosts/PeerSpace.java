@@ -24,6 +24,9 @@ public final class PeerSpace {
   /// Longer than the default backoff of a waiting pin.
   private static final Duration REJECTED_FOR = Duration.ofMinutes(70);
 
+  /// How long the last sizes apply while a restarted agent has yet to measure its disk.
+  private static final Duration UNMEASURED_FOR = Duration.ofMinutes(5);
+
   /// The details that an agent reports if it guards its disk.
   ///
   /// @param storageMax the daemon's limit
@@ -37,6 +40,7 @@ public final class PeerSpace {
   private @Nullable Disk disk;
   private @Nullable Instant exhausted;
   private @Nullable Instant rejected;
+  private @Nullable Instant unmeasuredSince;
   private PeerBytes correction = PeerBytes.NONE;
   private @Nullable PeerBytes counted;
   private long pinnedAtReport;
@@ -59,6 +63,14 @@ public final class PeerSpace {
   /// Records the sizes in a heartbeat.
   public synchronized void report(
       long freeBytes, long repoBytes, @Nullable Disk details, Instant at) {
+    if (freeBytes >= 0) {
+      unmeasuredSince = null;
+    } else if (disk != null) {
+      unmeasuredSince = unmeasuredSince == null ? at : unmeasuredSince;
+      if (Duration.between(unmeasuredSince, at).abs().compareTo(UNMEASURED_FOR) < 0) {
+        return;
+      }
+    }
     if (exhausted != null
         && (details != null
             || repoBytes < used

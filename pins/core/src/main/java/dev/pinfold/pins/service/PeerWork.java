@@ -189,8 +189,11 @@ public final class PeerWork {
       return false;
     }
     HostState host = peers.host(known);
+    // Work that is handed out during an outage runs after it.
     return host.generation() != HostState.LEGACY
-        && (host.since().isAfter(known.joined()) || mark.last() != null);
+        && (host.since().isAfter(known.joined())
+            || !known.error().isEmpty()
+            || mark.last() != null);
   }
 
   /// Removes and returns the checks that [PinRecovery] has requested from a peer; null if there are

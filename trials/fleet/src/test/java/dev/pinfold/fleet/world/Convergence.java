@@ -214,7 +214,9 @@ final class Convergence {
   private void checkPlaced(Block root) {
     Layout layout = Layout.of(world, root, keeping(root));
     require(
-        pinning(root).noneMatch(layout::isOutside) || !canBeKeptBy(layout.hosts(), root.whole()),
+        layout.needs().isEmpty()
+            || pinning(root).noneMatch(layout::isOutside)
+            || !canBeKeptBy(layout.hosts(), root.whole()),
         "class",
         root,
         "stays outside " + layout.needs());
@@ -235,7 +237,7 @@ final class Convergence {
   }
 
   /// Without `HashOnRead`, Kubo cannot fetch a block of which it has a corrupt file. Only another
-  /// agent can then provide it.
+  /// agent can then provide it, by storing it under an alias.
   private boolean canRepair(Host host, Block root) {
     return host.daemon.hashOnRead
         || root.dag().stream()
@@ -243,7 +245,11 @@ final class Convergence {
             .allMatch(
                 block ->
                     world.hosts.values().stream()
-                        .anyMatch(other -> other.daemon.disk.isIntact(block)));
+                        .anyMatch(
+                            other ->
+                                other.daemon.disk.isIntact(block)
+                                    && (other.equals(host)
+                                        || other.daemon.disk.freeBytes() >= block.data().length)));
   }
 
   /// An agent reports only intact leftovers, so the server cannot repeat a lost unpin of a damaged

@@ -64,6 +64,11 @@ final class DiskSpace {
     disk.storageMax = Repository.LARGE;
   }
 
+  /// The restored store has the free space of the backup until the next heartbeat.
+  void restored() {
+    recordRoom(Repository.LARGE);
+  }
+
   boolean isSmall() {
     return Math.min(disk.size, disk.storageMax) < Repository.LARGE;
   }

@@ -107,6 +107,7 @@ final class Steps {
                 world.classes.restore();
                 world.uploader.restored();
                 world.convergence.restored();
+                world.hosts.values().forEach(host -> host.space.restored());
               });
       case "release-unpins" -> servers.releaseUnpins();
 
