@@ -253,8 +253,24 @@ public final class SurplusRule {
     return Math.max(
         requirement.min(),
         requirement.isEverywhere()
-            ? pool.members().stream().filter(peer -> canHold(pin, peer, confirmations)).count()
+            ? attainableOnAll(pin, pool, confirmations)
             : Math.min(requirement.max(), pool.tagged().size()));
+  }
+
+  /// A pin on all peers does not wait for the holders that are down, as long as they are a
+  /// minority.
+  private static long attainableOnAll(Pin pin, Topology.Pool pool, Confirmations confirmations) {
+    long able = 0;
+    long down = 0;
+    for (String peer : pool.members()) {
+      Placement placement = pin.placements().get(peer);
+      if (canHold(pin, peer, confirmations)) {
+        able++;
+      } else if (placement != null && placement.status() == PlacementStatus.PINNED) {
+        down++;
+      }
+    }
+    return down < able ? able : able + down;
   }
 
   /// Returns whether a live peer has a pin or can be expected to get it.

@@ -125,6 +125,19 @@ abstract class ReconcilerCases extends FleetSection {
   }
 
   @Test
+  void drain_mostHoldersOfAPinOnAllPeersDown_keepsItsReplica() {
+    fleet.join("r", "a", "b", "c", "d");
+    fleet.pin(1, -1);
+    fleet.stop("b", "c");
+    fleet.run(4);
+    set(PeerMode.DRAINING, "a");
+    awaitBlocked("a", Obstacle.Reason.PEER_DOWN);
+    assertEquals(List.of(1), sizes("a"));
+    fleet.host("b").up = true;
+    awaitSafe("a");
+  }
+
+  @Test
   void drain_unpinsAreHeld_isSafeUntilTheNewHolderFails() {
     fleet.join("r", "a", "b");
     fleet.pin(2, 1, "a");
