@@ -32,10 +32,21 @@ public final class ApiClient {
   /// Never signalled; for callers that end an exchange by other means.
   private static final Interruption NEVER = new Interruption();
 
-  private final Access access;
+  private final List<Access> servers;
+  private Access access;
 
   ApiClient(Access access) {
-    this.access = access;
+    this(List.of(access));
+  }
+
+  ApiClient(List<Access> servers) {
+    this.servers = servers;
+    this.access = ServerChoice.of(servers);
+  }
+
+  /// Chooses again among the servers that the user has listed, after one has failed.
+  public void failOver() {
+    access = ServerChoice.of(servers);
   }
 
   /// Percent-encodes a URL component.

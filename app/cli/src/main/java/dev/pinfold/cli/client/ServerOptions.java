@@ -220,7 +220,7 @@ public final class ServerOptions {
                       : all.isEmpty()
                           ? "add the profile to that file, or set the server address with "
                               + api.option()
-                          : "there are: " + String.join("available profiles: ", all.keySet())));
+                          : "available profiles: " + String.join(", ", all.keySet())));
     }
     String address = known == null ? null : ofProfile.apply(known);
     return new Choice(
@@ -284,7 +284,7 @@ public final class ServerOptions {
               choice.name(),
               staleness));
     }
-    return new ApiClient(ServerChoice.of(all));
+    return new ApiClient(all);
   }
 
   private @Nullable SSLContext tls(Choice choice) {

@@ -76,6 +76,7 @@ final class WaitOptions {
           throw e;
         }
         Thread.sleep(INTERVAL);
+        admin.failOver();
       }
     }
   }
