@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.hosts.PeerSpace;
+import java.time.Clock;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Stops an upload that does not fit on the receiving daemon. Only an agent measures that space, so
@@ -11,10 +12,12 @@ import java.util.concurrent.atomic.AtomicLong;
 final class UploadSpace implements AutoCloseable {
   private final PeerSpace space;
   private final AtomicLong running;
+  private final Clock clock;
   private long own;
 
   /// @param running the bytes of all running uploads of this server
-  UploadSpace(PeerSpace space, AtomicLong running) {
+  UploadSpace(PeerSpace space, AtomicLong running, Clock clock) {
+    this.clock = clock;
     this.space = space;
     this.running = running;
   }
@@ -39,6 +42,7 @@ final class UploadSpace implements AutoCloseable {
                 ErrorCodes.DISK_FULL,
                 "The upload is larger than the IPFS daemon's whole disk space. Split it, or ask the operator for more space."));
       }
+      space.reject(clock.instant());
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,

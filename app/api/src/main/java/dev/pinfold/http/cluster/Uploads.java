@@ -225,7 +225,8 @@ public final class Uploads implements AutoCloseable {
               .map(peer -> peers.space(peer.id()))
               .findFirst()
               .orElseGet(PeerSpace::new),
-          runningBytes);
+          runningBytes,
+          clock);
     }
 
     /// Notes a root that the daemon has pinned or is about to pin.

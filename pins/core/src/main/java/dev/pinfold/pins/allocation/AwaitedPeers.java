@@ -65,6 +65,12 @@ public final class AwaitedPeers {
         });
   }
 
+  /// Returns the smallest size that waits for room on a peer, or 0 if none does.
+  public static long awaitedBytes(Registry registry, String peer) {
+    byte[] record = RecordKind.AWAITED_ROOM.get(registry, peer);
+    return record == null ? 0 : bytes(record);
+  }
+
   private static long bytes(byte[] record) {
     return RecordJson.read(record).path("bytes").asLong();
   }

@@ -3,6 +3,7 @@ package dev.pinfold.pins.space;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.allocation.AwaitedPeers;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.hosts.PeerSpace;
@@ -145,11 +146,15 @@ public final class CollectionScheduler {
     return lease != null && lease.peer().equals(peer) ? lease.id() : null;
   }
 
-  /// Returns whether a peer is above a used percentage, or has recently rejected a pin as too large
-  /// for its free space.
+  /// Returns whether a peer is above a used percentage, has recently rejected content as too large,
+  /// or would have room for a waiting replica without its garbage.
   public boolean needsSpace(String peer, int percent) {
     PeerSpace space = fleet.spaces().apply(peer);
-    return space.usedPercent() >= percent || space.hasRejected();
+    if (space.usedPercent() >= percent || space.hasRejected()) {
+      return true;
+    }
+    long awaited = AwaitedPeers.awaitedBytes(registry, peer);
+    return !space.fits(awaited) && awaited - space.room() <= garbageBytes(peer);
   }
 
   private boolean isDue(String peer) {

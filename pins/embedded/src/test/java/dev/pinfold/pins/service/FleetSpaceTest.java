@@ -13,6 +13,7 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
@@ -231,6 +232,20 @@ class FleetSpaceTest {
     assertEquals(id, offered("a"));
     assertNull(scheduler().heartbeat("a", id, "", true));
     assertNull(scheduler().heartbeat("b", "", null, false));
+    assertNotNull(offered("b"));
+  }
+
+  @Test
+  void collectionStartsBelowTheWatermarkIfItMakesRoomForAReplica() {
+    used("a", 0);
+    used("b", 700);
+    want(1);
+    report("a", "", 500);
+    assertNull(offered("b"));
+    stage.sweeps.reconciler().modes().set("a", PeerMode.DRAINING);
+    while (stage.sweeps.reconciler().step()) {
+      // Each step is one page.
+    }
     assertNotNull(offered("b"));
   }
 
