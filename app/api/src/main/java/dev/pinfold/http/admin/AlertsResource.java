@@ -10,12 +10,15 @@ import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.move.MoveStatus;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.reconcile.ModeChanges;
+import dev.pinfold.pins.reconcile.Obstacle;
 import dev.pinfold.pins.reconcile.Reconciler;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Services;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -126,7 +129,9 @@ record AlertsResource(
                 "peers",
                 "drain_blocked",
                 peer.id(),
-                drain.obstacles().getFirst().reason().message()));
+                Collections.max(drain.obstacles(), Comparator.comparingLong(Obstacle::pins))
+                    .reason()
+                    .message()));
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.reconcile;
 
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.hosts.PeerMode;
@@ -85,6 +86,17 @@ public final class ModeChanges {
     }
     wake.run();
     return state.suspended().size();
+  }
+
+  /// Returns the uploads whose only live copy is a temporary pin on one of these peers, up to a
+  /// page
+  /// for each peer.
+  public List<Cid> unreplicatedUploads(List<String> peers) {
+    FleetState state = fleet.state();
+    return peers.stream()
+        .flatMap(peer -> uploads.roots(peer, state, pin -> state.sources(pin).isEmpty()).stream())
+        .distinct()
+        .toList();
   }
 
   /// Returns the end of a peer's maintenance, or null if it has none.

@@ -8,6 +8,7 @@ import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SurplusRule;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the uploads that still depend on a draining peer's daemon. Their temporary pins have no
@@ -22,9 +23,21 @@ public record PendingUploads(PinStore store, Registry registry) {
   /// Returns the first page of uploads that lack their minimum of safe replicas, or null if there
   /// are none.
   @Nullable Obstacle find(String peer, FleetState state) {
+    List<Cid> roots =
+        roots(
+            peer,
+            state,
+            pin -> !SurplusRule.hasSafeMinimum(pin, state.confirmations(), state.now()));
+    return roots.isEmpty()
+        ? null
+        : new Obstacle(Obstacle.Reason.UPLOAD, roots.size(), roots.getFirst().toString());
+  }
+
+  /// Returns the first page of the wanted uploads to a peer's daemon that meet a condition.
+  List<Cid> roots(String peer, FleetState state, Predicate<Pin> condition) {
     FleetState.Member member = state.find(peer);
     if (member == null) {
-      return null;
+      return List.of();
     }
     String prefix = ROOT_KEY + member.host().daemon().id() + " ";
     for (String after = prefix; ; ) {
@@ -33,18 +46,17 @@ public record PendingUploads(PinStore store, Registry registry) {
               .filter(key -> key.startsWith(prefix))
               .toList();
       if (keys.isEmpty()) {
-        return null;
+        return List.of();
       }
       List<Cid> roots =
           keys.stream().map(key -> Cid.parse(key.substring(prefix.length()))).toList();
       List<Pin> pending =
           Planner.read(store, roots).stream()
               .filter(pin -> !pin.isReleased() && !OverQuota.hasFailed(pin))
-              .filter(pin -> !SurplusRule.hasSafeMinimum(pin, state.confirmations(), state.now()))
+              .filter(condition)
               .toList();
       if (!pending.isEmpty()) {
-        return new Obstacle(
-            Obstacle.Reason.UPLOAD, pending.size(), pending.getFirst().cid().toString());
+        return pending.stream().map(Pin::cid).toList();
       }
       after = keys.getLast();
     }

@@ -11,8 +11,10 @@ import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.reconcile.ModeChanges;
 import dev.pinfold.pins.reconcile.Obstacle;
 import dev.pinfold.pins.reconcile.OutageImpact;
+import dev.pinfold.pins.reconcile.PendingUploads;
 import dev.pinfold.pins.reconcile.Rebalance;
 import dev.pinfold.pins.reconcile.RepairLimits;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.RestoreMark;
 import java.time.Duration;
 import java.util.List;
@@ -135,6 +137,17 @@ abstract class ReconcilerCases extends FleetSection {
     assertEquals(List.of(1), sizes("a"));
     fleet.host("b").up = true;
     awaitSafe("a");
+  }
+
+  @Test
+  void unreplicatedUploads_temporaryPin_isListedUntilAPeerHasIt() {
+    fleet.join("r", "a", "b");
+    Cid cid = Samples.v1(1);
+    RecordKind.SERVER.put(registry, PendingUploads.ROOT_KEY + "a " + cid, new byte[] {'{', '}'});
+    store.apply(keyed(ALICE, cid, Samples.some(1, 1), Samples.firstOf("b"))).orThrow();
+    assertEquals(List.of(cid), reconciler().modes().unreplicatedUploads(List.of("a")));
+    assertEquals(List.of(), reconciler().modes().unreplicatedUploads(List.of("b")));
+    fleet.until(() -> reconciler().modes().unreplicatedUploads(List.of("a")).isEmpty());
   }
 
   @Test

@@ -94,7 +94,9 @@ public final class PeersResource {
       throw notFound(id);
     }
     PinStore.Tally tally = health.lastReplicas(id);
-    exchange.json(PinJson.tally(tally));
+    int uploads = sweeps.reconciler().modes().unreplicatedUploads(List.of(id)).size();
+    exchange.json(
+        PinJson.tally(new PinStore.Tally(tally.count() + uploads, tally.exact() && uploads == 0)));
   }
 
   private boolean hasPlacements(String id) {

@@ -20,7 +20,9 @@ import dev.pinfold.pins.service.Services;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /// Serves the routes for peer modes, the impact of an outage, and the state of repairs.
 public record RepairResource(Services services, Audit audit) {
@@ -125,13 +127,17 @@ public record RepairResource(Services services, Audit audit) {
     }
     OutageImpact impact =
         OutageImpact.of(services.store(), ids, services.peers().confirmations().counted(), after);
+    Set<Cid> unavailable = new LinkedHashSet<>(impact.unavailable());
+    if (after == null) {
+      unavailable.addAll(services.sweeps().reconciler().modes().unreplicatedUploads(ids));
+    }
     exchange.json(
         Json.document(
             json -> {
               json.beginObject()
-                  .number("unavailable", impact.unavailable().size())
+                  .number("unavailable", unavailable.size())
                   .number("under_replicated", impact.underReplicated())
-                  .texts("cids", impact.unavailable().stream().map(Cid::toString).toList());
+                  .texts("cids", unavailable.stream().map(Cid::toString).toList());
               if (impact.next() != null) {
                 json.text("next", impact.next());
               }
