@@ -5,15 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.sun.net.httpserver.HttpServer;
 import dev.pinfold.cli.CommandRun;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -172,5 +177,36 @@ class PinHealthTest {
     assertTrue(get("/v1/overview").path("health").isMissingNode());
     assertTrue(call("GET", "/v1/pins?health=unavailable", "", 400).contains("health_disabled"));
     assertEquals("unavailable", get("/v1/pins/" + SINGLE).path("health").asText());
+  }
+
+  @Test
+  void rebalanceWait_firstServerFails_continuesOnTheNext() throws Exception {
+    AtomicBoolean failed = new AtomicBoolean();
+    HttpServer first =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    first.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            boolean down =
+                failed.compareAndExchange(false, exchange.getRequestMethod().equals("PUT"));
+            if (!down) {
+              exchange.sendResponseHeaders(200, 0);
+              exchange
+                  .getResponseBody()
+                  .write("{\"state\":\"running\"}".getBytes(StandardCharsets.UTF_8));
+            }
+          }
+        });
+    first.start();
+    try {
+      String both =
+          "http://127.0.0.1:" + first.getAddress().getPort() + "," + server.server().adminUri();
+      CommandRun run = CommandRun.of("peer", "rebalance", "--wait-timeout", "30s", "--admin", both);
+      assertEquals(0, run.code(), run.err());
+      assertTrue(failed.get());
+    } finally {
+      first.stop(0);
+    }
   }
 }
