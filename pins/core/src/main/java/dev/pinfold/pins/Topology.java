@@ -160,7 +160,9 @@ public final class Topology {
     }
     long assigned = pin.allocations().stream().filter(pool::contains).count();
     int min = Math.max(1, request.replicationMin());
+    // A class whose requests were all rejected has no requirement.
     return assigned >= min
+            || Requirement.of(pin).stream().noneMatch(each -> each.storageClass().equals(name))
         ? ""
         : "waiting for available peers with free space in the storage class %s: %d of %d required replicas are assigned"
             .formatted(name, assigned, min);

@@ -215,6 +215,7 @@ abstract class ClassesContract extends ContractSection {
     run();
     assertEquals(PinStatus.PINNED, pin(A).status());
     assertTrue(services.peers().topology().waitReason(pin(A), spec).contains("ap: 0 of 2"));
+    assertEquals("", services.peers().topology().waitReason(pin(A), named("eu")));
     assertEquals(PinHealth.UNDER_REPLICATED, services.health().of(pin(A)));
 
     regions.putAll(Map.of("ap1", "ap", "ap2", "ap"));
