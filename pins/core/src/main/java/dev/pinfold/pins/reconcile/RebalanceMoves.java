@@ -10,7 +10,6 @@ import dev.pinfold.pins.Submission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,7 +38,7 @@ final class RebalanceMoves implements MoveFinder.Sink {
   private final List<Assignment> batch = new ArrayList<>();
 
   /// The pins whose moves have failed permanently. They are not tried again in this run.
-  private final Set<Cid> abandoned = new HashSet<>();
+  private final Set<Cid> abandoned;
 
   /// The bytes of the copies that each peer will retry, which its counters omit.
   private final Map<String, Long> failedBytes = new HashMap<>();
@@ -61,7 +60,8 @@ final class RebalanceMoves implements MoveFinder.Sink {
   boolean found;
 
   /// Continues the moves that are in flight, for example from before a failover.
-  RebalanceMoves(Sweep.Context context, FleetState state) {
+  RebalanceMoves(Sweep.Context context, Set<Cid> abandoned, FleetState state) {
+    this.abandoned = abandoned;
     this.context = context;
     this.state = state;
     context.transfers().adopt(state);

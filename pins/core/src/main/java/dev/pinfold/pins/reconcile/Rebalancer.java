@@ -9,8 +9,10 @@ import dev.pinfold.pins.records.RecordKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,11 @@ public final class Rebalancer {
   private final Registry registry;
   private final HealthMonitor health;
   private final Runnable wake;
+
+  /// The pins whose moves have failed since the last command. A continuous rebalance would
+  /// otherwise repeat them in each search.
+  private final Set<Cid> abandoned = new HashSet<>();
+
   private volatile Rebalance job = Rebalance.decode(null);
   private @Nullable RebalanceMoves moves;
   private @Nullable MoveFinder finder;
@@ -155,6 +162,7 @@ public final class Rebalancer {
   boolean isDue(FleetState state) {
     Rebalance stored = status();
     if (!stored.run().equals(job.run())) {
+      abandoned.clear();
       ticked = Instant.EPOCH;
       finder = null;
     }
@@ -184,7 +192,7 @@ public final class Rebalancer {
     boolean tick = moves == null || Reconciler.hasElapsed(TICK, ticked, state.now());
     if (moves == null) {
       context.fleet().refresh();
-      moves = new RebalanceMoves(context, state);
+      moves = new RebalanceMoves(context, abandoned, state);
     }
     RebalanceMoves current = moves;
     if (tick) {

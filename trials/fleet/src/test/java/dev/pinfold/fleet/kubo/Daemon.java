@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -38,6 +37,9 @@ public final class Daemon {
 
   /// Observes each block that was fetched from another daemon.
   public Consumer<Block> onFetch = _ -> {};
+
+  /// Runs before an upload or a repair writes a block or its alias.
+  public Runnable beforePut = () -> {};
 
   final Swarm swarm;
   private final String name;
@@ -114,6 +116,7 @@ public final class Daemon {
   }
 
   public void put(Multihash hash, byte[] data) {
+    beforePut.run();
     disk.write(hash, data);
     swarm.changed();
   }
@@ -138,8 +141,15 @@ public final class Daemon {
     swarm.changes.awaitUntil(
         () -> disk.files.containsKey(hash) || swarm.find(this, hash).isPresent());
     if (!disk.files.containsKey(hash)) {
-      put(hash, download(hash));
-      Optional.ofNullable(Contents.of(cid)).ifPresent(onFetch);
+      byte[] data = download(hash);
+      Block block = Contents.of(cid);
+      if (block == null) {
+        put(hash, data);
+      } else {
+        disk.write(hash, data);
+        swarm.changed();
+        onFetch.accept(block);
+      }
     }
     return read(cid);
   }

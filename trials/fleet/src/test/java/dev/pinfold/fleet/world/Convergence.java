@@ -166,7 +166,11 @@ final class Convergence {
     for (Layout.Need need : layout.needs()) {
       long possible =
           need.among(layout.hosts()).stream()
-              .filter(host -> layout.copies().contains(host) || canReceive(host, root))
+              .filter(
+                  host ->
+                      layout.copies().contains(host)
+                          || (canReceive(host, root)
+                              && !(layout.hasClasses() && cannotTakeOver(host, root))))
               .count();
       require(
           need.among(layout.copies()).size() >= Math.min(layout.min(need), possible),
@@ -318,7 +322,7 @@ final class Convergence {
     for (Pin pin : world.servers.store.page(null, Contents.ROOTS.size())) {
       Block root = target(Contents.of(pin.cid()));
       PinHealth health = server.process().call(() -> monitor.of(pin));
-      int copies = copies(root).size();
+      long copies = copies(root).stream().filter(host -> !isDamagedExcess(host, root)).count();
       Layout most = Layout.of(world, root, keeping(root));
       Layout least = Layout.of(world, root, active(root));
       int min =

@@ -69,6 +69,10 @@ final class DiskSpace {
     recordRoom(Repository.LARGE);
   }
 
+  boolean couldStore(Block root) {
+    return root.dagBytes() <= disk.usedBytes() + room();
+  }
+
   boolean isSmall() {
     return Math.min(disk.size, disk.storageMax) < Repository.LARGE;
   }

@@ -51,6 +51,7 @@ final class Host {
     this.location = location;
     this.space = new DiskSpace(world, this);
     daemon.onFetch = space::fetched;
+    daemon.beforePut = space::beforeChange;
     daemon.hashOnRead = kind == Kind.HASH_ON_READ;
   }
 

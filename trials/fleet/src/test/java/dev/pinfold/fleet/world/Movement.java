@@ -15,9 +15,13 @@ final class Movement {
   /// Longer than the longest backoff, and than the rest between two collections.
   private static final long QUIET = 90 * Scheduler.SECOND;
 
+  private static final int RETRIES_MAX = 2;
+
   private final World world;
+  private int retries;
   private long lastTime;
   private long lastAbandoned;
+  private boolean failedFetch;
   private String lastEvent = "";
 
   Movement(World world) {
@@ -48,10 +52,12 @@ final class Movement {
                   && old.status().intent() == PinIntent.HELD
                   && placement.status().intent() == PinIntent.RELEASED) {
                 lastAbandoned = world.scheduler.now();
+                failedFetch |= old.status() == PlacementStatus.FAILED || !old.error().isEmpty();
               }
               Host host = world.hosts.get(peer);
               if (old == null
                   && host != null
+                  && !host.daemon.disk.isPinned(root)
                   && before != null
                   && before.size() == root.dagBytes()
                   && after.size() == before.size()
@@ -59,7 +65,8 @@ final class Movement {
                   && world.convergence.copies(root).stream()
                       .anyMatch(
                           holder ->
-                              before.placements().containsKey(holder.name)
+                              holder.space.couldStore(root)
+                                  && before.placements().containsKey(holder.name)
                                   && after.placements().containsKey(holder.name))) {
                 host.space.checkAssignment(root);
               }
@@ -69,6 +76,14 @@ final class Movement {
   /// Returns whether a peer was released from a fetch that it had not finished.
   boolean hasAbandonedSince(long time) {
     return lastAbandoned > time;
+  }
+
+  /// Returns, once, whether a substitute has replaced a failed host. Only a later visit moves the
+  /// replica back to that host's rack.
+  boolean takeFailedFetch() {
+    boolean failed = failedFetch && retries++ < RETRIES_MAX;
+    failedFetch = false;
+    return failed;
   }
 
   void checkQuiet() {

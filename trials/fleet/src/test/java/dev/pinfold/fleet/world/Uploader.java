@@ -69,9 +69,7 @@ final class Uploader {
         || daemon.disk.freeBytes() < roots.stream().mapToLong(Block::dagBytes).sum()) {
       return;
     }
-    if (host() != null) {
-      host().space.beforeChange();
-    }
+
     roots.forEach(daemon::add);
     recent.addAll(roots);
     List<Cid> cids = roots.stream().map(Block::cid).toList();

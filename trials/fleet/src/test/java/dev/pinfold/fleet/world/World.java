@@ -194,6 +194,9 @@ public final class World {
         convergence::check,
         () -> {
           operator.endModes();
+          if (settings.racks() && movement.takeFailedFetch()) {
+            visitAll();
+          }
           operate();
         });
     if (revisited) {
