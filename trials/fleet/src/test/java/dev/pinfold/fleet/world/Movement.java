@@ -15,7 +15,7 @@ final class Movement {
   /// Longer than the longest backoff, and than the rest between two collections.
   private static final long QUIET = 90 * Scheduler.SECOND;
 
-  private static final int RETRIES_MAX = 2;
+  private static final int RETRIES_MAX = 3;
 
   private final World world;
   private int retries;
