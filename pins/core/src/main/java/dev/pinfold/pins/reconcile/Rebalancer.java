@@ -43,7 +43,6 @@ public final class Rebalancer {
 
   private final Sweep.Context context;
   private final Registry registry;
-  private final HealthMonitor health;
   private final Runnable wake;
 
   /// The pins whose moves have failed since the last command. A continuous rebalance would
@@ -66,10 +65,9 @@ public final class Rebalancer {
   private int settledFleet;
   private long settledVisits;
 
-  Rebalancer(Sweep.Context context, Registry registry, HealthMonitor health, Runnable wake) {
+  Rebalancer(Sweep.Context context, Registry registry, Runnable wake) {
     this.context = context;
     this.registry = registry;
-    this.health = health;
     this.wake = wake;
   }
 
@@ -257,7 +255,7 @@ public final class Rebalancer {
 
   /// Returns why no move may start, or an empty string.
   private String pauseReason(FleetState state) {
-    HealthMonitor.Counts counts = health.counts();
+    HealthMonitor.Counts counts = context.health().counts();
     boolean lacking = counts.of(PinHealth.UNDER_REPLICATED) > 0;
     if (lacking || !counts.current()) {
       for (FleetState.Member peer : state.members()) {

@@ -90,8 +90,9 @@ public final class Reconciler {
     this.transfers = new Transfers(store, fleet);
     this.modes =
         new ModeChanges(store, new PendingUploads(store, registry), fleet, queue, this::wake);
-    this.context = new Sweep.Context(store, writer, arrivals, fleet, queue, transfers, modes);
-    this.rebalancer = new Rebalancer(context, registry, health, this::wake);
+    this.context =
+        new Sweep.Context(store, health, writer, arrivals, fleet, queue, transfers, modes);
+    this.rebalancer = new Rebalancer(context, registry, this::wake);
     this.lease = new ReconcilerLease(registry, this::discardMemory);
   }
 
@@ -179,6 +180,7 @@ public final class Reconciler {
       switched = false;
     }
     triggers.checkScans();
+    triggers.checkMisplaced(context.health().counts().misplacedSince());
     Map<SweepId, SweepRecord> all = queue.all();
     if (queue.mergeJoined(all)) {
       all = queue.all();

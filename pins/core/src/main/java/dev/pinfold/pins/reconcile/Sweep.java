@@ -7,6 +7,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Duration;
@@ -48,6 +49,7 @@ final class Sweep {
   /// The objects that all sweeps share.
   record Context(
       PinStore store,
+      HealthMonitor health,
       PinWriter writer,
       Arrivals arrivals,
       Fleet fleet,
@@ -161,7 +163,7 @@ final class Sweep {
 
   /// Reads the next page, and returns false if it must be retried later.
   private boolean load(FleetState state) {
-    PinStore.PinPage page = id.read(context.store(), record.cursor);
+    PinStore.PinPage page = id.read(context.store(), context.health(), record.cursor);
     // The sweep may be of another server, for a peer that has joined there.
     context.fleet().gracePeriod().refresh();
     List<Submission> corrections =

@@ -7,6 +7,8 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
+import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.health.PinHealth;
 import java.util.List;
 
 /// The id of a sweep's record, which determines the pins that it visits.
@@ -25,6 +27,9 @@ record SweepId(Reason reason, String subject) {
 
   static final SweepId ALL = new SweepId(Reason.SHORT, "all pins");
   static final SweepId GRACE_OVER = new SweepId(Reason.SHORT, "grace period");
+
+  /// The pins that the health counts list as misplaced.
+  static final SweepId MISPLACED = new SweepId(Reason.SHORT, "misplaced pins");
 
   /// Only corrects the sizes of direct requests.
   static final SweepId DIRECT = new SweepId(Reason.RULES, "direct");
@@ -90,7 +95,7 @@ record SweepId(Reason reason, String subject) {
   }
 
   /// @param cursor the token of the previous page, or empty
-  PinStore.PinPage read(PinStore store, String cursor) {
+  PinStore.PinPage read(PinStore store, HealthMonitor health, String cursor) {
     String token = cursor.isEmpty() ? null : cursor;
 
     if (subject.startsWith(OWNER)) {
@@ -101,6 +106,15 @@ record SweepId(Reason reason, String subject) {
     }
 
     Cid after = token == null ? null : Cid.parse(token);
+    if (equals(MISPLACED)) {
+      if (health.counts().of(PinHealth.MISPLACED) == 0) {
+        return new PinStore.PinPage(List.of(), null);
+      }
+      HealthMonitor.Page page = health.list(PinHealth.MISPLACED, after, PAGE);
+      Cid next = page.next();
+      return new PinStore.PinPage(
+          Planner.read(store, page.cids()), next == null ? null : next.toString());
+    }
     if (!isScan()) {
       return store.placed(target(), PinDigests.allBuckets(), after, PAGE);
     }

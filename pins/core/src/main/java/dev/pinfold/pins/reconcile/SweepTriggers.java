@@ -6,16 +6,21 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// Starts the sweeps that changes of the peers and of the rules require. Thread-safe.
 public final class SweepTriggers {
 
   private static final String RULES_VERSION = "2";
   private static final byte[] MARK = "{}".getBytes(StandardCharsets.UTF_8);
+  private static final Duration REVISIT_MIN = Duration.ofMinutes(5);
+  private static final Duration REVISIT_MAX = Duration.ofHours(6);
 
   private final PinStore store;
   private final Registry registry;
@@ -30,6 +35,8 @@ public final class SweepTriggers {
 
   /// Whether the pins are known to follow the rules of this version.
   private volatile boolean current;
+
+  private volatile @Nullable Instant revisited;
 
   SweepTriggers(PinStore store, Registry registry, Fleet fleet, SweepQueue queue) {
     this.store = store;
@@ -154,6 +161,30 @@ public final class SweepTriggers {
       current = true;
     }
     fleet.gracePeriod().whenOver(() -> queue.begin(SweepId.GRACE_OVER));
+  }
+
+  /// Revisits the pins that stay misplaced, at intervals that double. No event marks the end of a
+  /// failed fetch that has sent a replica to a worse failure domain.
+  ///
+  /// @param since the time since which some pin has been misplaced, or null
+  void checkMisplaced(@Nullable Instant since) {
+    if (since == null) {
+      revisited = null;
+      return;
+    }
+    Instant last = Objects.requireNonNullElse(revisited, since);
+    long delay =
+        Math.clamp(
+            Duration.between(since, last).toSeconds(),
+            REVISIT_MIN.toSeconds(),
+            REVISIT_MAX.toSeconds());
+    Instant now = fleet.now();
+    if (Reconciler.hasElapsed(Duration.ofSeconds(delay), last, now)) {
+      if (queue.get(SweepId.MISPLACED) == null) {
+        queue.begin(SweepId.MISPLACED);
+      }
+      revisited = now;
+    }
   }
 
   /// Records that no pin needs a sweep for the rules of this version.

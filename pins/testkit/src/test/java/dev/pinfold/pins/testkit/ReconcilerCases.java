@@ -73,6 +73,22 @@ abstract class ReconcilerCases extends FleetSection {
   }
 
   @Test
+  void revisit_misplacedPinAndNoChangeOfThePeers_restoresTheSpread() {
+    fleet.join("east", "a", "b");
+    fleet.join("west", "c");
+    fleet.run(10);
+    Cid cid = Samples.v1(1);
+    store.apply(keyed(ALICE, cid, Samples.some(2, 2), Samples.firstOf("a", "b"))).orThrow();
+    fleet.run(60);
+    assertEquals(List.of(1, 1, 0), sizes("a", "b", "c"));
+
+    fleet.run(300);
+
+    assertEquals(List.of(1), sizes("c"));
+    assertEquals(2, fleet.copies(cid));
+  }
+
+  @Test
   void maintenance_peerStaysDown_isRepairedOnlyAfterTheDeadline() {
     fleet.join("r", "a", "b", "c");
     fleet.pin(2, 2, "a", "b");

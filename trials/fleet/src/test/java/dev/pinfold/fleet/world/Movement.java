@@ -15,13 +15,9 @@ final class Movement {
   /// Longer than the longest backoff, and than the rest between two collections.
   private static final long QUIET = 90 * Scheduler.SECOND;
 
-  private static final int RETRIES_MAX = 3;
-
   private final World world;
-  private int retries;
   private long lastTime;
   private long lastAbandoned;
-  private boolean failedFetch;
   private String lastEvent = "";
 
   Movement(World world) {
@@ -52,7 +48,6 @@ final class Movement {
                   && old.status().intent() == PinIntent.HELD
                   && placement.status().intent() == PinIntent.RELEASED) {
                 lastAbandoned = world.scheduler.now();
-                failedFetch |= old.status() == PlacementStatus.FAILED || !old.error().isEmpty();
               }
               Host host = world.hosts.get(peer);
               if (old == null
@@ -76,14 +71,6 @@ final class Movement {
   /// Returns whether a peer was released from a fetch that it had not finished.
   boolean hasAbandonedSince(long time) {
     return lastAbandoned > time;
-  }
-
-  /// Returns, once, whether a substitute has replaced a failed host. Only a later visit moves the
-  /// replica back to that host's rack.
-  boolean takeFailedFetch() {
-    boolean failed = failedFetch && retries++ < RETRIES_MAX;
-    failedFetch = false;
-    return failed;
   }
 
   void checkQuiet() {

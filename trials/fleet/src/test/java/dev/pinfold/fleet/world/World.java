@@ -194,9 +194,6 @@ public final class World {
         convergence::check,
         () -> {
           operator.endModes();
-          if (settings.racks() && movement.takeFailedFetch()) {
-            visitAll();
-          }
           operate();
         });
     if (revisited) {
