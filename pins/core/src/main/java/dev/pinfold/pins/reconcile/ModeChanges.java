@@ -2,6 +2,7 @@ package dev.pinfold.pins.reconcile;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.hosts.PeerModes;
@@ -146,7 +147,7 @@ public final class ModeChanges {
   /// Returns whether a pass still describes a drain: no other holder has failed, restarted or begun
   /// to drain, and the peer has gained no replica.
   boolean isCurrent(SweepRecord.Pass pass, String peer, FleetState state) {
-    return pass.keepers == keepers(peer, state) && held(peer) <= pass.held;
+    return pass.keepers == keepers(peer, state) && exposure(peer) <= pass.held;
   }
 
   /// Returns the [FleetState#keepers], or 0 while another server may still allocate to the peer.
@@ -155,6 +156,15 @@ public final class ModeChanges {
     return fleet.isKnownToAllServers(state.setting(peer).since()) || store.isIdle("")
         ? state.keepers()
         : 0;
+  }
+
+  /// Returns a number that grows when a peer is assigned a pin, or retries a failed one. A pass
+  /// ignores the fetches that have failed.
+  long exposure(String peer) {
+    return store.placementCounts(peer).entrySet().stream()
+        .filter(count -> count.getKey().intent() == PinIntent.HELD)
+        .mapToLong(count -> (count.getKey() == PlacementStatus.FAILED ? 1 : 2) * count.getValue())
+        .sum();
   }
 
   /// Returns the number of pins that a peer has or is fetching.

@@ -22,7 +22,7 @@ final class SweepRecord {
     /// For a drain, the [FleetState#keepers] at the start.
     int keepers;
 
-    /// For a drain, the number of the peer's replicas at the end.
+    /// For a drain, the peer's [ModeChanges#exposure] at the end.
     long held;
 
     long visited;

@@ -338,7 +338,10 @@ final class Convergence {
             case UNAVAILABLE -> copies == 0;
             case PENDING -> lacking;
             case EXEMPT -> copies == 0 && active(root).findAny().isEmpty();
-            case MISPLACED -> most.hasClasses() && !canBeKeptBy(most.hosts(), root.whole());
+            case MISPLACED ->
+                (most.hasClasses() && !canBeKeptBy(most.hosts(), root.whole()))
+                    || (world.settings.racks()
+                        && least.isPoorlySpread(host -> cannotTakeOver(host, root)));
           };
       require(
           isTrue, "health", root, "is " + health + " with " + copies + " of " + min + " copies");

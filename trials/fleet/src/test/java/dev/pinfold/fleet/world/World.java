@@ -234,6 +234,7 @@ public final class World {
         invariants.run();
         passed++;
       } catch (Violation violation) {
+        scheduler.trace(() -> "not converged: " + violation.getMessage());
         if (scheduler.now() > deadline) {
           throw violation;
         }
