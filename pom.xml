@@ -51,6 +51,7 @@
     <module>pins/testkit</module>
     <module>pins/cql</module>
     <module>content/core</module>
+    <module>content/gateway</module>
     <module>feeds/core</module>
     <module>feeds/search</module>
     <module>feeds/analytics</module>
@@ -344,12 +345,27 @@
       </dependency>
       <dependency>
         <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-gateway</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
         <artifactId>pinfold-node</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.eclipse.jetty</groupId>
         <artifactId>jetty-server</artifactId>
+        <version>${jetty.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.jetty.http2</groupId>
+        <artifactId>jetty-http2-server</artifactId>
+        <version>${jetty.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.jetty</groupId>
+        <artifactId>jetty-alpn-java-server</artifactId>
         <version>${jetty.version}</version>
       </dependency>
       <dependency>
