@@ -7,13 +7,20 @@ import dev.pinfold.http.Api;
 import dev.pinfold.http.error.Failure;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.http2.FlowControlStrategy;
+import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
 import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -32,6 +39,7 @@ import org.slf4j.LoggerFactory;
 
 /// Serves one API on a socket, with a virtual thread per request.
 /// It supports HTTP/1.0 and HTTP/1.1, with or without TLS. A process may have several listeners.
+/// A listener for [content][#startContent] also supports HTTP/2 over TLS.
 public final class HttpListener implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
@@ -41,22 +49,23 @@ public final class HttpListener implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 32 * 1024;
 
+  /// The number of concurrent requests on one HTTP/2 connection.
+  private static final int STREAMS_MAX = 100;
+
   /// How often to look for a renewed certificate.
   private static final Duration RENEWAL = Duration.ofSeconds(10);
 
   private static final Duration CLOSING = Duration.ofSeconds(1);
 
   private final ListenerConfig config;
-  private final Api api;
   private final Server server;
   private final ServerConnector connector;
   private final @Nullable RenewableCertificate certificate;
   private final OpenConnections connections;
   private final Draining draining = new Draining();
 
-  private HttpListener(ListenerConfig config, Api api) {
+  private HttpListener(ListenerConfig config, boolean http2) {
     this.config = config;
-    this.api = api;
     QueuedThreadPool threads = new QueuedThreadPool(SERVER_THREADS_MAX, 1);
     threads.setName(config.name());
     threads.setReservedThreads(0);
@@ -75,7 +84,7 @@ public final class HttpListener implements AutoCloseable {
               server,
               1,
               1,
-              new SslConnectionFactory(certificate.factory(), http.getProtocol()),
+              new SslConnectionFactory(certificate.factory(), http2 ? "alpn" : http.getProtocol()),
               http);
     }
     connector.setHost(config.host());
@@ -89,9 +98,23 @@ public final class HttpListener implements AutoCloseable {
             config.timeouts().head(),
             connector::setAccepting);
     connector.addBean(connections);
-    server.setHandler(new Answering());
-    server.setErrorHandler(this::answerMalformed);
+    if (http2 && certificate != null) {
+      addHttp2(http);
+    }
     server.setStopTimeout(0);
+  }
+
+  private void addHttp2(HttpConnectionFactory http) {
+    var http2 = new HTTP2ServerConnectionFactory(http.getHttpConfiguration());
+    http2.setMaxConcurrentStreams(STREAMS_MAX);
+    // Content requests have no body, so the smallest window limits the memory of a connection.
+    http2.setInitialSessionRecvWindow(FlowControlStrategy.DEFAULT_WINDOW_SIZE);
+    var alpn = new ALPNServerConnectionFactory("h2", "http/1.1");
+    alpn.setDefaultProtocol(http.getProtocol());
+    for (AbstractConnectionFactory factory : List.of(alpn, http2)) {
+      factory.addEventListener(new NegotiatedConnections(connections));
+      connector.addConnectionFactory(factory);
+    }
   }
 
   private HttpConnectionFactory httpFactory() {
@@ -122,7 +145,37 @@ public final class HttpListener implements AutoCloseable {
   /// @throws ProblemException `open_listener`, `unusable_tls_files` or `cannot_listen`
   public static HttpListener start(ListenerConfig config, Api api, Exposure exposure) {
     exposure.check(config, api);
-    HttpListener listener = new HttpListener(config, api);
+    HttpListener listener = new HttpListener(config, false);
+    listener.server.setHandler(
+        listener.new Serving((request, response) -> listener.answer(api, request, response)));
+    listener.server.setErrorHandler(
+        (_, response, callback) -> answerMalformed(api, response, callback));
+    return open(listener);
+  }
+
+  /// Serves content directly through Jetty, without the routes and buffers of an [Api].
+  public interface ContentHandler {
+    /// Sends the response with blocking writes.
+    /// @return false to abort the response
+    boolean serve(Request request, Response response);
+  }
+
+  /// Starts listening for requests for public content.
+  /// @throws ProblemException `unusable_tls_files` or `cannot_listen`
+  public static HttpListener startContent(ListenerConfig config, ContentHandler handler) {
+    HttpListener listener = new HttpListener(config, true);
+    listener.server.setHandler(listener.new Serving(handler));
+    listener.server.setErrorHandler(
+        (_, response, callback) -> {
+          Content.Sink.write(
+              response, true, HttpStatus.getMessage(response.getStatus()) + "\n", callback);
+          return true;
+        });
+    return open(listener);
+  }
+
+  private static HttpListener open(HttpListener listener) {
+    ListenerConfig config = listener.config;
     try {
       listener.server.start();
     } catch (Exception e) {
@@ -214,7 +267,13 @@ public final class HttpListener implements AutoCloseable {
     stop(CLOSING);
   }
 
-  private final class Answering extends Handler.Abstract {
+  private final class Serving extends Handler.Abstract {
+
+    private final ContentHandler handler;
+
+    Serving(ContentHandler handler) {
+      this.handler = handler;
+    }
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
@@ -225,12 +284,11 @@ public final class HttpListener implements AutoCloseable {
         if (draining.begun()) {
           response.getHeaders().put(HttpHeader.CONNECTION, "close");
         }
-        TimedConnection connection =
-            (TimedConnection) request.getConnectionMetaData().getConnection();
-        JettyTransport transport = new JettyTransport(request, response, config, connection);
-        api.handle(transport);
-        connection.answered();
-        if (transport.ended()) {
+        boolean complete = handler.serve(request, response);
+        if (request.getConnectionMetaData().getConnection() instanceof TimedConnection timed) {
+          timed.answered();
+        }
+        if (complete) {
           callback.succeeded();
         } else {
           // Jetty does not log an EofException, and an aborted response needs no log entry.
@@ -243,8 +301,15 @@ public final class HttpListener implements AutoCloseable {
     }
   }
 
+  private boolean answer(Api api, Request request, Response response) {
+    TimedConnection connection = (TimedConnection) request.getConnectionMetaData().getConnection();
+    JettyTransport transport = new JettyTransport(request, response, config, connection);
+    api.handle(transport);
+    return transport.ended();
+  }
+
   /// Responds to an unparsable request in the API's error format.
-  private boolean answerMalformed(Request request, Response response, Callback callback) {
+  private static boolean answerMalformed(Api api, Response response, Callback callback) {
     int status = Math.max(response.getStatus(), 400);
     Failure failure =
         switch (status) {

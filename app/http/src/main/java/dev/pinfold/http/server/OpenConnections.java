@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.SelectorManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +24,19 @@ final class OpenConnections implements SelectorManager.AcceptListener {
   /// How often to look for a connection to evict while the listener is full.
   private static final Duration LOOK = Duration.ofMillis(100);
 
-  private final Set<TimedConnection> connections = ConcurrentHashMap.newKeySet();
+  /// A connection that can be closed for being late, idle or slow.
+  interface Tracked {
+    /// Returns whether the request headers are still incomplete after `timeoutNanos`.
+    boolean isHeadLate(long timeoutNanos);
+
+    /// Returns the eviction score, based on how long the server has waited for this client. It is 0
+    /// while the client is waiting for the server.
+    long patienceNanos(long now);
+
+    EndPoint getEndPoint();
+  }
+
+  private final Set<Tracked> connections = ConcurrentHashMap.newKeySet();
   private final String listener;
   private final int max;
   private final Duration headTimeout;
@@ -57,11 +70,11 @@ final class OpenConnections implements SelectorManager.AcceptListener {
     watcher.interrupt();
   }
 
-  void add(TimedConnection connection) {
+  void add(Tracked connection) {
     connections.add(connection);
   }
 
-  void remove(TimedConnection connection) {
+  void remove(Tracked connection) {
     connections.remove(connection);
   }
 
@@ -123,7 +136,7 @@ final class OpenConnections implements SelectorManager.AcceptListener {
   }
 
   private void closeLateHeads() {
-    for (TimedConnection connection : connections) {
+    for (Tracked connection : connections) {
       if (connection.isHeadLate(headTimeout.toNanos())) {
         connection.getEndPoint().close();
       }
@@ -140,9 +153,9 @@ final class OpenConnections implements SelectorManager.AcceptListener {
                 "{} reached its limit of {} connections; closing idle and slow ones",
                 listener,
                 max));
-    TimedConnection longest = null;
+    Tracked longest = null;
     long most = 0;
-    for (TimedConnection connection : connections) {
+    for (Tracked connection : connections) {
       long patience = connection.patienceNanos(now);
       if (patience > most) {
         longest = connection;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// A connection that tracks how long it has been waiting for its client to send headers, send a
 /// body or read a response. Jetty's idle timeout restarts with every byte, so a trickling client
 /// could otherwise keep a connection indefinitely.
-final class TimedConnection extends HttpConnection {
+final class TimedConnection extends HttpConnection implements OpenConnections.Tracked {
 
   /// Must fit in the request buffer.
   private static final int LOOK_BYTES = 1_024;
@@ -51,8 +51,8 @@ final class TimedConnection extends HttpConnection {
     this.open = open;
   }
 
-  /// Returns whether the request headers are still incomplete after `timeoutNanos`.
-  boolean isHeadLate(long timeoutNanos) {
+  @Override
+  public boolean isHeadLate(long timeoutNanos) {
     if (handling) {
       return false;
     }
@@ -65,9 +65,8 @@ final class TimedConnection extends HttpConnection {
     return System.nanoTime() - sinceNanos > timeoutNanos;
   }
 
-  /// Returns the eviction score, based on how long the server has waited for this client. It is 0
-  /// while the client is waiting for the server.
-  long patienceNanos(long now) {
+  @Override
+  public long patienceNanos(long now) {
     long waited = now - waitingNanos;
     if (waited < SLOW_NANOS) {
       return idle && waited > NEW_NANOS ? waited : 0;

@@ -58,6 +58,7 @@ public record NodeConfig(
     AdminConfig admin,
     Endpoint ipfsProxy,
     Endpoint mongodb,
+    GatewayConfig gateway,
     boolean openToNetwork,
     List<String> hostNames,
     ServiceSettings service,
@@ -180,6 +181,7 @@ public record NodeConfig(
             AdminConfig.read(reader),
             Endpoint.read(reader, Settings.IPFS_PROXY),
             Endpoint.read(reader, Settings.MONGODB),
+            GatewayConfig.read(reader),
             reader.get(Settings.OPEN_TO_NETWORK),
             reader.get(Settings.HOST_NAMES),
             BehaviourConfig.service(reader),
@@ -206,6 +208,7 @@ public record NodeConfig(
             reader.given());
     ListenerRules.check(config, reader);
     ListenerRules.checkDocuments(config, reader);
+    GatewayConfig.check(config, reader);
     ReplicatedConfig.check(config, reader);
     ShardsConfig.check(config, reader);
     if (!reader.mistakes().isEmpty()) {
@@ -247,7 +250,8 @@ public record NodeConfig(
   /// @param nodes the setting that lists the nodes
   /// @param self this node's entry in that list
   void checkClusterPort(ConfigReader reader, ListenAddress port, Setting<?> nodes, String self) {
-    Stream.concat(endpoints().stream(), Stream.of(mongodb).filter(Endpoint::enabled))
+    Stream.concat(
+            endpoints().stream(), Stream.of(mongodb, gateway.endpoint()).filter(Endpoint::enabled))
         .filter(endpoint -> endpoint.listen().overlaps(port))
         .forEach(
             endpoint ->

@@ -18,7 +18,7 @@ public final class PrivateFiles {
   /// Returns the private files that are world-readable, each with the command that fixes this.
   public static List<Open> openToAll(NodeConfig config) {
     Stream<Path> keys =
-        config.endpoints().stream()
+        Stream.concat(config.endpoints().stream(), Stream.of(config.gateway().endpoint()))
             .flatMap(endpoint -> Stream.ofNullable(endpoint.tls()))
             .map(TlsConfig::keyFile);
     if (config.replicated() != null && config.replicated().tls() != null) {

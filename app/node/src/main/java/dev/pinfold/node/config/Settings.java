@@ -530,6 +530,7 @@ final class Settings {
   static final List<EndpointSettings> ENDPOINTS = List.of(CLUSTER, PINNING, ADMIN, IPFS_PROXY);
 
   static {
+    KEYS.all().addAll(GatewayConfig.ALL);
     KEYS.all().addAll(WebhooksConfig.ALL);
     KEYS.all().addAll(CachesConfig.ALL);
     KEYS.all().addAll(BackupSettings.ALL);
@@ -588,6 +589,8 @@ final class Settings {
     sections.put("log", "");
     sections.put("search", "");
     sections.put("denylist", "");
+    sections.put("gateway", "The IPFS HTTP gateway, which serves pinned content.");
+    sections.put("gateway.tls", "");
     sections.put("webhooks", "Delivery of the webhooks that owners register.");
     sections.put(
         "redis", "Redis, for rate limits and a cache shared by all servers on a keyspace.");

@@ -23,14 +23,17 @@ public final class SocketListener implements Listener {
   /// The three APIs and the IPFS proxy.
   private static final int LISTENERS_MAX = 4;
 
-  private final Api api;
+  private final Function<ListenerConfig, HttpListener> starter;
   private final ListenerConfig config;
-  private final Exposure exposure;
   private @Nullable HttpListener listening;
 
   /// @param connections the maximum number of connections
-  SocketListener(Endpoint endpoint, Api api, NodeConfig config, int connections) {
-    this.api = api;
+  private SocketListener(
+      Endpoint endpoint,
+      NodeConfig config,
+      int connections,
+      Function<ListenerConfig, HttpListener> starter) {
+    this.starter = starter;
     LimitsConfig limits = config.limits();
     TlsConfig tls = endpoint.tls();
     this.config =
@@ -45,16 +48,36 @@ public final class SocketListener implements Listener {
                 limits.readTimeout(),
                 limits.writeTimeout(),
                 limits.idleTimeout()));
-    this.exposure = config.openToNetwork() ? Exposure.ANYWHERE : Exposure.LOOPBACK_ONLY;
   }
 
   /// Creates a listener for each enabled API.
   public static List<Listener> all(NodeConfig config, Function<Endpoint, Api> apis) {
-    int connections = Descriptors.connections(config.limits().connections(), LISTENERS_MAX);
+    Exposure exposure = config.openToNetwork() ? Exposure.ANYWHERE : Exposure.LOOPBACK_ONLY;
+    int connections = connections(config);
     return config.endpoints().stream()
         .<Listener>map(
-            endpoint -> new SocketListener(endpoint, apis.apply(endpoint), config, connections))
+            endpoint -> {
+              Api api = apis.apply(endpoint);
+              return new SocketListener(
+                  endpoint, config, connections, own -> HttpListener.start(own, api, exposure));
+            })
         .toList();
+  }
+
+  /// Creates the gateway's listener.
+  public static Listener gateway(NodeConfig config, HttpListener.ContentHandler handler) {
+    return new SocketListener(
+        config.gateway().endpoint(),
+        config,
+        connections(config),
+        own -> HttpListener.startContent(own, handler));
+  }
+
+  /// Returns the connection limit of each listener. The gateway has a second share for its
+  /// connections to daemons.
+  public static int connections(NodeConfig config) {
+    int shares = LISTENERS_MAX + (config.gateway().endpoint().enabled() ? 2 : 0);
+    return Descriptors.connections(config.limits().connections(), shares);
   }
 
   @Override
@@ -64,7 +87,7 @@ public final class SocketListener implements Listener {
 
   @Override
   public void start() {
-    listening = HttpListener.start(config, api, exposure);
+    listening = starter.apply(config);
   }
 
   @Override
