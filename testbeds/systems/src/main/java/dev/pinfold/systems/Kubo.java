@@ -33,15 +33,27 @@ public final class Kubo implements Closeable {
   private final Path program = program();
   private final SystemProcess daemon = new SystemProcess(false);
   private final int swarmPort = Ports.free();
+  private final int gatewayPort;
   private volatile String id = "";
 
-  private Kubo() throws IOException {}
+  /// @param gatewayPort 0 for a daemon without a gateway
+  private Kubo(int gatewayPort) throws IOException {
+    this.gatewayPort = gatewayPort;
+  }
 
   /// Creates an empty repository and starts a daemon on it.
   ///
   /// @throws TestAbortedException if Kubo is not available
   public static Kubo start() throws IOException {
-    Kubo kubo = new Kubo();
+    return start(new Kubo(0));
+  }
+
+  /// Like [#start], with a [gateway][#gateway] that has `NoFetch` set.
+  public static Kubo startWithGateway() throws IOException {
+    return start(new Kubo(Ports.free()));
+  }
+
+  private static Kubo start(Kubo kubo) throws IOException {
     kubo.createRepository();
     kubo.daemon.run("Daemon is ready", kubo.command("daemon"));
     return kubo;
@@ -64,6 +76,10 @@ public final class Kubo implements Closeable {
     ObjectNode addresses = config.putObject("Addresses");
     addresses.putArray("API").add("/ip4/127.0.0.1/tcp/" + daemon.port()).add("/unix" + socket());
     addresses.putArray("Swarm").add("/ip4/127.0.0.1/tcp/" + swarmPort);
+    if (gatewayPort != 0) {
+      addresses.put("Gateway", "/ip4/127.0.0.1/tcp/" + gatewayPort);
+      config.withObjectProperty("Gateway").put("NoFetch", true).put("NoDNSLink", true);
+    }
     JSON.writeValue(file, config);
     id = config.path("Identity").path("PeerID").asText();
     // `ipfs init` pins the empty directory. Tests start without any pin.
@@ -98,6 +114,11 @@ public final class Kubo implements Closeable {
   /// Returns the base URL of the RPC API, without a path.
   public URI api() {
     return daemon.url("http", "");
+  }
+
+  /// Returns the base URL of the gateway of a daemon from [#startWithGateway].
+  public URI gateway() {
+    return URI.create("http://127.0.0.1:" + gatewayPort);
   }
 
   /// Returns the Unix socket on which the daemon also serves its RPC API.

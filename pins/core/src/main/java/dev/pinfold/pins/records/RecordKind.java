@@ -29,6 +29,7 @@ public enum RecordKind {
   JOB_ORDERS("job-orders", Transfer.EXPORTED, "Jobs"),
   JOBS("jobs", Transfer.EXPORTED, "Jobs"),
   PEERS("peers", Transfer.EXPORTED, "PeerRecord"),
+  PEER_GATEWAYS("peer-gateways", Transfer.EXPORTED, "PeerGateways"),
   PEER_MODES("peer-modes", Transfer.EXPORTED, "PeerModes"),
   PEER_SCRUBS("peer-scrubs", Transfer.EXPORTED, "Scrubs"),
 

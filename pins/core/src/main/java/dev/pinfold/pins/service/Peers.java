@@ -539,6 +539,7 @@ public final class Peers {
       RecordKind.REMOVED_PEERS.put(registry, id, json.toString().getBytes(StandardCharsets.UTF_8));
       RecordKind.PEERS.remove(registry, id);
       RecordKind.PEER_SCRUBS.remove(registry, id);
+      RecordKind.PEER_GATEWAYS.remove(registry, id);
       RecordKind.PEER_COLLECTIONS.remove(registry, id);
       RecordKind.PEER_RECOUNTS.remove(registry, id);
       RecordKind.PEER_CORRUPT_BLOCKS.remove(registry, id);
