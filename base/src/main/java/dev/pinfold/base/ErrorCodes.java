@@ -120,6 +120,7 @@ public final class ErrorCodes {
   public static final String HEAD_TOO_LONG = "head_too_long";
   public static final String HEALTH_DISABLED = "health_disabled";
   public static final String HEALTH_NOT_READY = "health_not_ready";
+  public static final String HOST_IN_USE = "host_in_use";
   public static final String IMPORT_CUT_OFF = "import_cut_off";
   public static final String INDEX_DROPPED = "index_dropped";
   public static final String INDEX_EXISTS = "index_exists";

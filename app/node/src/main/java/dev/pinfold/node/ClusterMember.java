@@ -39,7 +39,9 @@ import dev.pinfold.node.role.ServerProcess;
 import dev.pinfold.node.shards.ShardMetrics;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.UnfinishedRestore;
+import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.documents.DocumentPinStore;
+import dev.pinfold.pins.egress.EgressBatch;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.state.StateImport;
 import dev.pinfold.replication.ClusterStatus;
@@ -235,6 +237,7 @@ final class ClusterMember implements Deployment, Tenant {
         DocumentPinStore.expectRelayed(tenure.database());
         leader.take(admitted);
         leading = new Running<>(tenure, leader);
+        relay.egress().lead(leadership, new EgressRecorder(leader.services()));
         relay.lead(new Relay.Desk<>(leadership, leader.apis().byName()));
       }
       case Readership readership -> {
@@ -286,6 +289,11 @@ final class ClusterMember implements Deployment, Tenant {
   public Leader leader() {
     Leadership _ = member.leadership();
     return Objects.requireNonNull(leading).role();
+  }
+
+  @Override
+  public void recordEgress(EgressBatch batch) {
+    relay.egress().send(batch);
   }
 
   @Override

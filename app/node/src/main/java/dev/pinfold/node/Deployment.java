@@ -6,6 +6,7 @@ import dev.pinfold.node.documents.DocumentsListener;
 import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.listen.Listener;
 import dev.pinfold.node.role.Leader;
+import dev.pinfold.pins.egress.EgressBatch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,10 @@ interface Deployment {
   /// Returns the leader role of this process.
   /// @throws dev.pinfold.base.ProblemException `not_leader`
   Leader leader();
+
+  /// Applies a batch of gateway counts on the leader, local or remote.
+  /// @throws dev.pinfold.base.ProblemException if the batch must be repeated
+  void recordEgress(EgressBatch batch);
 
   Readiness readiness();
 

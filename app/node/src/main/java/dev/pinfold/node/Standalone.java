@@ -12,6 +12,8 @@ import dev.pinfold.node.listen.SocketListener;
 import dev.pinfold.node.role.Leader;
 import dev.pinfold.node.role.ServerProcess;
 import dev.pinfold.node.store.Backends;
+import dev.pinfold.pins.access.EgressRecorder;
+import dev.pinfold.pins.egress.EgressBatch;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -57,6 +59,11 @@ record Standalone(Leader leader, List<Listener> listeners, @Nullable DocumentsLi
     return SocketListener.all(
         leader.store().config(),
         endpoint -> Objects.requireNonNull(leader.apis().byName().get(endpoint.api())));
+  }
+
+  @Override
+  public void recordEgress(EgressBatch batch) {
+    new EgressRecorder(leader.services()).accept(batch);
   }
 
   @Override

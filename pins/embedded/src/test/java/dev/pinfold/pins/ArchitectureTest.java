@@ -124,7 +124,9 @@ class ArchitectureTest {
             "space",
             "classes",
             "reconcile",
+            "egress",
             "service",
+            "access",
             "move",
             "state",
             "jobs");

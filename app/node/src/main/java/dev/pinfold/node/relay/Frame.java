@@ -23,6 +23,11 @@ record Frame(byte[] bytes) {
   /// The end of the body.
   static final byte BODY_END = 'Z';
 
+  /// A batch of gateway counts, on a link of its own. The response is an empty [#END] once the
+  /// batch
+  /// is applied, or [#UNTOUCHED].
+  static final byte EGRESS = 'M';
+
   // In both directions.
 
   /// A [dev.pinfold.http.error.Failure]: the body cannot be read or the request is rejected.

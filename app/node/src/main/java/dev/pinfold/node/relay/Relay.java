@@ -42,6 +42,7 @@ public final class Relay {
   private final String name;
   private final Member member;
   private final Forwarder forwarder;
+  private final EgressRelay egress;
   private final String operationPrefix =
       Long.toUnsignedString(new SecureRandom().nextLong(), 36) + "-";
   private final AtomicLong operations = new AtomicLong();
@@ -53,6 +54,11 @@ public final class Relay {
     this.name = name;
     this.member = member;
     this.forwarder = new Forwarder(member);
+    this.egress = new EgressRelay(name, member);
+  }
+
+  public EgressRelay egress() {
+    return egress;
   }
 
   public void lead(Desk<Leadership> desk) {
@@ -193,7 +199,12 @@ public final class Relay {
   public void answer(Link link) {
     ForwardedRequest request;
     do {
-      request = new ForwardedRequest(link, new Frame(link.receive(Forwarder.IDLE)));
+      Frame first = new Frame(link.receive(Forwarder.IDLE));
+      if (first.kind() == Frame.EGRESS) {
+        egress.answer(link, first);
+        return;
+      }
+      request = new ForwardedRequest(link, first);
       Frame.Request head = request.head();
       Desk<Leadership> desk = leading;
       Api api = desk == null ? null : desk.apis().get(head.api());

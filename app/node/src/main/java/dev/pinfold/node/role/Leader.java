@@ -22,6 +22,7 @@ import dev.pinfold.node.part.Part;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.HotRanges;
 import dev.pinfold.node.store.Store;
+import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.service.Housekeeping;
@@ -129,6 +130,7 @@ public record Leader(
     housekeeping.start();
     UsageLedger ledger = new UsageLedger(services);
     closing.add("usage ledger", ledger.start());
+    closing.add("access counts", new EgressRecorder(services).startCleanup());
     running.add(new Part.Running(Router.EMPTY, () -> Alert.all("usage", "", ledger.alerts())));
     closing.add("metrics", metrics.offer(new UsageMetrics(services, ledger)));
     closing.add(

@@ -21,12 +21,12 @@ public record Backend(String name, MovablePinStore pins, Registry registry)
     this(name, LegacyBackend.movable(pins), registry);
   }
 
-  /// The exported kinds of records, except for the audit log and the usage ledger, which a
-  /// migration
-  /// copies separately.
+  /// The exported kinds of records, except for the audit log, the usage ledger and the access
+  /// counts, which a migration copies separately.
   public static final List<String> RECORDS =
       Stream.of(RecordKind.values())
           .filter(kind -> kind.isExported() && kind != RecordKind.AUDIT && kind != RecordKind.USAGE)
+          .filter(kind -> kind != RecordKind.PIN_ACCESS)
           .map(RecordKind::storedName)
           .toList();
 

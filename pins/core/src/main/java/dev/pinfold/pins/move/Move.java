@@ -298,6 +298,9 @@ public final class Move implements AutoCloseable {
     lock.lock();
     try {
       require(when);
+      // There is a record per pin, so reads from now until the switch are not copied.
+      bringRecords(
+          List.of(RecordKind.PIN_ACCESS.storedName()), leaves.registry(), comes.registry());
       // Most changes are replicated before the gate is closed.
       follower.catchUp();
       bringOperations(leaves.pins(), comes.pins());
@@ -309,7 +312,7 @@ public final class Move implements AutoCloseable {
       try {
         follower.catchUp();
         bringOperations(leaves.pins(), comes.pins());
-        bringRecords(leaves.registry(), comes.registry());
+        bringRecords(kinds, leaves.registry(), comes.registry());
         bringAudit(leaves.registry(), comes.registry(), 1);
         LocalDate today = UsageChange.dayOf(clock.instant());
         ledger.copyClosedSince(copied, today, comes.registry());
@@ -371,7 +374,7 @@ public final class Move implements AutoCloseable {
     state = state.withOperations(now);
   }
 
-  private void bringRecords(Registry leaves, Registry comes) {
+  private static void bringRecords(List<String> kinds, Registry leaves, Registry comes) {
     for (String kind : kinds) {
       leaves.forEach(kind, (id, record) -> comes.put(kind, id, record));
       comes.forEach(

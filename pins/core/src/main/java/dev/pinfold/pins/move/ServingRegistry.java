@@ -2,6 +2,7 @@ package dev.pinfold.pins.move;
 
 import dev.pinfold.pins.Registry;
 import java.util.SortedMap;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -47,5 +48,10 @@ final class ServingRegistry implements Registry {
   @Override
   public SortedMap<String, byte[]> list(String kind, String after, int max) {
     return now().list(kind, after, max);
+  }
+
+  @Override
+  public void forEach(String kind, BiConsumer<String, byte[]> each) {
+    now().forEach(kind, each);
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
 
 /// Encodes the registry records that are JSON objects.
 public final class RecordJson {
@@ -18,6 +19,11 @@ public final class RecordJson {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// Reads a record, or returns an empty object for a missing one.
+  public static ObjectNode readOrEmpty(byte @Nullable [] json) {
+    return json == null ? JSON.createObjectNode() : read(json);
   }
 
   public static ObjectNode read(byte[] json) {

@@ -17,6 +17,9 @@ public enum RecordKind {
   FORMER_OWNERS("former-owners", Transfer.EXPORTED, "Owners"),
   BYTE_QUOTAS("byte-quotas", Transfer.EXPORTED, "ByteLimits"),
   OWNER_CLASSES("owner-classes", Transfer.EXPORTED, "ClassRecords"),
+  OWNER_GATEWAYS("owner-gateways", Transfer.EXPORTED, "OwnerGateways"),
+  GATEWAY_HOSTS("gateway-hosts", Transfer.EXPORTED, "OwnerGateways"),
+  EGRESS("egress", Transfer.EXPORTED, "EgressLedger"),
   CLASS_CHANGES("class-changes", Transfer.EXPORTED, "ClassChanges"),
   QUOTA_FAILURES("quota-failures", Transfer.EXPORTED, "QuotaFailures"),
   SIZE_DISPUTES("size-disputes", Transfer.EXPORTED, "SizeDispute"),
@@ -55,6 +58,7 @@ public enum RecordKind {
   SERVER(
       "server",
       Transfer.EXPORTED,
+      "AccessCounts",
       "GarbageCollections",
       "Identity",
       "JoinGracePeriod",
@@ -67,9 +71,10 @@ public enum RecordKind {
       "StateImport",
       "Uploads"),
 
-  // These two kinds grow, so a migration copies most of their records before it pauses writes.
+  // These kinds grow, so a migration copies most of their records before it pauses writes.
   AUDIT("audit", Transfer.EXPORTED, "AuditLog"),
-  USAGE("usage", Transfer.EXPORTED, "LedgerRecords"),
+  USAGE("usage", Transfer.EXPORTED, "EgressLedger", "LedgerRecords"),
+  PIN_ACCESS("pin-access", Transfer.EXPORTED, "AccessCounts"),
 
   DAEMON_LINKS(
       "daemon-links",
@@ -122,6 +127,10 @@ public enum RecordKind {
       "peer-recounts",
       Transfer.omitted("It corrects the counters of this particular store."),
       "Recounts"),
+  PIN_ACCESS_CLEANUP(
+      "pin-access-cleanup",
+      Transfer.omitted("It is a position in the change feed of this particular store."),
+      "AccessCounts"),
   ROSTERS("rosters", Transfer.omitted("Running servers register again within seconds."), "Roster"),
   SELFTEST("selftest", Transfer.omitted("Only the CQL self-test reads it."), "Scenarios"),
   SESSIONS(

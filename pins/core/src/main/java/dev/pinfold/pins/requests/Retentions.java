@@ -271,17 +271,22 @@ public final class Retentions {
   }
 
   private List<PinRequest> retentionsFor(Cid cid, RequestId successor) {
+    return of(store, cid, successor);
+  }
+
+  /// Returns the retentions of the roots that a request has replaced.
+  public static List<PinRequest> of(PinStore store, Cid cid, RequestId successor) {
     Retention link = Retention.until(cid, successor);
     // Earlier releases gave a retention the time of its successor. Those are read first, because
     // the pass replaces them.
     return Stream.of(successor, link.id(cid, successor.owner()))
-        .flatMap(id -> list(between(id, id), Integer.MAX_VALUE).stream())
+        .flatMap(id -> list(store, between(id, id), Integer.MAX_VALUE).stream())
         .filter(each -> Retention.of(each).equals(link))
         .toList();
   }
 
   private List<PinRequest> retentionsOf(int payer, int max) {
-    return list(queryOf(payer), max);
+    return list(store, queryOf(payer), max);
   }
 
   /// Selects the retentions that count for an owner.
@@ -295,7 +300,7 @@ public final class Retentions {
         Instant.ofEpochMilli(first.millis() - 1), Instant.ofEpochMilli(last.millis() + 1));
   }
 
-  private List<PinRequest> list(RequestQuery query, int max) {
+  private static List<PinRequest> list(PinStore store, RequestQuery query, int max) {
     List<PinRequest> found = new ArrayList<>();
     String token = null;
     do {

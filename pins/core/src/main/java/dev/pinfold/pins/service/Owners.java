@@ -9,6 +9,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.egress.OwnerGateways;
 import dev.pinfold.pins.records.RecordCache;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
@@ -231,6 +232,7 @@ public final class Owners {
     Owner owner = require(name);
     tokens.removeAll(name);
     RecordKind.FORMER_OWNERS.put(registry, Integer.toString(owner.number()), numbered(name));
+    new OwnerGateways(registry).remove(owner.number());
     RecordKind.BYTE_QUOTAS.remove(registry, Integer.toString(owner.number()));
     RecordKind.OWNER_NUMBERS.remove(registry, Integer.toString(owner.number()));
     names.invalidate(owner.number());

@@ -3,6 +3,7 @@ package dev.pinfold.pins.service;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.classes.OwnerClasses;
+import dev.pinfold.pins.egress.EgressLedger;
 import dev.pinfold.pins.service.LedgerRecords.Progress;
 import dev.pinfold.pins.service.LedgerRecords.State;
 import dev.pinfold.pins.usage.LedgerClock;
@@ -60,6 +61,7 @@ public final class UsageLedger {
   private final QuotaFailures quotaFailures;
   private final OwnerClasses classes;
   private final LedgerRecords records;
+  private final EgressLedger egress;
   private final Clock clock;
   private volatile Map<String, String> alerts = Map.of();
   private @Nullable Jump jump;
@@ -69,6 +71,7 @@ public final class UsageLedger {
     this.quotaFailures = services.quotaFailures();
     this.classes = services.classes();
     this.records = new LedgerRecords(services.registry());
+    this.egress = new EgressLedger(services.registry());
     this.clock = services.clock();
   }
 
@@ -308,6 +311,7 @@ public final class UsageLedger {
     for (; month.atDay(1).isBefore(firstOpen); month = month.plusMonths(1)) {
       records.add(owner, month, ended.getOrDefault(month, List.of()), state);
     }
+    egress.close(owner, state.progress().firstOpen(), firstOpen);
   }
 
   /// Closes days in the background, and returns the action that stops it.

@@ -33,12 +33,15 @@ import org.jspecify.annotations.Nullable;
 /// Lists are sorted by the code points of the ids.
 public final class CqlRegistry implements Registry {
 
-  /// Kinds with one record per owner.
+  /// Kinds with one record per owner or per pin.
   private static final Set<String> LARGE =
       Set.of(
           RecordKind.OWNERS.storedName(),
           RecordKind.OWNER_NUMBERS.storedName(),
           RecordKind.TOKENS.storedName(),
+          RecordKind.OWNER_GATEWAYS.storedName(),
+          RecordKind.EGRESS.storedName(),
+          RecordKind.PIN_ACCESS.storedName(),
           RecordKind.USAGE.storedName());
 
   /// Number of partitions for each of those kinds.

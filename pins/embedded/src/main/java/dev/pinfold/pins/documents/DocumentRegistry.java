@@ -86,7 +86,8 @@ public final class DocumentRegistry implements Registry {
     return records;
   }
 
-  /// Scans a kind without an index once, instead of once per page.
+  /// Scans a kind without an index once, instead of once per page. The access counts of pins are
+  /// too many to sort, and are visited in storage order.
   @Override
   public void forEach(String kind, BiConsumer<String, byte[]> each) {
     if (ORDERED.contains(kind)) {
@@ -97,7 +98,11 @@ public final class DocumentRegistry implements Registry {
     try (ReadView view = database.readView();
         DocumentCursor cursor = view.scan(kind, null)) {
       while (cursor.next()) {
-        ids.add(cursor.id());
+        if (kind.equals(RecordKind.PIN_ACCESS.storedName())) {
+          each.accept(cursor.id(), cursor.json());
+        } else {
+          ids.add(cursor.id());
+        }
       }
     }
     Collections.sort(ids);
