@@ -8,6 +8,7 @@ import dev.pinfold.agent.session.AgentFigures;
 import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.agent.session.Counter;
 import dev.pinfold.agent.session.DaemonMonitor;
+import dev.pinfold.agent.session.GatewayReporter;
 import dev.pinfold.agent.session.Heartbeats;
 import dev.pinfold.agent.session.Outbox;
 import dev.pinfold.agent.session.ServerOutageLog;
@@ -63,6 +64,8 @@ public final class Agent implements AutoCloseable {
   /// The swarm connections are checked at every fifth probe of the daemon.
   private static final int PROBES_PER_SWARM_CHECK = 5;
 
+  private static final int PROBES_PER_GATEWAY_CHECK = 10;
+
   /// A background task that runs until its thread is interrupted.
   private interface Loop {
     void run() throws InterruptedException;
@@ -80,6 +83,7 @@ public final class Agent implements AutoCloseable {
   private final Outbox outbox;
   private final DaemonMonitor watch;
   private final DiskBudget disk;
+  private final GatewayReporter gateway;
   private final GarbageCollector collector;
   private final Heartbeats heartbeats;
   private final WorkFetcher fetcher;
@@ -146,6 +150,9 @@ public final class Agent implements AutoCloseable {
     this.watch =
         new DaemonMonitor(
             daemon, times, backoff(random), counters, this::daemonChanged, this::daemonRestarted);
+    this.gateway =
+        new GatewayReporter(
+            daemon, watch, times.probe().multipliedBy(PROBES_PER_GATEWAY_CHECK), heartbeats::hurry);
     this.disk = new DiskBudget(options, daemon, watch);
     this.collector = new GarbageCollector(daemon, table, disk, this::daemonChanged);
     this.fetcher =
@@ -241,6 +248,7 @@ public final class Agent implements AutoCloseable {
     producers.add(thread("scrubber", scrubber::runPasses));
     producers.add(thread("shared-damage", scrubber::runSearches));
     producers.add(thread("pin-sizes", sizes::run));
+    producers.add(thread("gateway", gateway::run));
   }
 
   /// Returns the agent's current state and counters.
@@ -354,6 +362,7 @@ public final class Agent implements AutoCloseable {
     synchronized (gate) {
       table.daemonChanged(watch.state().up(), collector.running());
     }
+    gateway.checkNow();
     heartbeats.hurry();
   }
 
@@ -394,7 +403,8 @@ public final class Agent implements AutoCloseable {
         collection,
         swarm.state(),
         confirmation.progress(),
-        disk.details());
+        disk.details(),
+        gateway.state());
   }
 
   private void instructed(Heartbeat sent, Heartbeat.Answer answer) {

@@ -162,6 +162,7 @@ public final class InstantPeer implements AutoCloseable {
         collection,
         null,
         null,
+        null,
         null);
   }
 

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param swarm null for a peer that uses protocol version 1
 /// @param confirmation null for a peer that uses protocol version 1 or 2
 /// @param disk null until the disk has been measured
+/// @param gateway null for a peer without a daemon
 public record Heartbeat(
     String peer,
     String name,
@@ -26,7 +27,8 @@ public record Heartbeat(
     @Nullable GarbageCollection collection,
     @Nullable Swarm swarm,
     @Nullable Confirmation confirmation,
-    @Nullable Disk disk) {
+    @Nullable Disk disk,
+    @Nullable Gateway gateway) {
 
   public Heartbeat {
     tags = Map.copyOf(tags);
@@ -50,6 +52,13 @@ public record Heartbeat(
     public Daemon {
       addresses = List.copyOf(addresses);
     }
+  }
+
+  /// The settings of the daemon's HTTP gateway.
+  ///
+  /// @param listen the multiaddresses in `Addresses.Gateway`; null until they have been read
+  public record Gateway(@Nullable List<String> listen, boolean noFetch) {
+    public static final Gateway UNKNOWN = new Gateway(null, false);
   }
 
   /// The basis of the daemon's free space.

@@ -53,6 +53,14 @@ final class Wire {
           .put("file_system", disk.fileSystem())
           .put("inodes_percent", disk.inodesPercent());
     }
+    Heartbeat.Gateway gateway = heartbeat.gateway();
+    if (gateway != null) {
+      ObjectNode settings = node.putObject("gateway");
+      List<String> listen = gateway.listen();
+      if (listen != null) {
+        listen.forEach(settings.put("no_fetch", gateway.noFetch()).putArray("listen")::add);
+      }
+    }
     Heartbeat.Swarm swarm = heartbeat.swarm();
     if (swarm != null) {
       ObjectNode links = node.putObject("swarm").put("version", swarm.version());

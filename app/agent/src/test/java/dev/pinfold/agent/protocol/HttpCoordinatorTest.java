@@ -76,6 +76,7 @@ final class HttpCoordinatorTest {
                 "gc-6", GarbageCollection.State.FAILED, 5, List.of("Qm1"), "no space"),
             null,
             new Heartbeat.Confirmation(2, 7, 9),
+            null,
             null);
     assertEquals(
         new Heartbeat.Answer(Duration.ofMillis(2500), "gc-7", null),

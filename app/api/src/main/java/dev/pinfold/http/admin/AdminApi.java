@@ -47,6 +47,7 @@ import dev.pinfold.http.limit.BodyLimit;
 import dev.pinfold.http.published.Publications;
 import dev.pinfold.model.Priority;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.hosts.PeerGateways;
 import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.service.Owners;
@@ -240,7 +241,13 @@ public final class AdminApi {
     this.peers =
         new PeersResource(services.peers(), services.sweeps(), store, services.health(), audit);
     this.agent =
-        new AgentResource(services.work(), services.collections(), services.peers(), store, clock);
+        new AgentResource(
+            services.work(),
+            services.collections(),
+            services.peers(),
+            new PeerGateways(services.registry()),
+            store,
+            clock);
     this.capacity = new CapacityResource(services);
     this.repair = new RepairResource(services, audit);
     this.rebalance = new RebalanceResource(services.sweeps().reconciler().rebalancer(), audit);

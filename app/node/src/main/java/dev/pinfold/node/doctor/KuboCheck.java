@@ -18,6 +18,7 @@ public final class KuboCheck {
   private static final String STORAGE = "Kubo storage";
   private static final String SYNC = "Kubo block sync";
   private static final String HASHING = "Kubo hashing";
+  private static final String GATEWAY = "Kubo gateway";
   private static final String REPAIR = "Kubo block repair";
   private static final String KEY_CACHE_DEFAULT = "65536";
   private static final String STORAGE_DEFAULT = "10GB";
@@ -49,7 +50,8 @@ public final class KuboCheck {
           storage(settings),
           sync(settings),
           hashing(settings),
-          repair(settings));
+          repair(settings),
+          gateway(settings));
     } catch (ProblemException e) {
       // The daemon's error could quote its configuration, so only the code is shown.
       return List.of(
@@ -135,11 +137,31 @@ public final class KuboCheck {
   }
 
   private static Finding hashing(KuboSettings settings) {
-    return Finding.ok(
-        HASHING,
-        settings.get("Datastore.HashOnRead", "false").equals("true")
-            ? "Datastore.HashOnRead is on: the daemon does not serve corrupt blocks"
-            : "Datastore.HashOnRead is off: only a scrub finds corrupt blocks");
+    if (settings.get("Datastore.HashOnRead", "false").equals("true")) {
+      return Finding.ok(
+          HASHING, "Datastore.HashOnRead is on: the daemon does not serve corrupt blocks");
+    }
+    return settings.list("Addresses.Gateway").isEmpty()
+        ? Finding.ok(HASHING, "Datastore.HashOnRead is off: only a scrub finds corrupt blocks")
+        : Finding.warning(
+            HASHING,
+            "Datastore.HashOnRead is off, so the daemon's gateway serves corrupt blocks, and caches keep them",
+            set("--json Datastore.HashOnRead true"));
+  }
+
+  private static Finding gateway(KuboSettings settings) {
+    List<String> listen = settings.list("Addresses.Gateway");
+    if (listen.isEmpty()) {
+      return Finding.ok(
+          GATEWAY, "Addresses.Gateway is empty, so Pinfold's gateway cannot read from this daemon");
+    }
+    return settings.get("Gateway.NoFetch", "false").equals("true")
+        ? Finding.ok(
+            GATEWAY, "Gateway.NoFetch is on; the gateway listens on " + String.join(", ", listen))
+        : Finding.warning(
+            GATEWAY,
+            "Gateway.NoFetch is off, so a request to the daemon's gateway can make it fetch from the network",
+            set("--json Gateway.NoFetch true"));
   }
 
   private static Finding repair(KuboSettings settings) {

@@ -7,6 +7,8 @@ import dev.pinfold.base.LogText;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.http.Deadline;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// Reads single keys of a daemon's configuration file. The whole file is never requested, because
 /// it contains secrets.
@@ -34,6 +36,15 @@ public final class KuboSettings {
   public String get(String key, String fallback) {
     JsonNode value = read(key);
     return value.isValueNode() && !value.isNull() ? LogText.line(value.asText()) : fallback;
+  }
+
+  /// Returns the values of a key that is either a string or an array of strings.
+  public List<String> list(String key) {
+    JsonNode value = read(key);
+    return (value.isTextual() ? Stream.of(value) : value.valueStream())
+        .map(each -> LogText.line(each.asText()))
+        .filter(text -> !text.isEmpty())
+        .toList();
   }
 
   /// Returns the `sync` setting of flatfs. Kubo returns it only with the whole `Datastore.Spec`,

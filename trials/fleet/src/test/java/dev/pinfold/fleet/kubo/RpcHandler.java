@@ -97,6 +97,7 @@ public final class RpcHandler {
                   + ",'StorageMax':"
                   + daemon.disk.storageMax
                   + "}");
+      case "config" -> json("{'Value':null}");
       case "diag/sys" -> json("{'environment':{'IPFS_PATH':'/simulated'}}");
       case "repo/gc" ->
           daemon.collect(hash -> json("{'Key':{'/':'" + Cid.v1(Cid.RAW, hash) + "'}}"));

@@ -25,6 +25,7 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.hosts.PeerGateways;
 import dev.pinfold.pins.service.Assignment;
 import dev.pinfold.pins.service.ByteQuotas;
 import dev.pinfold.pins.service.GarbageCollections;
@@ -71,14 +72,21 @@ public final class AgentResource {
   private final PeerWork work;
   private final GarbageCollections collections;
   private final Peers peers;
+  private final PeerGateways gateways;
   private final PinStore store;
   private final Clock clock;
 
   public AgentResource(
-      PeerWork work, GarbageCollections collections, Peers peers, PinStore store, Clock clock) {
+      PeerWork work,
+      GarbageCollections collections,
+      Peers peers,
+      PeerGateways gateways,
+      PinStore store,
+      Clock clock) {
     this.work = work;
     this.collections = collections;
     this.peers = peers;
+    this.gateways = gateways;
     this.store = store;
     this.clock = clock;
   }
@@ -87,7 +95,11 @@ public final class AgentResource {
     String peer = PeersResource.id(exchange);
     Members body = Members.body(exchange);
     Heartbeat heartbeat = Heartbeat.read(peer, body, clock.instant());
+    PeerGateways.Report gateway = GatewayReports.read(exchange, body);
     Duration interval = work.heartbeat(heartbeat.peer(), heartbeat.host());
+    if (gateway != null) {
+      gateways.report(peer, gateway);
+    }
     String collection = collection(peer, heartbeat.collection());
     // Agents of protocol version 1 neither run checks nor connect their daemons.
     Heartbeat.Swarm swarm = heartbeat.swarm();

@@ -1,0 +1,50 @@
+package dev.pinfold.http.admin.peers;
+
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.admin.support.Members;
+import dev.pinfold.http.json.JsonValue;
+import dev.pinfold.pins.hosts.PeerGateways;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the `gateway` field of a heartbeat, and adds the origin of the connection.
+final class GatewayReports {
+  /// Their values are never used, because an agent could forge them.
+  private static final Pattern PROXY_HEADER =
+      Pattern.compile("(?i)via|forwarded|x-forwarded-.*|x-real-ip");
+
+  private GatewayReports() {}
+
+  /// Returns null if the agent has not read its daemon's settings yet.
+  static PeerGateways.@Nullable Report read(Exchange exchange, Members heartbeat) {
+    JsonValue gateway = heartbeat.object().optional("gateway");
+    if (gateway == null) {
+      return PeerGateways.Report.NONE;
+    }
+    JsonValue listen = gateway.asObject().optional("listen");
+    if (listen == null) {
+      return null;
+    }
+    List<String> addresses =
+        listen.asTexts().stream()
+            .filter(address -> address.length() <= PeerGateways.ADDRESS_CHARS_MAX)
+            .filter(address -> address.chars().allMatch(c -> c >= ' ' && c <= '~'))
+            .limit(PeerGateways.ADDRESSES_MAX)
+            .toList();
+    return addresses.isEmpty()
+        ? PeerGateways.Report.NONE
+        : new PeerGateways.Report(
+            addresses, source(exchange), Members.of(gateway.asObject()).bool("no_fetch", false));
+  }
+
+  /// A request that a follower has relayed keeps the agent's address and headers.
+  private static String source(Exchange exchange) {
+    if (exchange.headers().stream()
+        .anyMatch(header -> PROXY_HEADER.matcher(header.name()).matches())) {
+      return "";
+    }
+    String remote = exchange.remoteAddress();
+    return remote.substring(0, Math.max(0, remote.lastIndexOf(':')));
+  }
+}
