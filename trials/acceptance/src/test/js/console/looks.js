@@ -18,6 +18,7 @@ const PLACES = {
   pin: `pin?cid=${cidOf('archive.tar')}`,
   'long-name': `pin?cid=${cidOf(NAMES[3])}`,
   peer: 'peer?id=b',
+  gateway: 'gateway?owner=alice',
   owner: 'owner?name=alice'
 }
 

@@ -309,6 +309,93 @@ paths:
           $ref: "#/components/responses/CannotLeave"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/owners/{name}/gateway:
+    parameters:
+      - $ref: "#/components/parameters/name"
+    get:
+      operationId: getOwnerGateway
+      tags: [owners]
+      summary: Get an owner's gateway settings and this month's egress
+      responses:
+        "200":
+          description: The settings.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/OwnerGateway"
+        default:
+          $ref: "#/components/responses/Problem"
+    patch:
+      operationId: changeOwnerGateway
+      tags: [owners]
+      summary: Change an owner's gateway settings
+      description: |-
+        Omitted fields keep their values. The host and the limits require an operator's token with the
+        permission `administer`. Removing the host also removes the site.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                host: {type: [string, "null"]}
+                site: {type: [string, "null"]}
+                access: {type: string, enum: [public, restricted]}
+                egress_bytes_max: {type: integer, minimum: 0}
+                egress_bytes_per_second: {type: integer, minimum: 0, description: "0, or at least 65536."}
+      responses:
+        "200":
+          description: The settings.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/OwnerGateway"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/owners/{name}/links:
+    parameters:
+      - $ref: "#/components/parameters/name"
+    post:
+      operationId: createSignedLink
+      tags: [owners]
+      summary: Create an expiring signed link to an owner's content on the gateway
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [path]
+              properties:
+                path: {type: string, description: "CID or CID/PATH, not percent-encoded. The link also permits everything below it."}
+                expires_in: {type: string, default: 1h}
+                expires_at: {type: string, format: date-time}
+      responses:
+        "200":
+          description: The link. It is not stored.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [url, path, expires_at]
+                properties:
+                  url: {type: [string, "null"], description: Null if the gateway's public URL is unknown.}
+                  path: {type: string, description: The path and query of the link.}
+                  expires_at: {type: string, format: date-time}
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: revokeSignedLinks
+      tags: [owners]
+      summary: Revoke all signed links of an owner
+      responses:
+        "204":
+          description: The links are revoked.
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/owners/{name}/tokens:
     parameters:
       - $ref: "#/components/parameters/name"
@@ -1880,6 +1967,27 @@ paths:
                     type: array
                     items:
                       $ref: "#/components/schemas/Event"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/pins/{cid}/access:
+    parameters:
+      - $ref: "#/components/parameters/cid"
+    get:
+      operationId: pinAccess
+      tags: [pins]
+      summary: Get the number and last time of a pin's gateway reads
+      responses:
+        "200":
+          description: The counts of all servers, a few seconds behind.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [cid, access_count, last_access]
+                properties:
+                  cid: {type: string}
+                  access_count: {type: integer}
+                  last_access: {type: [string, "null"], format: date-time}
         default:
           $ref: "#/components/responses/Problem"
   /v1/pins/{cid}/recover:
@@ -4083,6 +4191,20 @@ components:
         bytes: {type: integer, description: Their total size.}
         byte_hours: {type: integer, description: "Stored bytes integrated over time, rounded."}
         pin_hours: {type: number, description: "Distinct CIDs integrated over time, with three decimals."}
+        egress_bytes: {type: integer, description: Response body bytes that the gateway sent.}
+        egress_requests: {type: integer, description: Successful gateway responses.}
+    OwnerGateway:
+      type: object
+      required: [owner, host, site, site_cid, access, egress_bytes, egress_bytes_max, egress_bytes_per_second]
+      properties:
+        owner: {type: string}
+        host: {type: [string, "null"], description: The host name that serves only this owner's pins.}
+        site: {type: [string, "null"], description: The pin name whose newest version is served at the root of the host.}
+        site_cid: {type: [string, "null"], description: The root that the site currently serves.}
+        access: {type: string, enum: [public, restricted]}
+        egress_bytes: {type: integer, description: Egress in the current UTC month.}
+        egress_bytes_max: {type: integer, description: The egress quota per month. 0 means unlimited.}
+        egress_bytes_per_second: {type: integer, description: The rate limit on each server. 0 means unlimited.}
     RequestsPerSecond:
       type: integer
       minimum: 0

@@ -20,6 +20,7 @@ const PAGES = new Map(Object.entries({
   jobs: { ofOwners: true },
   owners: {},
   owner: { under: 'owners' },
+  gateway: { ofOwners: true, under: 'owners' },
   usage: { ofOwners: true },
   webhooks: { ofOwners: true },
   webhook: { ofOwners: true, under: 'webhooks' },

@@ -68,12 +68,14 @@ class RouteRulesTest {
   void theseRoutesAcceptAnOwnersToken() {
     assertRoutes(
         """
+        admin DELETE /v1/owners/{name}/links
         admin DELETE /v1/owners/{name}/webhooks/{id}
         admin DELETE /v1/requests/{id}
         admin DELETE /v1/session
         admin GET /v1/jobs
         admin GET /v1/jobs/{id}
         admin GET /v1/owners/{name}
+        admin GET /v1/owners/{name}/gateway
         admin GET /v1/owners/{name}/webhooks
         admin GET /v1/owners/{name}/webhooks/{id}
         admin GET /v1/owners/{name}/webhooks/{id}/deliveries
@@ -81,16 +83,19 @@ class RouteRulesTest {
         admin GET /v1/pins/count
         admin GET /v1/pins/retrying
         admin GET /v1/pins/{cid}
+        admin GET /v1/pins/{cid}/access
         admin GET /v1/pins/{cid}/events
         admin GET /v1/search
         admin GET /v1/session
         admin GET /v1/uploads
         admin GET /v1/usage
         admin GET /v1/webhooks
+        admin PATCH /v1/owners/{name}/gateway
         admin PATCH /v1/owners/{name}/webhooks/{id}
         admin PATCH /v1/requests/{id}
         admin POST /v1/jobs
         admin POST /v1/jobs/{id}/stop
+        admin POST /v1/owners/{name}/links
         admin POST /v1/owners/{name}/webhooks
         admin POST /v1/owners/{name}/webhooks/{id}/replay
         admin POST /v1/owners/{name}/webhooks/{id}/rotate
@@ -122,6 +127,7 @@ class RouteRulesTest {
         admin DELETE /v1/owners/{owner}/pins/{cid} WHOLE 262144 0
         admin PATCH /v1/move WHOLE 4096 0
         admin PATCH /v1/owners/{name} WHOLE 16384 0
+        admin PATCH /v1/owners/{name}/gateway WHOLE 16384 0
         admin PATCH /v1/owners/{name}/webhooks/{id} WHOLE 16384 0
         admin PATCH /v1/requests/{id} WHOLE 262144 0
         admin POST /v1/denylist/removals WHOLE 131072 0
@@ -130,6 +136,7 @@ class RouteRulesTest {
         admin POST /v1/move WHOLE 4096 0
         admin POST /v1/owners WHOLE 16384 0
         admin POST /v1/owners/{name}/hand-over WHOLE 16384 0
+        admin POST /v1/owners/{name}/links WHOLE 16384 0
         admin POST /v1/owners/{name}/tokens WHOLE 16384 0
         admin POST /v1/owners/{name}/webhooks WHOLE 16384 0
         admin POST /v1/owners/{name}/webhooks/{id}/replay WHOLE 16384 0

@@ -19,6 +19,7 @@ import static dev.pinfold.http.limit.BodyLimit.lines;
 
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.owners.ClassesResource;
+import dev.pinfold.http.admin.owners.OwnerGatewayResource;
 import dev.pinfold.http.admin.owners.OwnersResource;
 import dev.pinfold.http.admin.owners.TokensResource;
 import dev.pinfold.http.admin.owners.UsageResource;
@@ -82,6 +83,25 @@ public final class AdminApi {
               ONCE,
               kib(16),
               a -> a.owners::handOver)
+          .add("GET /v1/owners/{name}/gateway", OWNER_READ, RETRY, a -> a.ownerGateway::get)
+          .add(
+              "PATCH /v1/owners/{name}/gateway",
+              OWNER_PIN,
+              ONCE,
+              kib(16),
+              a -> a.ownerGateway::change)
+          .add(
+              "POST /v1/owners/{name}/links",
+              OWNER_PIN,
+              ONCE,
+              kib(16),
+              a -> a.ownerGateway::createLink)
+          .add(
+              "DELETE /v1/owners/{name}/links",
+              OWNER_PIN,
+              ONCE,
+              NONE,
+              a -> a.ownerGateway::revokeLinks)
           .add("GET /v1/owners/{name}/tokens", READ, RETRY, a -> a.tokens::list)
           .add("POST /v1/owners/{name}/tokens", ADMINISTER, ONCE, kib(16), a -> a.tokens::issue)
           .add("GET /v1/tokens", READ, RETRY, a -> a.tokens::listOfServer)
@@ -122,6 +142,7 @@ public final class AdminApi {
           .add("GET /v1/pins/retrying", OWNER_READ, RETRY, a -> a.retrying::list)
           .add("GET /v1/pins/{cid}", OWNER_READ, FOLLOWER, a -> a.pins::get)
           .add("GET /v1/pins/{cid}/events", OWNER_READ, FOLLOWER, a -> a.pins::events)
+          .add("GET /v1/pins/{cid}/access", OWNER_READ, FOLLOWER, a -> a.pins::access)
           .add("POST /v1/pins/{cid}/recover", OWNER_PIN, ONCE, NONE, a -> a.pins::recover)
           .add("GET /v1/owners/{owner}/pins/{cid}", READ, FOLLOWER, a -> a.owned::get)
           .add("PUT /v1/owners/{owner}/pins/{cid}", PIN, OPERATION, kib(256), a -> a.owned::put)
@@ -178,6 +199,7 @@ public final class AdminApi {
   private final UploadsResource uploads;
   private final AlertsResource alerts;
   private final OwnersResource owners;
+  private final OwnerGatewayResource ownerGateway;
   private final TokensResource tokens;
   private final PublicationsResource publications;
   private final PeersResource peers;
@@ -234,6 +256,7 @@ public final class AdminApi {
             services.byteQuotas(),
             services.classes(),
             audit);
+    this.ownerGateway = new OwnerGatewayResource(services, uploads.gateway(), audit);
     this.tokens = new TokensResource(ownerList, clock, audit);
     this.publications =
         new PublicationsResource(

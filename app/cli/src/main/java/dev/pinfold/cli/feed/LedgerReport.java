@@ -21,8 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// @param warning why the report may be incomplete or may still change; null if it is final
 record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String warning) {
 
-  /// The report that only the ledger provides.
-  static final String CLASSES = "classes";
+  private static final String CLASSES = "classes";
+
+  /// The reports that only the ledger provides.
+  static final List<String> EXCLUSIVE = List.of(CLASSES, "egress", "daily-egress");
 
   private static final Map<String, List<String>> COLUMNS =
       Map.of(
@@ -39,6 +41,10 @@ record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String 
               "owner_id",
               "byte_hours",
               "pin_hours"),
+          "egress",
+          List.of("owner", "owner_id", "egress_bytes", "egress_requests"),
+          "daily-egress",
+          List.of("day", "owner", "owner_id", "egress_bytes", "egress_requests"),
           "hours",
           List.of("owner", "owner_id", "byte_hours", "pin_hours"),
           "daily",
@@ -51,7 +57,7 @@ record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String 
 
   /// Reads a report. The rows are in the same order as in a report on Parquet files.
   static LedgerReport read(ApiClient admin, String question, LocalDate first, LocalDate last) {
-    boolean daily = question.equals("daily");
+    boolean daily = question.startsWith("daily");
     List<String> columns = Objects.requireNonNull(COLUMNS.get(question));
     List<JsonNode> rows = new ArrayList<>();
     String query = "/v1/usage?limit=1000&from=" + first + "&to=" + last + "&daily=" + daily;
@@ -63,8 +69,11 @@ record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String 
         for (JsonNode amounts : daily ? owner.path("days") : totals) {
           ObjectNode row = JsonNodeFactory.instance.objectNode();
           columns.forEach(name -> row.set(name, (amounts.has(name) ? amounts : owner).path(name)));
-          row.put(
-              "pin_hours", row.path("pin_hours").decimalValue().setScale(3, RoundingMode.HALF_UP));
+          if (row.has("pin_hours")) {
+            row.put(
+                "pin_hours",
+                row.path("pin_hours").decimalValue().setScale(3, RoundingMode.HALF_UP));
+          }
           rows.add(row);
         }
       }
@@ -73,7 +82,12 @@ record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String 
       }
       page = Objects.requireNonNull(admin.ask("GET", query + "&after=" + page.path("next"), null));
     }
-    String amount = question.equals("usage") ? "mean_bytes" : "byte_hours";
+    String amount =
+        switch (question) {
+          case "usage" -> "mean_bytes";
+          case "egress" -> "egress_bytes";
+          default -> "byte_hours";
+        };
     Comparator<JsonNode> order =
         daily
             ? Comparator.comparing(row -> row.path("day").asText())

@@ -63,6 +63,8 @@ import picocli.CommandLine.Parameters;
       "  hours        byte-hours and pin-hours per owner for the month",
       "  classes      byte-hours per owner and storage class, from the ledger",
       "  daily        pins and bytes per owner at the end of each day",
+      "  egress       gateway bytes and requests per owner, from the ledger",
+      "  daily-egress gateway bytes and requests per owner and day, from the ledger",
       "  growth       change in pins and bytes per owner",
       "  failures     failed pins by peer",
       "  shared       content currently pinned by several owners",
@@ -125,11 +127,11 @@ public final class ReportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    boolean byClass = LedgerReport.CLASSES.equals(question);
-    if (byClass && (sql != null || from != null)) {
-      throw common.usage("the report classes reads the ledger; omit --sql and --from");
+    boolean onlyLedger = question != null && LedgerReport.EXCLUSIVE.contains(question);
+    if (onlyLedger && (sql != null || from != null)) {
+      throw common.usage("the report " + question + " reads the ledger; omit --sql and --from");
     }
-    String select = byClass ? "" : select();
+    String select = onlyLedger ? "" : select();
     if (to != null && !to.matches("(?i)-|.*\\.(csv|parquet)")) {
       throw common.usage("--to must be - or a file name ending in .csv or .parquet");
     }
@@ -138,9 +140,9 @@ public final class ReportCommand implements Callable<Integer> {
     boolean inLedger = sql == null && from == null && LedgerReport.answers(asked);
     if (ledger && !inLedger) {
       throw common.usage(
-          "--ledger supports the reports usage, hours, daily and classes, without --sql and --from");
+          "--ledger supports the reports usage, hours, daily, classes, egress and daily-egress, without --sql and --from");
     }
-    if (inLedger && (ledger || byClass || configuredFeeds().isEmpty())) {
+    if (inLedger && (ledger || onlyLedger || configuredFeeds().isEmpty())) {
       print(LedgerReport.read(server.admin(), asked, days.getFirst(), days.getLast()));
       return ExitCode.DONE.number();
     }
@@ -180,7 +182,8 @@ public final class ReportCommand implements Callable<Integer> {
       throw common.usage(
           "specify either --sql or one of these reports: "
               + String.join(", ", Report.QUESTIONS)
-              + ", classes");
+              + ", "
+              + String.join(", ", LedgerReport.EXCLUSIVE));
     }
     return sql == null ? Report.sql(question == null ? "usage" : question) : sql;
   }
@@ -335,7 +338,7 @@ public final class ReportCommand implements Callable<Integer> {
             .map(name -> name.toUpperCase(Locale.ROOT))
             .map(
                 name ->
-                    name.matches(".*(PINS|BYTES|SIZE|DAYS|HOURS|_ID)")
+                    name.matches(".*(PINS|BYTES|SIZE|DAYS|HOURS|REQUESTS|_ID)")
                         ? Column.number(name)
                         : Column.whole(name))
             .toArray(Column[]::new);

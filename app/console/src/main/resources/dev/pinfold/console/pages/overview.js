@@ -102,4 +102,4 @@ const ofOwner = name => html`
   ${hers(t('pinning'), 'queued,pinning', t('pinning.none'))}`
 
 export default ({ span }) =>
-  [heading(t('overview')), isOperator() ? ofOperator(span === 'day' ? span : 'hour') : ofOwner(session().owner)]
+  [heading(t('overview'), isOperator() ? '' : html`<a href=${link('gateway')}>${t('gateway')}</a>`), isOperator() ? ofOperator(span === 'day' ? span : 'hour') : ofOwner(session().owner)]

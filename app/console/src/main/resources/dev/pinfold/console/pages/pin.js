@@ -68,6 +68,11 @@ function view (pin) {
     ${card(t('placements'), placementTable(pin.cid, placements))}`
 }
 
+const accessView = access => card(t('reads'), facts([
+  [t('reads.count'), number(access.access_count)],
+  [t('reads.last'), ago(access.last_access)]
+]))
+
 const eventTable = ({ events }) => table(events, [
   [t('when'), event => time(event.at)],
   [t('what'), event => word('event', event.kind)],
@@ -79,4 +84,5 @@ export default ({ cid }) => html`
   ${heading(t('pin'), live('uploads', ({ gateway_url: url }) => url ? gatewayLink(`${url}/${path`ipfs/${cid}`}`) : '', { seconds: 300 }))}
   ${copyable(cid)}
   ${live(path`pins/${cid}`, view, { absent: quiet(t('problem.not_pinned')) })}
+  ${live(path`pins/${cid}/access`, accessView, { seconds: 10, absent: html`` })}
   ${card(t('events'), live(path`pins/${cid}/events`, eventTable, { seconds: 5 }))}`

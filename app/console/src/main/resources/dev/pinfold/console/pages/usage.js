@@ -35,6 +35,7 @@ function dailyPlots ({ from, to }, { owner, days }) {
   return html`<div class="plots">
     ${plot(t('storage.used'), link('pins', { owner }), times, series('bytes'), { format: size, base: 1024, clock })}
     ${plot(t('pins'), link('pins', { owner }), times, series('pins'), { clock })}
+    ${days.some(one => one.egress_bytes) ? plot(t('egress'), link('gateway', { owner }), times, series('egress_bytes'), { format: size, base: 1024, clock }) : ''}
   </div>`
 }
 
@@ -51,7 +52,8 @@ const view = month => page => html`
     [t('storage.used'), row => size(row.bytes), 'figure'],
     [t('usage.peak'), row => size(row.peak_bytes), 'figure'],
     [t('usage.byte_hours'), row => [number(row.byte_hours / GIB), byClass(row)], 'figure'],
-    [t('usage.pin_hours'), row => number(row.pin_hours), 'figure']
+    [t('usage.pin_hours'), row => number(row.pin_hours), 'figure'],
+    [t('egress'), row => size(row.egress_bytes), 'figure']
   ], page.next ? t('usage.skipped') : next(t('usage.none', { since: page.ledger_since }), t('pins.first'), link('pins')))}
   ${pager(page.next)}
   ${quiet(page.closed_through >= month.to ? t('usage.closed') : t('usage.open'))}`

@@ -3,6 +3,7 @@ package dev.pinfold.pins.access;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.model.Cid;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.access.AccessDecision.Grant;
 import dev.pinfold.pins.access.AccessDecision.Reason;
 import dev.pinfold.pins.access.AccessDecision.Refusal;
@@ -66,7 +67,7 @@ public final class GatewayAccess {
   }
 
   private static Caffeine<Object, Object> cache(Duration ttl) {
-    return Caffeine.newBuilder().expireAfterWrite(ttl).executor(Runnable::run);
+    return Caffeine.newBuilder().expireAfterWrite(ttl);
   }
 
   private static Cache<Cid, RootPins> rootCache(Duration ttl) {
@@ -158,6 +159,11 @@ public final class GatewayAccess {
         && claims.stream()
             .map(claim -> account(claim.owner()))
             .allMatch(account -> account.removed() || account.settings().restricted());
+  }
+
+  /// Returns whether an owner requests or retains a root, in either CID version.
+  public static boolean isKeptBy(PinStore store, Cid root, int owner) {
+    return RootPins.of(store, root).isKeptBy(owner);
   }
 
   private AccessDecision charge(RootPins root, Claim claim, Account account) {

@@ -60,7 +60,7 @@ public final class GatewayHost {
     return versions.stream()
         .sorted(Comparator.comparing(PinRequest::created).reversed())
         .map(version -> new Site(version.cid(), RootPins.of(store, version.cid())))
-        .filter(site -> site.pins().isServedFor(owner))
+        .filter(site -> site.pins().hasReplica() && site.pins().isKeptBy(owner))
         .findFirst()
         .orElse(null);
   }

@@ -78,8 +78,8 @@ record RootPins(List<Pin> pins, List<Claim> claims) {
         .anyMatch(placement -> placement.status() == PlacementStatus.PINNED);
   }
 
-  boolean isServedFor(int owner) {
-    return hasReplica() && claims.stream().anyMatch(claim -> claim.owner() == owner);
+  boolean isKeptBy(int owner) {
+    return claims.stream().anyMatch(claim -> claim.owner() == owner);
   }
 
   int heapBytes() {

@@ -156,6 +156,13 @@ public abstract class PinStoreContract {
   }
 
   @Nested
+  class Gateway extends GatewayContract {
+    Gateway() {
+      super(PinStoreContract.this);
+    }
+  }
+
+  @Nested
   class Concurrency extends ConcurrencyContract {
     Concurrency() {
       super(PinStoreContract.this);

@@ -9,8 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.egress.Egress;
+import dev.pinfold.pins.egress.EgressBatch;
+import dev.pinfold.pins.egress.EgressLedger;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.Owners;
@@ -19,10 +23,12 @@ import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Tokens;
 import dev.pinfold.pins.space.CollectionScheduler;
+import dev.pinfold.pins.usage.UsageChange;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +41,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +72,25 @@ public abstract class RegistryContract {
 
   private Tokens tokens() {
     return new Owners(registry, Clock.systemUTC(), new SecureRandom()).tokens();
+  }
+
+  @Test
+  void egressBatches_repeatedByConcurrentServers_countOnce() {
+    Instant now = ContractSection.START;
+    LocalDate today = UsageChange.dayOf(now);
+    PinStore store = new MemoryPinStore(new PinRules(RetryPolicy.DEFAULT), new SettableClock(now));
+    List<EgressBatch.Charge> charges =
+        IntStream.rangeClosed(1, 32)
+            .mapToObj(
+                owner -> new EgressBatch.Charge(owner, today.toEpochDay(), new Egress(1L << 40, 1)))
+            .toList();
+    Stream.of("a", "a", "b")
+        .parallel()
+        .forEach(
+            meter ->
+                new EgressBatch(meter, 1, charges, List.of()).applyTo(store, registry, today, now));
+    EgressLedger ledger = new EgressLedger(reopen());
+    charges.forEach(charge -> assertEquals(2L << 40, ledger.monthBytes(charge.owner(), now)));
   }
 
   /// Starts a server to which one nearly full peer reports.

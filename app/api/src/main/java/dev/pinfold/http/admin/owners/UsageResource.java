@@ -6,6 +6,8 @@ import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.admin.support.Scope;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.pins.egress.Egress;
+import dev.pinfold.pins.egress.EgressLedger;
 import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.LedgerRecords;
 import dev.pinfold.pins.service.Owners;
@@ -21,7 +23,11 @@ import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /// Serves the usage ledger.
@@ -37,11 +43,13 @@ public final class UsageResource {
   private final Services services;
   private final Owners owners;
   private final UsageLedger ledger;
+  private final EgressLedger egressLedger;
 
   public UsageResource(Services services) {
     this.services = services;
     this.owners = services.owners();
     this.ledger = new UsageLedger(services);
+    this.egressLedger = new EgressLedger(services.registry());
   }
 
   public void list(Exchange exchange) {
@@ -88,12 +96,14 @@ public final class UsageResource {
               .beginArray("owners");
           for (int owner : Arrays.copyOf(numbers, Math.min(size, numbers.length))) {
             UsageLedger.Breakdown usage = ledger.breakdown(owner, from, to, progress);
-            List<UsageDay> days = usage.total();
+            SortedMap<LocalDate, Egress> egress = egressLedger.days(owner, from, to);
+            List<UsageDay> days = including(egress.keySet(), usage.total());
             if (!days.isEmpty()) {
               totals(owner, days, to, length, json.beginObject());
+              egress(Egress.sum(egress.values()), json);
               ClassUsageJson.write(usage, to, json);
               if (daily) {
-                days(days, json);
+                days(days, egress, json);
               }
               json.endObject();
             }
@@ -154,7 +164,19 @@ public final class UsageResource {
     hours(byteSeconds, pinSeconds, json);
   }
 
-  private static void days(List<UsageDay> days, JsonWriter json) {
+  /// Adds the days on which an owner had egress but stored nothing.
+  private static List<UsageDay> including(Set<LocalDate> egressDays, List<UsageDay> stored) {
+    SortedMap<LocalDate, UsageDay> days = new TreeMap<>();
+    egressDays.forEach(day -> days.put(day, new UsageDay(day, Usage.ZERO, 0, BigInteger.ZERO)));
+    stored.forEach(day -> days.put(day.day(), day));
+    return List.copyOf(days.values());
+  }
+
+  private static void egress(Egress egress, JsonWriter json) {
+    json.number("egress_bytes", egress.bytes()).number("egress_requests", egress.requests());
+  }
+
+  private static void days(List<UsageDay> days, Map<LocalDate, Egress> egress, JsonWriter json) {
     json.beginArray("days");
     for (UsageDay day : days) {
       json.beginObject()
@@ -162,6 +184,7 @@ public final class UsageResource {
           .number("pins", day.end().pins())
           .number("bytes", day.end().bytes());
       hours(day.byteSeconds(), day.pinSeconds(), json);
+      egress(egress.getOrDefault(day.day(), Egress.NONE), json);
       json.endObject();
     }
     json.endArray();

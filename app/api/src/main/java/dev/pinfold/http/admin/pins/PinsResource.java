@@ -19,6 +19,7 @@ import dev.pinfold.pins.PinStore.RequestPage;
 import dev.pinfold.pins.PinStore.Tally;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.RequestQuery;
+import dev.pinfold.pins.egress.AccessCounts;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.service.Owners;
@@ -49,6 +50,7 @@ public final class PinsResource {
   private final PinRecovery recovery;
   private final RequestSearch search;
   private final PinStore store;
+  private final AccessCounts accessCounts;
   private final Owners owners;
   private final PinJson pins;
   private final Scrubs scrubs;
@@ -60,6 +62,7 @@ public final class PinsResource {
     this.store = services.store();
     this.owners = services.owners();
     this.pins = new PinJson(services.store(), services.peers(), owners);
+    this.accessCounts = new AccessCounts(store, services.registry());
     this.scrubs = services.peers().scrubs();
     this.health = services.health();
   }
@@ -175,6 +178,21 @@ public final class PinsResource {
                     .filter(Objects::nonNull),
                 scrubs,
                 json));
+  }
+
+  /// The counts are not part of [#get], whose response may be cached until the pin changes.
+  public void access(Exchange exchange) {
+    Parameters.of(exchange);
+    Cid cid = cid(exchange);
+    Pin pin = Scope.of(exchange, owners).view(cid, store.pin(cid));
+    AccessCounts.Count count = accessCounts.of(pin.cid());
+    exchange.json(
+        json ->
+            json.beginObject()
+                .text("cid", cid.toString())
+                .number("access_count", count.reads())
+                .text("last_access", PinJson.timeOrNull(count.last()))
+                .endObject());
   }
 
   public void events(Exchange exchange) {

@@ -43,6 +43,8 @@ public final class OwnerCommand {
             .with("ls", Ls::new)
             .with("show", Show::new)
             .with("set", Set::new)
+            .with("gateway", OwnerGatewayCommand::new)
+            .with("link", OwnerLinkCommand::new)
             .with("rm", OwnerRemovalCommands.Rm::new)
             .with("hand-over", OwnerRemovalCommands.HandOver::new)
             .with("reopen-usage", ReopenUsageCommand::new);

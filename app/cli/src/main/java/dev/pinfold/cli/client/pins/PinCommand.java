@@ -20,6 +20,7 @@ public final class PinCommand {
             .with("rm", PinRemoveCommand::new)
             .with("ls", PinListCommand::new)
             .with("status", PinStatusCommand::new)
+            .with("access", PinAccessCommand::new)
             .with("recover", PinRecoverCommand::new)
             .with("update", PinUpdateCommand::new);
     return CommandGroup.commandLine(

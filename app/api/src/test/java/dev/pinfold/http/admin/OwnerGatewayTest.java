@@ -1,0 +1,107 @@
+package dev.pinfold.http.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.auth.Right;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class OwnerGatewayTest {
+  private static final String ALICE = "/v1/owners/alice/gateway";
+  private static final String BOB = "/v1/owners/bob/gateway";
+  private static final String HOST = "{'host':'Files.Test'}";
+
+  @TempDir Path directory;
+  private TestServer server;
+
+  @BeforeEach
+  void start() {
+    server = new TestServer(directory);
+    server.services.owners().ensure("alice");
+    server.services.owners().ensure("bob");
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  private Answer patch(String target, String body) {
+    return server.patch(target, body.replace('\'', '"'));
+  }
+
+  @Test
+  void change_invalidValue_changesNothing() {
+    String before = server.get(ALICE).body();
+    for (String field :
+        List.of(
+            "'host':'https://a.test'",
+            "'host':'a.test:80'",
+            "'host':'127.0.0.1'",
+            "'site':'blog'",
+            "'access':'private'",
+            "'egress_bytes_max':-1",
+            "'host':'files.test','egress_bytes_per_second':1")) {
+      assertEquals(400, patch(ALICE, "{" + field + "}").status(), field);
+    }
+    assertEquals(before, server.get(ALICE).body());
+    assertEquals(200, patch(BOB, HOST).status());
+  }
+
+  @Test
+  void change_hostOfAnotherOwner_isRejectedUntilItIsReleased() {
+    assertEquals("files.test", patch(ALICE, HOST).json().path("host").asText());
+    server.pass(Duration.ofHours(1));
+    assertEquals("host_in_use", patch(BOB, HOST).code());
+    patch(ALICE, "{'host':null}");
+    assertEquals(200, patch(BOB, HOST).status());
+    server.delete("/v1/owners/bob");
+    server.departures.step();
+    server.pass(Duration.ofMinutes(1));
+    server.departures.step();
+    assertEquals(200, patch(ALICE, HOST).status());
+  }
+
+  @Test
+  void routes_ownersToken_reachOnlyItsOwnAccessAndContent() {
+    String own = TestServer.cid("own");
+    String other = TestServer.cid("other");
+    server.beat("p", "one");
+    server.put("/v1/owners/alice/pins/" + own, "{}");
+    server.put("/v1/owners/bob/pins/" + other, "{}");
+    server.askAs(new Principal("agent", Right.PIN));
+    assertEquals(403, patch(ALICE, HOST).status());
+    server.askAs(new Principal("alice", Right.PIN, true));
+    Function<String, Answer> link =
+        path -> server.post("/v1/owners/alice/links", "{\"path\":\"" + path + "\"}");
+    assertTrue(
+        link.apply(own + "/a b")
+            .json()
+            .path("path")
+            .asText()
+            .startsWith("/ipfs/" + own + "/a%20b?access="));
+    assertEquals(400, link.apply(own + "/../" + other).status());
+    assertEquals(404, link.apply(other).status());
+    assertEquals(200, patch(ALICE, "{'access':'restricted'}").status());
+    assertTrue(server.get("/v1/pins/" + own + "/access").json().path("last_access").isNull());
+    assertEquals(404, server.get("/v1/pins/" + other + "/access").status());
+    for (Answer denied :
+        List.of(
+            patch(ALICE, HOST),
+            patch(ALICE, "{'egress_bytes_max':0}"),
+            patch(BOB, "{}"),
+            server.get(BOB),
+            server.post("/v1/owners/bob/links", "{}"),
+            server.delete("/v1/owners/bob/links"))) {
+      assertEquals(403, denied.status());
+    }
+  }
+}

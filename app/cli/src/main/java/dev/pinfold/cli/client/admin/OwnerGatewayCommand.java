@@ -1,0 +1,143 @@
+package dev.pinfold.cli.client.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.Column;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.SizeText;
+import dev.pinfold.cli.command.Table;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `pinfold owner gateway`.
+@Command(
+    name = "gateway",
+    description = "Shows or changes an owner's gateway host, site, access and egress limits.",
+    footer = {
+      "",
+      "Examples:",
+      "  pinfold owner gateway alice --host-name alice.example.org --site blog",
+      "  pinfold owner gateway alice --access restricted --egress-max 1TB"
+    })
+final class OwnerGatewayCommand implements Callable<Integer> {
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin ServerOptions server = new ServerOptions();
+
+  @Parameters(index = "0", paramLabel = "OWNER", description = "The owner's name.")
+  String owner = "";
+
+  @Option(
+      names = "--host-name",
+      paramLabel = "NAME",
+      description = "The host name that serves only this owner's pins; '' for none.")
+  @Nullable String host;
+
+  @Option(
+      names = "--site",
+      paramLabel = "PIN-NAME",
+      description = "Serve the newest pin with this name at the root of the host; '' for none.")
+  @Nullable String site;
+
+  @Option(
+      names = "--access",
+      paramLabel = "MODE",
+      description = "public, or restricted to the owner's tokens and signed links.")
+  @Nullable String access;
+
+  @Option(
+      names = "--egress-max",
+      paramLabel = "SIZE",
+      description = "Maximum egress per UTC month, such as 500GB; 0 means unlimited.")
+  @Nullable String egressMax;
+
+  @Option(
+      names = "--egress-rate",
+      paramLabel = "SIZE",
+      description = "Maximum egress per second and server, such as 10MiB; 0 means unlimited.")
+  @Nullable String egressRate;
+
+  @Option(names = "--revoke-links", description = "Revoke all of the owner's signed links.")
+  boolean revokeLinks;
+
+  @Override
+  public Integer call() {
+    ObjectNode body =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("host", host)
+            .put("site", site)
+            .put("access", access)
+            .put("egress_bytes_max", size("--egress-max", egressMax))
+            .put("egress_bytes_per_second", size("--egress-rate", egressRate));
+    body.properties().removeIf(field -> field.getValue().isNull());
+    ApiClient admin = server.admin();
+    String path = "/v1/owners/" + ApiClient.segment(owner);
+    JsonNode settings =
+        body.isEmpty()
+            ? admin.ask("GET", path + "/gateway", null)
+            : admin.ask("PATCH", path + "/gateway", body.toString());
+    if (revokeLinks) {
+      admin.ask("DELETE", path + "/links", null);
+    }
+    print(Objects.requireNonNull(settings));
+    return ExitCode.DONE.number();
+  }
+
+  private @Nullable Long size(String option, @Nullable String text) {
+    if (text == null) {
+      return null;
+    }
+    long bytes = dev.pinfold.base.SizeText.parse(text);
+    if (bytes < 0) {
+      throw common.usage(option + " must be a size such as 1048576, 500GB or 2TiB");
+    }
+    return bytes;
+  }
+
+  private void print(JsonNode settings) {
+    try (Table table =
+        common
+            .output()
+            .table(
+                Column.whole("OWNER"),
+                Column.whole("ACCESS"),
+                Column.whole("HOST"),
+                Column.number("EGRESS THIS MONTH"),
+                Column.number("MAX/MONTH"),
+                Column.number("MAX/S"))) {
+      table.row(
+          settings,
+          settings.path("owner").asText(),
+          settings.path("access").asText(),
+          settings.path("host").asText("-"),
+          SizeText.of(settings.path("egress_bytes").asLong()),
+          limit(settings.path("egress_bytes_max")),
+          limit(settings.path("egress_bytes_per_second")));
+      if (settings.hasNonNull("site")) {
+        table.remark(
+            "site "
+                + settings.path("site").asText()
+                + ": "
+                + settings
+                    .path("site_cid")
+                    .asText("the owner has no pinned content with this name"));
+      }
+      if (revokeLinks) {
+        table.remark("all signed links are revoked");
+      }
+    }
+  }
+
+  private static String limit(JsonNode bytes) {
+    return bytes.asLong() == 0 ? "no limit" : SizeText.of(bytes.asLong());
+  }
+}

@@ -1,0 +1,60 @@
+package dev.pinfold.cli.client.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Json;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `pinfold owner link`.
+@Command(
+    name = "link",
+    description = "Creates an expiring signed link to an owner's content on the gateway.",
+    footer = {
+      "",
+      "Example:",
+      "  pinfold owner link alice CID/report.pdf --expire-in 24h",
+      "Prints only the path and query if the server does not know the gateway's public URL."
+    })
+final class OwnerLinkCommand implements Callable<Integer> {
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin ServerOptions server = new ServerOptions();
+
+  @Parameters(index = "0", paramLabel = "OWNER", description = "The owner's name.")
+  String owner = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "CID[/PATH]",
+      description = "The content that the link permits, including everything below it.")
+  String path = "";
+
+  @Option(
+      names = "--expire-in",
+      paramLabel = "DURATION",
+      description = "The link's lifetime, such as 15m or 72h (default: 1h).")
+  String lifetime = "1h";
+
+  @Override
+  public Integer call() {
+    JsonNode link =
+        Objects.requireNonNull(
+            server
+                .admin()
+                .ask(
+                    "POST",
+                    "/v1/owners/" + ApiClient.segment(owner) + "/links",
+                    Json.text(Map.of("path", path, "expires_in", lifetime))));
+    String url = link.path("url").asText(link.path("path").asText());
+    common.output().thing(link, url, url);
+    return ExitCode.DONE.number();
+  }
+}

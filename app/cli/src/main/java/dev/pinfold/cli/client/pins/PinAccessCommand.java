@@ -1,0 +1,52 @@
+package dev.pinfold.cli.client.pins;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.Column;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Output;
+import dev.pinfold.cli.command.Table;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/// `pinfold pin access`.
+@Command(
+    name = "access",
+    description = "Shows the number and last time of a pin's gateway reads.",
+    footer = {"", "Example:", "  pinfold pin access CID"})
+final class PinAccessCommand implements Callable<Integer> {
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin ServerOptions server = new ServerOptions();
+
+  @Parameters(paramLabel = "CID", arity = "1..*", description = "The pinned CIDs.")
+  List<String> cids = List.of();
+
+  @Override
+  public Integer call() {
+    ApiClient admin = server.admin();
+    Output output = common.output();
+    try (Table table =
+        output.table(
+            Column.whole("CID"), Column.number("ACCESS COUNT"), Column.whole("LAST ACCESS"))) {
+      for (String cid : PinArguments.cids(cids, server)) {
+        JsonNode access =
+            Objects.requireNonNull(
+                admin.ask("GET", "/v1/pins/" + ApiClient.segment(cid) + "/access", null));
+        table.row(
+            access,
+            cid,
+            access.path("access_count").asText(),
+            access.hasNonNull("last_access")
+                ? output.time(access.path("last_access").asText())
+                : "never");
+      }
+    }
+    return ExitCode.DONE.number();
+  }
+}
