@@ -3,6 +3,7 @@ package dev.pinfold.node;
 import dev.pinfold.base.Problem;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.Replica;
+import dev.pinfold.gateway.Gateway;
 import dev.pinfold.http.Access;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.Exchange;
@@ -21,6 +22,7 @@ import dev.pinfold.node.config.ShardsConfig;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.documents.DocumentsListener;
 import dev.pinfold.node.feeds.SearchIndex;
+import dev.pinfold.node.gateway.GatewayStartup;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.listen.Apis;
@@ -40,6 +42,7 @@ import dev.pinfold.node.shards.ShardMetrics;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.UnfinishedRestore;
 import dev.pinfold.pins.access.EgressRecorder;
+import dev.pinfold.pins.access.ServicesReader;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.egress.EgressBatch;
 import dev.pinfold.pins.move.Mover;
@@ -96,6 +99,7 @@ final class ClusterMember implements Deployment, Tenant {
   private volatile @Nullable DocumentsListener documentsListener;
   private volatile @Nullable Running<Leader> leading;
   private volatile @Nullable Running<Follower> reading;
+  private volatile Gateway.@Nullable Fleet fleet;
 
   private ClusterMember(ServerProcess process, ReplicatedConfig replicated, Closing closing) {
     this.process = process;
@@ -245,6 +249,7 @@ final class ClusterMember implements Deployment, Tenant {
         index.maintain(follower.store(), closing);
         follower.apis().policies().admit(admitted);
         reading = new Running<>(tenure, follower);
+        fleet = GatewayStartup.startFleet(config, follower.services(), closing);
         replica.begin(readership, follower.services());
         relay.read(new Relay.Desk<>(readership, follower.apis().byName()));
       }
@@ -294,6 +299,16 @@ final class ClusterMember implements Deployment, Tenant {
   @Override
   public void recordEgress(EgressBatch batch) {
     relay.egress().send(batch);
+  }
+
+  @Override
+  public ServicesReader reader() {
+    return replica::read;
+  }
+
+  @Override
+  public Gateway.@Nullable Fleet fleet() {
+    return fleet;
   }
 
   @Override

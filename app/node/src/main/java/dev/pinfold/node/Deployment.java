@@ -1,11 +1,13 @@
 package dev.pinfold.node;
 
 import dev.pinfold.base.Problem;
+import dev.pinfold.gateway.Gateway;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.documents.DocumentsListener;
 import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.listen.Listener;
 import dev.pinfold.node.role.Leader;
+import dev.pinfold.pins.access.ServicesReader;
 import dev.pinfold.pins.egress.EgressBatch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,12 @@ interface Deployment {
   /// Applies a batch of gateway counts on the leader, local or remote.
   /// @throws dev.pinfold.base.ProblemException if the batch must be repeated
   void recordEgress(EgressBatch batch);
+
+  /// Returns read access to the local store, whichever member is the leader.
+  ServicesReader reader();
+
+  /// Returns the gateway's holders, or null if it is disabled or the store has not opened yet.
+  Gateway.@Nullable Fleet fleet();
 
   Readiness readiness();
 

@@ -1,17 +1,20 @@
 package dev.pinfold.node;
 
+import dev.pinfold.gateway.Takedowns;
 import dev.pinfold.http.admin.parts.Membership;
 import dev.pinfold.node.backup.BackupPart;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.denylist.DenylistPart;
 import dev.pinfold.node.feeds.FeedsPart;
 import dev.pinfold.node.feeds.SearchIndex;
+import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.member.ReplicationPart;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.node.shards.ShardsPart;
 import dev.pinfold.node.volume.VolumesPart;
 import dev.pinfold.node.webhooks.WebhooksPart;
 import dev.pinfold.pins.service.Services;
+import java.time.Clock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,11 @@ public final class Parts {
         new DenylistPart(),
         new WebhooksPart(),
         new ServerInfoPart());
+  }
+
+  /// Returns the parts' restrictions on the gateway.
+  static Takedowns takedowns(NodeConfig config, Clock clock, Closing closing) {
+    return DenylistPart.takedowns(config, clock, closing);
   }
 
   /// Applies the parts' restrictions on pins to the services of an offline command.

@@ -11,6 +11,7 @@ import dev.pinfold.node.config.PrivateFiles;
 import dev.pinfold.node.config.TlsConfig;
 import dev.pinfold.node.config.value.Secret;
 import dev.pinfold.node.documents.DocumentsListener;
+import dev.pinfold.node.gateway.GatewayStartup;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.listen.Listener;
 import dev.pinfold.node.log.Logs;
@@ -26,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -62,15 +64,22 @@ public final class Server implements AutoCloseable {
 
   private final NodeConfig config;
   private final Deployment node;
+  private final List<Listener> listeners;
   private final LostThreads threads;
   private final Closing closing;
   private final List<EmbeddedAgent> agents = new CopyOnWriteArrayList<>();
   private volatile @Nullable Secret adminToken;
   private boolean closed;
 
-  private Server(NodeConfig config, Deployment node, LostThreads threads, Closing closing) {
+  private Server(
+      NodeConfig config,
+      Deployment node,
+      List<Listener> listeners,
+      LostThreads threads,
+      Closing closing) {
     this.config = config;
     this.node = node;
+    this.listeners = listeners;
     this.threads = threads;
     this.closing = closing;
     this.adminToken = config.admin().token();
@@ -105,7 +114,19 @@ public final class Server implements AutoCloseable {
               Problem lost = threads.failure();
               return lost == null ? null : lost.message();
             });
-    Server server = new Server(config, node, threads, closing);
+    List<Listener> listeners = new ArrayList<>(node.listeners());
+    if (config.gateway().endpoint().enabled()) {
+      listeners.add(
+          GatewayStartup.start(
+              process,
+              Parts.takedowns(config, process.clock(), closing),
+              node.reader(),
+              node::fleet,
+              node::recordEgress,
+              closing));
+      closing.add("readiness", () -> node.readiness().hold("node", "shutting down"));
+    }
+    Server server = new Server(config, node, listeners, threads, closing);
     for (int i = 1; i <= instantPeers; i++) {
       HttpCoordinator coordinator = server.coordinator(server.localAdminUri());
       closing.add("peer coordinator", coordinator::close);
@@ -188,7 +209,7 @@ public final class Server implements AutoCloseable {
   void take(NodeConfig changed) {
     node.take(changed);
     Optional.ofNullable(node.documents()).ifPresent(documents -> documents.take(changed));
-    node.listeners().forEach(Listener::renew);
+    listeners.forEach(Listener::renew);
     if (!Objects.equals(adminToken, changed.admin().token())) {
       adminToken = changed.admin().token();
       agents.forEach(EmbeddedAgent::reconnect);
@@ -231,6 +252,12 @@ public final class Server implements AutoCloseable {
     return config.ipfsProxy().enabled() ? uri(config.ipfsProxy()) : null;
   }
 
+  /// Returns the URI of the gateway, or null if it is disabled.
+  public @Nullable URI gatewayUri() {
+    Endpoint endpoint = config.gateway().endpoint();
+    return endpoint.enabled() ? uri(endpoint) : null;
+  }
+
   /// Returns the MongoDB connection string, or null if that listener is disabled.
   public @Nullable String documentsUri() {
     DocumentsListener documents = node.documents();
@@ -238,7 +265,7 @@ public final class Server implements AutoCloseable {
   }
 
   private @Nullable InetSocketAddress address(Endpoint endpoint) {
-    return node.listeners().stream()
+    return listeners.stream()
         .filter(listener -> listener.name().equals(endpoint.api()))
         .map(Listener::address)
         .findAny()

@@ -1,10 +1,12 @@
 package dev.pinfold.node;
 
 import dev.pinfold.base.Problem;
+import dev.pinfold.gateway.Gateway;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.documents.DocumentsListener;
 import dev.pinfold.node.documents.PinReader;
+import dev.pinfold.node.gateway.GatewayStartup;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.listen.Listener;
@@ -13,6 +15,7 @@ import dev.pinfold.node.role.Leader;
 import dev.pinfold.node.role.ServerProcess;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.pins.access.EgressRecorder;
+import dev.pinfold.pins.access.ServicesReader;
 import dev.pinfold.pins.egress.EgressBatch;
 import java.util.List;
 import java.util.Objects;
@@ -20,7 +23,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A server that is the leader of its own store for the life of the process.
-record Standalone(Leader leader, List<Listener> listeners, @Nullable DocumentsListener documents)
+record Standalone(
+    Leader leader,
+    List<Listener> listeners,
+    @Nullable DocumentsListener documents,
+    Gateway.@Nullable Fleet fleet)
     implements Deployment {
 
   /// Starts the leader, the HTTP listeners and the MongoDB listener.
@@ -37,11 +44,12 @@ record Standalone(Leader leader, List<Listener> listeners, @Nullable DocumentsLi
             () -> DocumentStore.open(config, closing),
             config.data()::resolve,
             closing);
+    Gateway.Fleet fleet = GatewayStartup.startFleet(config, leader.services(), closing);
     List<Listener> listeners = listen.apply(leader);
     Listener.startAll(listeners, closing);
     leader.announce("node is ready", closing);
     if (!config.mongodb().enabled()) {
-      return new Standalone(leader, listeners, null);
+      return new Standalone(leader, listeners, null, fleet);
     }
     DocumentsListener documents =
         new DocumentsListener(
@@ -51,7 +59,7 @@ record Standalone(Leader leader, List<Listener> listeners, @Nullable DocumentsLi
             process.clock());
     closing.add("MongoDB listener", documents::close);
     leader.readiness().check("documents", documents::failure);
-    return new Standalone(leader, listeners, documents);
+    return new Standalone(leader, listeners, documents, fleet);
   }
 
   /// Creates a listener for each of the leader's APIs.
@@ -64,6 +72,11 @@ record Standalone(Leader leader, List<Listener> listeners, @Nullable DocumentsLi
   @Override
   public void recordEgress(EgressBatch batch) {
     new EgressRecorder(leader.services()).accept(batch);
+  }
+
+  @Override
+  public ServicesReader reader() {
+    return ServicesReader.of(leader.services());
   }
 
   @Override

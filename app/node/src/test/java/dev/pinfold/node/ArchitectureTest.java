@@ -32,6 +32,7 @@ class ArchitectureTest {
           List.of(".store"),
           List.of(".part"),
           List.of(".role"),
+          List.of(".gateway"),
           PARTS,
           List.of(""));
 

@@ -163,6 +163,7 @@ public final class ServeCommand implements Callable<Integer> {
       if (proxy != null) {
         ready.put("ipfs_proxy", proxy);
       }
+      ready.compute("gateway", (_, _) -> server.gatewayUri());
       ready.compute("mongodb", (_, _) -> server.documentsUri());
       output.json(ready);
     } else {
@@ -176,6 +177,9 @@ public final class ServeCommand implements Callable<Integer> {
       output.line("  Pinning Service API   " + shown(server.pinningUri()));
       output.line("  Admin API             " + shown(server.adminUri()));
       output.line("  Web console           " + shown(server.adminUri()));
+      if (server.gatewayUri() != null) {
+        output.line("  Gateway               " + server.gatewayUri());
+      }
       if (proxy != null) {
         output.line("  IPFS proxy            " + proxy);
       }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +91,18 @@ final class DenylistFiles implements Denylist, ContentFilter {
       }
     }
     return path.subpath().isEmpty() ? null : find(path.root());
+  }
+
+  /// Returns whether a path is denied. A Bad Bits hash includes the codec, which a reader can
+  /// change without changing the block, so the common codecs are all tried.
+  boolean deniesAnyCodec(Cid cid, String subpath) {
+    String name = cid.multihash().toBase58();
+    return LongStream.of(cid.codec(), Cid.DAG_PB, Cid.RAW, Cid.DAG_CBOR)
+        .distinct()
+        .anyMatch(
+            codec ->
+                find(new ContentPath(false, name, Cid.v1(codec, cid.multihash()), subpath))
+                    != null);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.pinfold.node.denylist;
 
 import dev.pinfold.base.PeriodicTask;
+import dev.pinfold.gateway.Takedowns;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.admin.parts.Denylist;
@@ -47,6 +48,18 @@ public final class DenylistPart implements Part {
           () -> alerts(denylist),
           new DenylistMetrics(denylist));
     };
+  }
+
+  /// Loads the denylist for the gateway, which also runs on followers, and keeps it current.
+  public static Takedowns takedowns(NodeConfig config, Clock clock, Closing closing) {
+    if (config.denylistFiles().isEmpty()) {
+      return (_, _) -> false;
+    }
+    DenylistFiles denylist = new DenylistFiles(config.denylistFiles(), clock);
+    PeriodicTask reload = reloading(denylist);
+    closing.add("gateway denylist", reload::close);
+    reload.startAfter(POLL);
+    return denylist::deniesAnyCodec;
   }
 
   /// Applies the denylist to the services of an offline command.

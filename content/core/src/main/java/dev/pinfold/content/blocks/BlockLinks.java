@@ -19,7 +19,7 @@ final class BlockLinks {
   private static final int TAG = 6;
 
   /// The protobuf tags of `PBNode.Links` and `PBLink.Hash`.
-  private static final int LINK = 2 << 3 | 2;
+  static final int LINK = 2 << 3 | 2;
 
   private static final int HASH = 1 << 3 | 2;
 
@@ -56,7 +56,7 @@ final class BlockLinks {
   }
 
   /// Returns the values of the fields with a tag. DAG-PB has only integers and byte strings.
-  private static List<ByteBuffer> fields(ByteBuffer message, int wanted) throws IOException {
+  static List<ByteBuffer> fields(ByteBuffer message, int wanted) throws IOException {
     List<ByteBuffer> found = new ArrayList<>();
     while (message.hasRemaining()) {
       long tag = varint(message);
@@ -76,7 +76,7 @@ final class BlockLinks {
     return found;
   }
 
-  private static long varint(ByteBuffer message) throws IOException {
+  static long varint(ByteBuffer message) throws IOException {
     long value = 0;
     for (int shift = 0; shift < 64 && message.hasRemaining(); shift += 7) {
       byte next = message.get();
@@ -106,6 +106,9 @@ final class BlockLinks {
             default -> head & 31;
           };
       if (type == BYTES || type == TEXT) {
+        if (argument < 0) {
+          throw new IllegalArgumentException("a string has a negative length");
+        }
         int start = items.position();
         items.position(Math.toIntExact(start + argument));
         if (tagged) {

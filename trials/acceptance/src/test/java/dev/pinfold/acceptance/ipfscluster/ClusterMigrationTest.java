@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.Folders;
 import dev.pinfold.acceptance.fixtures.Http;
+import dev.pinfold.acceptance.fixtures.LoopbackNamespace;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
 import dev.pinfold.acceptance.fixtures.Programs;
 import dev.pinfold.systems.Kubo;

@@ -9,6 +9,7 @@ import dev.pinfold.acceptance.fixtures.AgentProcess;
 import dev.pinfold.acceptance.fixtures.Cids;
 import dev.pinfold.acceptance.fixtures.Folders;
 import dev.pinfold.acceptance.fixtures.Http;
+import dev.pinfold.acceptance.fixtures.LoopbackNamespace;
 import dev.pinfold.acceptance.fixtures.Programs;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
 import dev.pinfold.base.tls.Authority;

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 /// address `127.0.0.(i + 1)`.
 ///
 /// IPFS Cluster searches the local network for a router, and no option prevents that. It therefore
-/// starts only in a [LoopbackNamespace].
+/// starts only in a `LoopbackNamespace`.
 final class IpfsCluster implements AutoCloseable {
 
   private final String name;

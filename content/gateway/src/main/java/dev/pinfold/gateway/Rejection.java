@@ -1,0 +1,31 @@
+package dev.pinfold.gateway;
+
+import java.util.Map;
+
+/// Ends a request with an error or a redirect of the gateway's own. If the response has started,
+/// it is aborted instead.
+final class Rejection extends RuntimeException {
+
+  private static final long serialVersionUID = 1;
+
+  final int status;
+  final transient Map<String, String> headers;
+
+  Rejection(int status, String message) {
+    this(status, message, Map.of());
+  }
+
+  Rejection(int status, String message, Map<String, String> headers) {
+    super(message, null, false, false);
+    this.status = status;
+    this.headers = headers;
+  }
+
+  static Rejection redirect(String location) {
+    return new Rejection(301, "moved permanently", Map.of("Location", location));
+  }
+
+  static Rejection unavailable(String message) {
+    return new Rejection(503, message, Map.of("Retry-After", "1"));
+  }
+}

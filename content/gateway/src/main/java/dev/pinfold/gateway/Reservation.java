@@ -1,0 +1,41 @@
+package dev.pinfold.gateway;
+
+import dev.pinfold.base.MemoryPool;
+
+/// The memory of one request. It counts against its reader's share of the gateway's budget, and
+/// against the pool of the process.
+final class Reservation implements AutoCloseable {
+
+  private static final String GATEWAY = "(gateway)";
+
+  private final MemoryPool budget;
+  private final String reader;
+  private long held;
+
+  /// @param reader the reader's IP address
+  Reservation(MemoryPool budget, String reader) {
+    this.budget = budget;
+    this.reader = reader;
+  }
+
+  /// Reserves more memory.
+  ///
+  /// @throws Rejection 503
+  void add(long bytes) {
+    if (budget.tryReserve(reader, bytes)) {
+      if (MemoryPool.ofProcess().tryReserve(GATEWAY, bytes)) {
+        held += bytes;
+        return;
+      }
+      budget.release(reader, bytes);
+    }
+    throw Rejection.unavailable("the gateway has too many responses in progress; retry later");
+  }
+
+  @Override
+  public void close() {
+    budget.release(reader, held);
+    MemoryPool.ofProcess().release(GATEWAY, held);
+    held = 0;
+  }
+}
