@@ -16,13 +16,14 @@ final class Descriptors {
   /// Returns the connection limit per listener. All listeners together get at most half of the
   /// process's free descriptors.
   /// @param wanted the configured limit
-  static int connections(int wanted, int listeners) {
+  /// @param warn whether to log a lowered limit
+static int connections(int wanted, int listeners, boolean warn) {
     if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix)) {
       return wanted;
     }
     long left = unix.getMaxFileDescriptorCount() - unix.getOpenFileDescriptorCount();
     int allowed = share(wanted, listeners, left);
-    if (allowed < wanted) {
+    if (warn && allowed < wanted) {
       LOG.warn(
           "connection limit per API lowered to {} (configured: {}) because the open file"
               + " limit is {}; raise it with ulimit -n or systemd's LimitNOFILE=",

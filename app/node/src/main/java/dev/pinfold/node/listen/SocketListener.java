@@ -53,7 +53,7 @@ public final class SocketListener implements Listener {
   /// Creates a listener for each enabled API.
   public static List<Listener> all(NodeConfig config, Function<Endpoint, Api> apis) {
     Exposure exposure = config.openToNetwork() ? Exposure.ANYWHERE : Exposure.LOOPBACK_ONLY;
-    int connections = connections(config);
+    int connections = connections(config, true);
     return config.endpoints().stream()
         .<Listener>map(
             endpoint -> {
@@ -76,8 +76,10 @@ public final class SocketListener implements Listener {
   /// Returns the connection limit of each listener. The gateway has a second share for its
   /// connections to daemons.
   public static int connections(NodeConfig config) {
-    int shares = LISTENERS_MAX + (config.gateway().endpoint().enabled() ? 2 : 0);
-    return Descriptors.connections(config.limits().connections(), shares);
+    return connections(config, false);}
+
+private static int connections(NodeConfig config, boolean warn) { int shares = LISTENERS_MAX + (config.gateway().endpoint().enabled() ? 2 : 0);
+    return Descriptors.connections(config.limits().connections(), shares, warn);
   }
 
   @Override

@@ -84,11 +84,7 @@ class GatewayConformanceTest {
     /// The fixtures stay unpinned, because one of them is incomplete on purpose.
     private static void importFixtures(Kubo kubo) throws IOException {
       try (Stream<Path> files = Files.walk(Path.of(System.getenv(HOME), "fixtures"))) {
-        kubo.run(
-            Stream.concat(
-                    Stream.of("dag", "import", "--pin-roots=false"),
-                    files.map(Path::toString).filter(name -> name.endsWith(".car")))
-                .toArray(String[]::new));
+        for (Path car : files.filter(file -> file.toString().endsWith(".car")).toList()) { kubo.run("dag", "import", "--pin-roots=false", car.toString()); }
       }
     }
 
