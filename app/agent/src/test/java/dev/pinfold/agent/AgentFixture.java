@@ -21,12 +21,16 @@ import java.net.http.HttpResponse;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -53,7 +57,8 @@ abstract class AgentFixture {
   KuboClient daemon;
 
   private final List<AutoCloseable> started = new ArrayList<>();
-  private final Map<String, String> contents = new HashMap<>();
+  private final Map<String, String> contents = new ConcurrentHashMap<>();
+  private final Set<String> provided = ConcurrentHashMap.newKeySet();
   private HttpClient http;
 
   @BeforeAll
@@ -84,6 +89,7 @@ abstract class AgentFixture {
       one.close();
     }
     started.clear();
+    provided.clear();
     proxy.close();
     pins().forEach(daemon::pinRm);
   }
@@ -146,7 +152,7 @@ abstract class AgentFixture {
 
   /// Returns the CID of a new block that the daemon has but has not pinned.
   String local() {
-    return provide(absent());
+    return put(absent());
   }
 
   List<String> local(int count) {
@@ -159,7 +165,7 @@ abstract class AgentFixture {
         List.of(children).stream()
             .map("{\"/\":\"%s\"}"::formatted)
             .collect(Collectors.joining(","));
-    return provide(block(0x0129, "[" + links + "]"));
+    return put(block(0x0129, "[" + links + "]"));
   }
 
   /// Returns the number of bytes of a block.
@@ -174,8 +180,35 @@ abstract class AgentFixture {
     return cid;
   }
 
-  /// Stores a block in the daemon.
+  /// Stores a block for which the daemon may be waiting.
+  ///
+  /// Kubo first looks for a block on its disk and then subscribes to new blocks. It misses one that
+  /// is stored in between, so the block is stored again while the daemon wants it.
   String provide(String cid) {
+    if (provided.isEmpty()) {
+      ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+      Future<?> task = timer.scheduleWithFixedDelay(this::answerWants, 2, 2, TimeUnit.SECONDS);
+      started.add(
+          () -> {
+            timer.close();
+            if (task.state() == Future.State.FAILED) {
+              throw new AssertionError("cannot answer the daemon's wants", task.exceptionNow());
+            }
+          });
+    }
+    provided.add(cid);
+    return put(cid);
+  }
+
+  private void answerWants() {
+    try {
+      kubo.run("bitswap", "wantlist").lines().filter(provided::contains).forEach(this::put);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private String put(String cid) {
     String body =
         "--b\r\nContent-Disposition: form-data; name=\"data\"\r\n\r\n%s\r\n--b--\r\n"
             .formatted(contents.get(cid));
