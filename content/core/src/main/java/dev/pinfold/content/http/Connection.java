@@ -45,7 +45,11 @@ final class Connection {
   private InputStream socketIn;
   private OutputStream socketOut;
   private Deadline deadline;
+
+  /// Outlives an operation, because scheduling it for each read costs more than the read.
   private @Nullable Future<?> alarm;
+
+  private boolean blocked;
   private volatile @Nullable IOException abortCause;
   private volatile boolean sending;
 
@@ -70,6 +74,7 @@ final class Connection {
   /// Sends a request. A streamed body is sent by another thread, which keeps this one free to read
   /// a response that arrives early or grows with the body.
   void send(byte[] head, Request request, Deadline callDeadline) throws IOException {
+    disarm();
     deadline = callDeadline;
     byte[] all =
         ByteBuffer.allocate(head.length + request.content().length)
@@ -128,7 +133,7 @@ final class Connection {
   int guarded(Operation operation) throws IOException {
     if (deadline != Deadline.NONE) {
       deadline.touch();
-      arm(true);
+      beginOperation();
     }
     try {
       return operation.run();
@@ -139,23 +144,34 @@ final class Connection {
       IOException cause = abortCause;
       throw cause == null ? e : cause;
     } finally {
-      disarm();
+      endOperation();
+    }
+  }
+
+  private synchronized void beginOperation() {
+    blocked = true;
+    checkDeadline();
+  }
+
+  private synchronized void endOperation() {
+    blocked = false;
+  }
+
+  private synchronized void onAlarm() {
+    disarm();
+    if (blocked) {
+      checkDeadline();
     }
   }
 
   /// Aborts the operation if the deadline has passed, and otherwise checks again when it is due.
-  private synchronized void arm(boolean first) {
-    if (!first && alarm == null) {
-      return;
-    }
-    disarm();
+  private synchronized void checkDeadline() {
     if (deadline.isCancelled()) {
       abort(new InterruptedIOException("the call was cancelled"));
     } else if (deadline.passed()) {
       abort(new SocketTimeoutException("timed out waiting for a response"));
-    } else {
-      alarm =
-          Timer.THREAD.schedule(() -> arm(false), deadline.nextCheckNanos(), TimeUnit.NANOSECONDS);
+    } else if (alarm == null) {
+      alarm = Timer.THREAD.schedule(this::onAlarm, deadline.nextCheckNanos(), TimeUnit.NANOSECONDS);
     }
   }
 
@@ -191,6 +207,7 @@ final class Connection {
     if (abortCause == null) {
       abortCause = cause;
     }
+    disarm();
     try {
       channel.close();
     } catch (IOException e) {
