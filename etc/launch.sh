@@ -71,7 +71,8 @@ launch() {
       tuned='-XX:+UseG1GC -Xms64m -XX:G1HeapRegionSize=8m -XX:G1PeriodicGCInterval=60000'
       ;;
     agent | follow)
-      set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:TieredStopAtLevel=1 -XX:CICompilerCount=1 \
+      set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=2 -XX:CompileCommand=quiet \
+        '-XX:CompileCommand=MaxNodeLimit,*::*,1' '-XX:CompileCommand=MaxNodeLimit,sun.security.provider.*::*,80000' \
         -XX:TrimNativeHeapInterval=60000 "$@"
       tuned='-XX:+UseSerialGC -Xms12m -Xmn6m'
       ;;
