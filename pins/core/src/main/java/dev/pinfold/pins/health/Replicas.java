@@ -101,6 +101,24 @@ record Replicas(
     return false;
   }
 
+  /// Returns whether two replicas share a failure domain. Otherwise no new peer can improve the
+  /// spread.
+  boolean sharesDomain(Topology topology) {
+    for (int i = 0; topology.hasDomains() && i < requirements.size(); i++) {
+      Topology.Pool pool = topology.pool(requirements.get(i).storageClass());
+      Set<String> domains = new HashSet<>();
+      for (List<String> peers : List.of(holders, fetchers)) {
+        for (String peer : peers) {
+          List<String> path = pool.path(peer);
+          if (!path.isEmpty() && !domains.add(path.getFirst())) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
+  }
+
   /// Returns whether a peer holds a needed replica, and no other replica counts.
   boolean dependsOn(String peer, Set<String> counted) {
     return holders.contains(peer)

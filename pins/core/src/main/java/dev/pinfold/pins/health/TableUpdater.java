@@ -52,6 +52,9 @@ final class TableUpdater {
   private boolean needsPass;
   private boolean rescan;
 
+  /// Whether a pin without a row has had two replicas in one failure domain.
+  private boolean crowded;
+
   /// The next leaf of the pass that judges all rows again, or -1 between passes.
   private int nextLeaf = -1;
 
@@ -122,8 +125,8 @@ final class TableUpdater {
                     || !old.tags().equals(node.tags())
                     || old.draining() != node.draining()) {
                   departed.put(peer, Optional.empty());
-                  // Another place in a failure domain can improve the spread of any pin.
-                  rescan |= next.hasDomains() && !node.draining();
+                  // Another place in a failure domain can improve the spread of such pins.
+                  rescan |= crowded && !node.draining();
                 }
               });
     }
@@ -224,6 +227,7 @@ final class TableUpdater {
     if (!keepsHealthy
         && health == PinHealth.HEALTHY
         && replicas.health(_ -> true, topology) == health) {
+      crowded = crowded || replicas.sharesDomain(topology);
       return null;
     }
     return new Row(

@@ -12,6 +12,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.ForwardingPinStore;
 import dev.pinfold.pins.Outcome;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,6 +48,7 @@ class HealthMonitorTest {
   private Stage stage;
   private HealthMonitor monitor;
   private Set<String> counted = Set.of("a", "b");
+  private Topology topology = Topology.NONE;
   private String history = "first";
   private @Nullable RuntimeException failure;
   private int scans;
@@ -115,8 +118,7 @@ class HealthMonitorTest {
     stage.store.apply(commands).forEach(Outcome::orThrow);
     commands.replaceAll(want -> Submission.of(new Command.Verify(want.command().cid(), "a", true)));
     stage.store.apply(commands).forEach(Outcome::orThrow);
-    monitor =
-        new HealthMonitor(new ObservedStore(), () -> counted, () -> Topology.NONE, stage.clock);
+    monitor = new HealthMonitor(new ObservedStore(), () -> counted, () -> topology, stage.clock);
     monitor.configure(directory, cached, () -> history);
     assertEquals(pins, count(PinHealth.HEALTHY));
   }
@@ -147,6 +149,40 @@ class HealthMonitorTest {
     assertEquals(1, scans);
     assertEquals(expectedListings, listings);
     assertEquals(new PinStore.Tally(PINS, true), monitor.lastReplicas("a"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"west, 1, 0", "east, 2, 1"})
+  void join_uncachedPins_scansOnlyIfReplicasShareARack(
+      String rack, int expectedScans, int misplaced) {
+    topology = racks(Map.of("a", "east", "b", rack));
+    start(3, 0);
+    Cid cid = Stage.cid(3);
+    Command want =
+        new Command.Want(
+            cid,
+            RequestId.of(3, 1, 3),
+            true,
+            PinSpec.DEFAULT.toBuilder().replication(2, 2).build(),
+            Stage.START,
+            Allocator.fixed(List.of("a", "b"), List.of()),
+            null);
+    stage.store.apply(want).orThrow();
+    counted.forEach(peer -> stage.store.apply(new Command.Verify(cid, peer, true)).orThrow());
+    assertEquals(4, count(PinHealth.HEALTHY));
+
+    topology = racks(Map.of("a", "east", "b", rack, "c", "north"));
+
+    assertEquals(misplaced, count(PinHealth.MISPLACED));
+    assertEquals(expectedScans, scans);
+  }
+
+  private static Topology racks(Map<String, String> racks) {
+    Map<String, Topology.Node> nodes = new HashMap<>();
+    racks.forEach(
+        (peer, rack) ->
+            nodes.put(peer, new Topology.Node(Map.of("rack", rack), true, false, false)));
+    return new Topology(nodes, List.of("rack"), Map.of());
   }
 
   @Test
