@@ -147,7 +147,7 @@ public final class ModeChanges {
   /// Returns whether a pass still describes a drain: no other holder has failed, restarted or begun
   /// to drain, and the peer has gained no replica.
   boolean isCurrent(SweepRecord.Pass pass, String peer, FleetState state) {
-    return pass.keepers == keepers(peer, state) && exposure(peer) <= pass.held;
+    return pass.keepers == keepers(peer, state) && exposure(peer) <= pass.exposure;
   }
 
   /// Returns the [FleetState#keepers], or 0 while another server may still allocate to the peer.

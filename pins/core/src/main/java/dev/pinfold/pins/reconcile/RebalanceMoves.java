@@ -56,7 +56,7 @@ final class RebalanceMoves implements MoveFinder.Sink {
 
   long finishedBytes;
 
-  /// Whether a move was started  since the caller last reset this field.
+  /// Whether a move was started since the caller last reset this field.
   boolean found;
 
   /// Continues the moves that are in flight, for example from before a failover.
@@ -148,7 +148,7 @@ final class RebalanceMoves implements MoveFinder.Sink {
     state = current;
     long before = finder.visited();
     boolean more = true;
-    while (more && batch.size() < Sweep.COPIES_PER_STEP && finder.visited() - before < 500) {
+    while (more && !isBatchFull() && finder.visited() - before < 500) {
       more = finder.advance(balance, state, this);
     }
     if (batch.isEmpty()) {
@@ -167,6 +167,11 @@ final class RebalanceMoves implements MoveFinder.Sink {
       }
     }
     return Reconciler.Step.COPIED;
+  }
+
+  private boolean isBatchFull() {
+    return batch.size() >= Sweep.COPIES_PER_STEP
+        || batch.stream().map(Assignment::to).distinct().count() >= Sweep.TARGETS_PER_STEP;
   }
 
   private void cancel(Cid cid, String to) {

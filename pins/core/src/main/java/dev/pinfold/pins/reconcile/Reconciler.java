@@ -1,6 +1,5 @@
 package dev.pinfold.pins.reconcile;
 
-import dev.pinfold.base.Throttle;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
@@ -9,6 +8,7 @@ import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /// Runs the sweeps and the rebalance, most urgent work first. Work that waits for a transfer window
 /// lets other work pass. A sweep whose pins cannot proceed is parked until the fleet changes.
@@ -24,14 +25,8 @@ import java.util.concurrent.TimeUnit;
 /// Thread-safe. It starts no thread, and makes progress only in [#step].
 public final class Reconciler {
 
-  /// A scan that changes nothing uses a tenth of one thread.
-  private static final int SCAN_REST = 9;
-
-  /// Starting copies uses a quarter of one thread.
-  private static final int COPY_REST = 3;
-
-  /// Limits the delay of the other tasks on the same thread.
-  private static final Duration REST_MAX = Duration.ofMillis(50);
+  /// A page of a scan takes about as long as this many steps of a rebalance.
+  private static final int REBALANCE_STEPS_PER_PAGE = 8;
 
   /// Limits the pages in memory.
   private static final int WAITING_MAX = 32;
@@ -71,6 +66,12 @@ public final class Reconciler {
   private final Sweep.Context context;
   private final Map<SweepId, Sweep> running = new HashMap<>();
   private final Semaphore wakeUp = new Semaphore(0);
+  private final Pacer pacer;
+
+  /// The steps in which the rebalance has started copies since a scan last had its turn.
+  private int rebalanceSteps;
+
+  private volatile boolean repairing;
   private volatile boolean switched;
   private volatile boolean confirming;
   private volatile int pending;
@@ -93,6 +94,7 @@ public final class Reconciler {
     this.context =
         new Sweep.Context(store, health, writer, arrivals, fleet, queue, transfers, modes);
     this.rebalancer = new Rebalancer(context, registry, this::wake);
+    this.pacer = new Pacer(writer::requestNanos, System.nanoTime());
     this.lease = new ReconcilerLease(registry, this::discardMemory);
   }
 
@@ -160,14 +162,17 @@ public final class Reconciler {
 
   /// Does a limited amount of work, rests in proportion to it, and returns whether more is ready.
   public boolean step() {
-    Throttle scan = new Throttle(SCAN_REST, REST_MAX);
-    Throttle copy = new Throttle(COPY_REST, REST_MAX);
-    Step step = advance();
-    if (step == Step.SCANNED) {
-      scan.rest();
-    } else if (step == Step.COPIED || (step == Step.IDLE && transfers.count() > 0)) {
-      copy.rest();
+    long rest = pacer.takeRest();
+    if (rest > 0) {
+      LockSupport.parkNanos(rest);
+      return true;
     }
+    long start = System.nanoTime();
+    Step step = advance();
+    // Each finished copy causes a step, even if no window has opened.
+    Step paced = step == Step.IDLE && transfers.count() > 0 ? Step.SCANNED : step;
+    pacer.record(paced, repairing, start, System.nanoTime());
+    LockSupport.parkNanos(pacer.takeRest());
     return step != Step.IDLE;
   }
 
@@ -197,11 +202,16 @@ public final class Reconciler {
       return Step.IDLE;
     }
 
-    Step swept = sweep(ready);
-    boolean repairing =
-        ready.stream().anyMatch(each -> rank(each) == 0 && each.getValue().result == null);
+    boolean skipScans = rebalancing && rebalanceSteps > 0;
+    Step swept =
+        sweep(
+            ready.stream()
+                .filter(each -> !skipScans || !each.getKey().isScan() || each.getKey().isUrgent())
+                .toList());
+    repairing = ready.stream().anyMatch(each -> rank(each) == 0 && each.getValue().result == null);
     Step balanced = rebalancing ? rebalancer.step(fleet.state(), repairing) : Step.IDLE;
-    return swept.compareTo(balanced) > 0 ? swept : balanced;
+    rebalanceSteps = balanced == Step.COPIED ? (rebalanceSteps + 1) % REBALANCE_STEPS_PER_PAGE : 0;
+    return Collections.max(List.of(swept, balanced, skipScans ? Step.SCANNED : Step.IDLE));
   }
 
   private void discardMemory() {

@@ -317,7 +317,7 @@ final class Sweep {
         return;
       }
       record.pass.ended = state.now();
-      record.pass.held = id.isDrain() ? context.modes().exposure(id.target()) : 0;
+      record.pass.exposure = id.isDrain() ? context.modes().exposure(id.target()) : 0;
       record.result = record.pass;
       record.parked = true;
     }

@@ -23,7 +23,7 @@ final class SweepRecord {
     int keepers;
 
     /// For a drain, the peer's [ModeChanges#exposure] at the end.
-    long held;
+    long exposure;
 
     long visited;
     Instant ended = Instant.EPOCH;
@@ -32,7 +32,7 @@ final class SweepRecord {
     private void write(ObjectNode json) {
       json.put("fleet", fleet)
           .put("keepers", keepers)
-          .put("held", held)
+          .put("held", exposure)
           .put("visited", visited)
           .put("ended", ended.toEpochMilli());
       obstacles.forEach(
@@ -46,7 +46,7 @@ final class SweepRecord {
       Pass pass = new Pass();
       pass.fleet = json.path("fleet").asInt();
       pass.keepers = json.path("keepers").asInt();
-      pass.held = json.path("held").asLong();
+      pass.exposure = json.path("held").asLong();
       pass.visited = json.path("visited").asLong();
       pass.ended = Instant.ofEpochMilli(json.path("ended").asLong());
       for (Obstacle.Reason reason : Obstacle.Reason.values()) {

@@ -19,7 +19,10 @@ public final class SweepTriggers {
 
   private static final String RULES_VERSION = "2";
   private static final byte[] MARK = "{}".getBytes(StandardCharsets.UTF_8);
-  private static final Duration REVISIT_MIN = Duration.ofMinutes(5);
+
+  /// A move to a released agent can take a whole lease to fail, and must not restart at once.
+  private static final Duration REVISIT_MIN = Duration.ofMinutes(10);
+
   private static final Duration REVISIT_MAX = Duration.ofHours(6);
 
   private final PinStore store;

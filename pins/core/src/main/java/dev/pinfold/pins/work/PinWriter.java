@@ -35,6 +35,7 @@ public final class PinWriter {
   private final Supplier<Allocator> allocators;
   private final Runnable afterWrite;
   private final LongAdder pinned = new LongAdder();
+  private final LongAdder requestNanos = new LongAdder();
   private volatile @Nullable Function<Cid, @Nullable Problem> filter;
   private volatile Consumer<Cid> listener = _ -> {};
 
@@ -70,6 +71,11 @@ public final class PinWriter {
   /// How often peers have told this server that they have pinned something.
   public long pinned() {
     return pinned.sum();
+  }
+
+  /// Returns the total time that the store has taken to write pin requests.
+  public long requestNanos() {
+    return requestNanos.sum();
   }
 
   /// Applies the commands that pass the content filter.
@@ -126,7 +132,11 @@ public final class PinWriter {
 
   /// Applies commands, and wakes the peers that have new work by them.
   public List<Outcome> write(List<Submission> submissions) {
+    long start = System.nanoTime();
     List<Outcome> outcomes = store.apply(submissions);
+    if (!submissions.isEmpty() && submissions.getFirst().command() instanceof Command.Want) {
+      requestNanos.add(System.nanoTime() - start);
+    }
     afterWrite.run();
     Set<String> woken = new HashSet<>();
     for (int i = 0; i < outcomes.size(); i++) {

@@ -82,7 +82,7 @@ abstract class ReconcilerCases extends FleetSection {
     fleet.run(60);
     assertEquals(List.of(1, 1, 0), sizes("a", "b", "c"));
 
-    fleet.run(300);
+    fleet.run(600);
 
     assertEquals(List.of(1), sizes("c"));
     assertEquals(2, fleet.copies(cid));
