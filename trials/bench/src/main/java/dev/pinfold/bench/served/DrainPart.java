@@ -9,15 +9,20 @@ import dev.pinfold.bench.served.harness.Plan;
 import dev.pinfold.bench.served.harness.Plan.Part;
 import dev.pinfold.bench.served.harness.RawHttp;
 import dev.pinfold.bench.served.harness.ServerProcess;
+import dev.pinfold.content.blocks.BlockChecker;
+import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.KuboTimeouts;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /// Measures a drain from one Kubo daemon to another, from the request until the peer is safe to
 /// remove. The baseline is concurrent `pin/add` calls that copy as much between the same daemons.
+/// A second baseline also hashes and syncs the copies, as a drain must.
 record DrainPart(
     Plan plan, Path files, Kubo source, Kubo target, ServerProcess server, Client admin) {
   private static final int FILE_BYTES = 4 << 20;
@@ -55,15 +60,22 @@ record DrainPart(
     await("/v1/overview", "/peers_alive", "2");
     report.begin();
     List<Double> rates =
-        InTurn.medians(plan.quick() ? 1 : 3, List.of(this::directRate, this::drainRate));
+        InTurn.medians(
+            plan.quick() ? 1 : 3, List.of(this::directRate, this::drainRate, this::verifiedRate));
+    compare(report, "direct pin/add", rates.get(1), rates.get(0), Report.Goal.atLeast(0.8));
+    compare(report, "pin/add, hash and sync", rates.get(1), rates.get(2), null);
+  }
+
+  private void compare(
+      Report report, String name, double drain, double baseline, Report.@Nullable Goal goal) {
     report.figure(
         Part.DRAIN,
-        "drain: ratio to direct pin/add",
+        "drain: ratio to " + name,
         pins(),
-        rates.get(1) / rates.get(0),
+        drain / baseline,
         "",
-        Report.Goal.atLeast(0.8),
-        Report.print(rates.get(1)) + " MB/s against " + Report.print(rates.get(0)) + " MB/s");
+        goal,
+        Report.print(drain) + " MB/s against " + Report.print(baseline) + " MB/s");
   }
 
   private double directRate() throws Exception {
@@ -71,6 +83,32 @@ record DrainPart(
     long start = System.nanoTime();
     PinningPart.sendAll(target.api().getPort(), cids, PinningPart::pinDirectly);
     return rate(start, cids);
+  }
+
+  private double verifiedRate() throws Exception {
+    List<String> cids = addToSource();
+    long start = System.nanoTime();
+    try (KuboClient daemon = new KuboClient(target.api(), KuboTimeouts.DEFAULT)) {
+      PinningPart.sendAll(
+          target.api().getPort(),
+          cids,
+          (http, cid) -> {
+            PinningPart.pinDirectly(http, cid);
+            if (!new BlockChecker(daemon.blocks(), cid, true, _ -> true, _ -> {})
+                .next()
+                .isEmpty()) {
+              throw new IllegalStateException("the copy of " + cid + " is damaged");
+            }
+          });
+    }
+    sync();
+    return rate(start, cids);
+  }
+
+  private static void sync() throws IOException, InterruptedException {
+    if (new ProcessBuilder("sync").inheritIO().start().waitFor() != 0) {
+      throw new IOException("sync failed");
+    }
   }
 
   private double drainRate() throws Exception {
@@ -98,15 +136,19 @@ record DrainPart(
     return rate;
   }
 
-  private List<String> addToSource() throws IOException {
-    return new LocalContent(source, files)
-        .add(
-            pins(),
-            () -> {
-              byte[] content = new byte[FILE_BYTES];
-              ThreadLocalRandom.current().nextBytes(content);
-              return content;
-            });
+  private List<String> addToSource() throws IOException, InterruptedException {
+    List<String> cids =
+        new LocalContent(source, files)
+            .add(
+                pins(),
+                () -> {
+                  byte[] content = new byte[FILE_BYTES];
+                  ThreadLocalRandom.current().nextBytes(content);
+                  return content;
+                });
+    // No round pays for the unwritten blocks of the previous one.
+    sync();
+    return cids;
   }
 
   private void setMode(String peer, String mode) throws IOException, InterruptedException {

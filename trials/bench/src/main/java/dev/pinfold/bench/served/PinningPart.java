@@ -40,7 +40,7 @@ final class PinningPart {
   }
 
   interface Request {
-    void send(RawHttp http, String cid) throws IOException;
+    void send(RawHttp http, String cid) throws IOException, InterruptedException;
   }
 
   private final Plan plan;

@@ -31,6 +31,9 @@ public final class FleetPart {
   private static final int CONNECTIONS = 16;
   private static final double REQUESTS_PER_SECOND = 200;
 
+  /// Clients stop after this many phases, and the operation then finishes at its full rate.
+  private static final int LOADED_PHASES = 12;
+
   /// A balanced peer is within this fraction of the mean.
   private static final double TOLERANCE = 0.1;
 
@@ -57,7 +60,7 @@ public final class FleetPart {
     this.hosts = hosts;
   }
 
-  /// Measures each size of the plan, so that the cost per replica can be compared.
+  /// Measures each size of the plan, so that the rates can be compared.
   public static void run(Plan plan, PinSets sets, Report report) throws Exception {
     for (int pins : plan.sizes()) {
       FleetData data = new FleetData(pins);
@@ -177,32 +180,41 @@ public final class FleetPart {
         Report.Goal.atMost(100 * TOLERANCE));
   }
 
-  /// Reports the rate, the cost and the effect on clients of an operation that has started.
+  /// Reports the rate and the effect on clients of an operation that has started.
   private void phase(String name, Callable<Boolean> finished) throws Exception {
     report.begin();
     long start = System.nanoTime();
-    long processor = server.processorNanos();
     long before = sum(SimulatedHost::receivedPins);
-    double millis = postUntil(finished).getValueAtPercentile(99) / 1e6;
+    long window = plan.phase().multipliedBy(LOADED_PHASES).toSeconds();
+    Histogram nanos = postUntil(() -> finished.call() || secondsSince(start) >= (double) window);
+    figure(
+        name + ": ratio of p99 to the quiet fleet",
+        nanos.getValueAtPercentile(99) / 1e6 / quietMillis,
+        "",
+        Report.Goal.atMost(2));
+    copyRate(name + ": copies with clients", start, before);
+    if (!finished.call()) {
+      long unloaded = System.nanoTime();
+      long copied = sum(SimulatedHost::receivedPins);
+      await(
+          () -> {
+            Thread.sleep(SLICE);
+            return finished.call();
+          });
+      copyRate(name + ": copies without clients", unloaded, copied);
+    }
+  }
+
+  private void copyRate(String work, long start, long before) {
     long copies = sum(SimulatedHost::receivedPins) - before;
     report.figure(
         Part.FLEET,
-        name + ": copies",
+        work,
         data.pins(),
         copies / secondsSince(start),
         "/s",
         null,
         "%,d copies".formatted(copies));
-    figure(
-        name + ": server CPU time per copy",
-        (server.processorNanos() - processor) / 1e6 / Math.max(1, copies),
-        "ms",
-        null);
-    figure(
-        name + ": ratio of p99 to the quiet fleet",
-        millis / quietMillis,
-        "",
-        Report.Goal.atMost(2));
   }
 
   private Histogram postUntil(Callable<Boolean> finished) throws Exception {
