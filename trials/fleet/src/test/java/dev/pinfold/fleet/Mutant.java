@@ -42,6 +42,9 @@ enum Mutant {
   /// A block that fails under `HashOnRead` is not repaired.
   NO_REPAIR_UNDER_HASH_ON_READ(Patch.skip("content.kubo.KuboBlocks", "fetchUnreadable")),
 
+  /// A repeated batch of egress is billed again.
+  REPEATED_EGRESS(Patch.assuming("pins.egress.BatchMark", "addOnce", "last", 0L)),
+
   /// The last reported size becomes the bill.
   LAST_SIZE_WINS(Patch.assuming("pins.rules.SizeRules", "measured", "size", 0L)),
   /// The first reported size stays, whatever the other holders report.

@@ -97,6 +97,7 @@ final class Steps {
         clients.backUp();
         world.uploader.backedUp();
         world.accounts.backUp();
+        world.readers.backUp();
         world.classes.backUp();
       }
       case "restore" ->
@@ -104,6 +105,7 @@ final class Steps {
               () -> {
                 clients.restore();
                 world.accounts.restore();
+                world.readers.restore();
                 world.classes.restore();
                 world.uploader.restored();
                 world.convergence.restored();

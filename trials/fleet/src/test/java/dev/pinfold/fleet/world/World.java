@@ -47,6 +47,7 @@ public final class World {
   final Swarm swarm;
   final Servers servers;
   final Clients clients;
+  final Readers readers;
   final Lies lies = new Lies(this);
   final Safety safety = new Safety(this);
   final Convergence convergence = new Convergence(this);
@@ -65,7 +66,8 @@ public final class World {
   private final List<Host> destroyed = new ArrayList<>();
   private final @Nullable Consumer<DaemonCall> calls;
 
-  private World(Scheduler scheduler, Settings settings, @Nullable Consumer<DaemonCall> calls) {
+  private World(
+      Scheduler scheduler, Settings settings, long seed, @Nullable Consumer<DaemonCall> calls) {
     this.scheduler = scheduler;
     this.settings = settings;
     this.calls = calls;
@@ -73,6 +75,7 @@ public final class World {
     this.uploader = new Uploader(this);
     this.servers = new Servers(this);
     this.clients = new Clients(this);
+    this.readers = new Readers(this, seed);
     accounts.createOwners();
   }
 
@@ -94,11 +97,12 @@ public final class World {
       Scenario scenario, Scheduler scheduler, @Nullable Consumer<DaemonCall> calls) {
     return scheduler.run(
         () -> {
-          World world = new World(scheduler, Settings.of(scenario), calls);
+          World world = new World(scheduler, Settings.of(scenario), scenario.seed(), calls);
           scenario.steps().forEach(world::perform);
           world.endFaults();
           world.awaitConvergence();
           world.accounts.checkLaterDays();
+          world.readers.check();
         });
   }
 
@@ -108,6 +112,7 @@ public final class World {
     classes.recordRequests();
     Steps.perform(this, step);
     checkSafety();
+    readers.act();
   }
 
   private void endFaults() {
