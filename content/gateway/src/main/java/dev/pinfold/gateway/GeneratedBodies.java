@@ -12,7 +12,8 @@ final class GeneratedBodies {
   static final String TAR = "application/x-tar";
 
   private static final int TAR_RECORD_BYTES = 512;
-  private static final byte[] LOCAL_LINK = "\"//localhost/".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] LOCAL_LINK =
+      ("\"//" + HolderRequest.DOMAIN + "/").getBytes(StandardCharsets.US_ASCII);
 
   private GeneratedBodies() {}
 

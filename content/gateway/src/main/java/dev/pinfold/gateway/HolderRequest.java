@@ -18,6 +18,9 @@ record HolderRequest(
 
   static final String RAW = "application/vnd.ipld.raw";
 
+  /// Without a port, Kubo serves only raw blocks and CAR files on this name. Any port works.
+  static final String DOMAIN = "localhost:8080";
+
   /// Returns a request for a file.
   static HolderRequest file(Target target) {
     return new HolderRequest(false, target, "", "", "", "", "");
@@ -54,7 +57,7 @@ record HolderRequest(
       text.append('?').append(query);
     }
     text.append(" HTTP/1.1\r\n");
-    append(text, "Host", label.isEmpty() ? "127.0.0.1" : label + ".ipfs.localhost");
+    append(text, "Host", label.isEmpty() ? "127.0.0.1" : label + ".ipfs." + DOMAIN);
     append(text, "Via", Holder.VIA);
     // Versions of Kubo differ in whether the header or the parameter takes precedence.
     append(text, "Accept", isRaw() ? RAW : accept);

@@ -179,6 +179,13 @@ final class Retrieval implements AutoCloseable {
       // Kubo reports both a missing path and a missing root as a CAR file with status 200.
       return has(target.root(), true) ? send(asked.encode(false)) : null;
     }
+    if (!asked.label().isEmpty()
+        && (response.status() < 300 || response.status() == 404)
+        && !String.valueOf(response.fields().get("X-Ipfs-Path"))
+            .startsWith("/ipfs/" + asked.label())) {
+      throw new IOException(
+          "it does not serve subdomains; remove localhost from its Gateway.PublicGateways");
+    }
     return response.status() == 412 ? null : response;
   }
 
