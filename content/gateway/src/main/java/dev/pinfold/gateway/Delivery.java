@@ -34,6 +34,8 @@ final class Delivery implements Reply.Progress {
     this.gateway = gateway;
     this.request = request;
     this.grant = grant;
+    // A response that fits into one write is paced too.
+    this.waitNanos = gateway.meter.pause(grant);
     this.reply = reply;
     this.memory = memory;
     this.sources = new RootSources(gateway, request, grant);

@@ -13,15 +13,15 @@ record GatewayMetrics(Gateway gateway) implements MultiCollector {
     Gateway.Statistics now = gateway.statistics();
     ScrapeBuilder scrape = new ScrapeBuilder();
     scrape.counter(
-        "pinfold_gateway_cache_hits_total",
+        "pinfold_gateway_cache_hits",
         "Gateway responses found in the memory cache.",
         now.cacheHits());
     scrape.counter(
-        "pinfold_gateway_holder_failures_total",
+        "pinfold_gateway_holder_failures",
         "Gateway reads from a daemon that failed, timed out or were truncated.",
         now.holderFailures());
     scrape.counter(
-        "pinfold_gateway_aborted_responses_total",
+        "pinfold_gateway_aborted_responses",
         "Responses that the gateway aborted because it could not or must not complete them.",
         now.aborted());
     scrape.gauge(

@@ -13,6 +13,7 @@ import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.listen.Listener;
 import dev.pinfold.node.listen.SocketListener;
+import dev.pinfold.node.metrics.EgressMetrics;
 import dev.pinfold.node.role.ServerProcess;
 import dev.pinfold.pins.access.EgressMeter;
 import dev.pinfold.pins.access.GatewayAccess;
@@ -56,6 +57,7 @@ public final class GatewayStartup {
     Gateway.Settings settings = settings(process.config());
     EgressMeter meter = new EgressMeter(recorder, process.clock());
     closing.add("egress meter", meter.start());
+    closing.add("egress metrics", process.metrics().offer(new EgressMetrics(meter)));
     GatewayAccess access =
         new GatewayAccess(store, meter, settings.open(), GatewayAccess.TTL, process.clock());
     Gateway gateway = new Gateway(settings, takedowns, access, meter, fleet);

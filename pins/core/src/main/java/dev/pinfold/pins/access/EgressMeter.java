@@ -104,6 +104,11 @@ public final class EgressMeter {
     return rates.deduct(grant.payer(), grant.bytesPerSecond(), bytes);
   }
 
+  /// Returns the nanoseconds to wait before the first write of a response.
+  public long pause(Grant grant) {
+    return rates.deduct(grant.payer(), grant.bytesPerSecond(), 0);
+  }
+
   private synchronized void add(int owner, Egress egress) {
     if (owner != 0) {
       long day = Math.floorDiv(clock.millis(), UsageChange.DAY_SECONDS * 1_000);

@@ -56,7 +56,12 @@ public final class OwnerGateways {
                 .path("owner")
                 .asInt()
             : 0;
-    return owner != 0 && of(owner).host().equals(host) ? owner : 0;
+    // An older version leaves the settings of an owner that it removes.
+    return owner != 0
+            && of(owner).host().equals(host)
+            && RecordKind.FORMER_OWNERS.get(registry, Integer.toString(owner)) == null
+        ? owner
+        : 0;
   }
 
   private static boolean isHost(String host) {
