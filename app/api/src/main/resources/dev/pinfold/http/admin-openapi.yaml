@@ -1543,6 +1543,60 @@ paths:
                 $ref: "#/components/schemas/PeerMode"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/peer-gateways:
+    get:
+      operationId: listPeerGateways
+      tags: [peers]
+      summary: List the gateways of the peers' daemons
+      description: The states are those that the responding server has probed. In a replicated cluster, that is the leader.
+      responses:
+        "200":
+          description: The state of each peer's gateway.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [enabled, peers]
+                properties:
+                  enabled: {type: boolean, description: "Whether `gateway.listen` is set. Otherwise the list is empty."}
+                  peers:
+                    type: array
+                    items:
+                      type: object
+                      required: [id, name, state, url, approved, no_fetch, reason]
+                      properties:
+                        id: {type: string}
+                        name: {type: string}
+                        state: {type: string, enum: [ready, probing, failing, needs_approval, no_address, disabled]}
+                        url: {type: string, description: The address that is in use or awaits approval. May be empty.}
+                        approved: {type: boolean, description: Whether the operator has set the address.}
+                        no_fetch: {type: boolean, description: "Whether the address is in use and the agent reports `Gateway.NoFetch`."}
+                        reason: {type: string, description: Why the gateway is not ready. May be empty.}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/peers/{peer}/gateway:
+    parameters:
+      - $ref: "#/components/parameters/peer"
+    put:
+      operationId: setPeerGateway
+      tags: [peers]
+      summary: Approve an address for a peer's gateway, or disable it
+      description: With an empty object, the servers use the address that the agent reports.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                url: {type: string, description: "An `http` or `https` URL without a path."}
+                disabled: {type: boolean, description: Whether to serve no content from this peer.}
+      responses:
+        "204":
+          description: The setting is stored.
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/outage-impact:
     get:
       operationId: outageImpact
@@ -3377,7 +3431,7 @@ paths:
                     items:
                       type: object
                       properties:
-                        source: {enum: [server, members, shards, backup, volumes, move, feeds, peers, webhooks, denylist]}
+                        source: {enum: [server, members, shards, backup, volumes, move, feeds, peers, webhooks, denylist, gateway]}
                         name: {type: string}
                         subject: {type: string}
                         message: {type: string}
@@ -4535,6 +4589,12 @@ components:
             reserve_bytes: {type: integer, minimum: 0}
             file_system: {type: boolean}
             inodes_percent: {type: integer, minimum: 0, maximum: 100}
+        gateway:
+          type: object
+          description: The settings of the daemon's gateway. Empty until the agent has read them.
+          properties:
+            listen: {type: array, items: {type: string}, description: "The multiaddresses in `Addresses.Gateway`."}
+            no_fetch: {type: boolean}
         in_flight:
           type: object
           description: The work that the agent is processing. The server does not store it.

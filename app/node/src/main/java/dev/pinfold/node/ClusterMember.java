@@ -236,7 +236,12 @@ final class ClusterMember implements Deployment, Tenant {
             name -> tenure.scratch().resolve(name + "-" + UUID.randomUUID());
         Leader leader =
             Leader.start(
-                process, Parts.of(membership, index), backends, () -> documents, scratch, closing);
+                process,
+                Parts.of(membership, index, this::fleet),
+                backends,
+                () -> documents,
+                scratch,
+                closing);
         leader.announce("this member is now the leader", closing);
         DocumentPinStore.expectRelayed(tenure.database());
         leader.take(admitted);
@@ -249,7 +254,9 @@ final class ClusterMember implements Deployment, Tenant {
         index.maintain(follower.store(), closing);
         follower.apis().policies().admit(admitted);
         reading = new Running<>(tenure, follower);
-        fleet = GatewayStartup.startFleet(config, follower.services(), closing);
+        fleet = GatewayStartup.startFleet(process, follower.services(), closing);
+        // The denylist may have changed while this member had no store.
+        purgeGateway();
         replica.begin(readership, follower.services());
         relay.read(new Relay.Desk<>(readership, follower.apis().byName()));
       }
@@ -304,6 +311,14 @@ final class ClusterMember implements Deployment, Tenant {
   @Override
   public ServicesReader reader() {
     return replica::read;
+  }
+
+  @Override
+  public void purgeGateway() {
+    Running<Follower> current = reading;
+    if (current != null) {
+      current.role().store().purgeGateway().run();
+    }
   }
 
   @Override

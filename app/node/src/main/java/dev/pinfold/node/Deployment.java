@@ -29,6 +29,9 @@ interface Deployment {
   /// Returns the gateway's holders, or null if it is disabled or the store has not opened yet.
   Gateway.@Nullable Fleet fleet();
 
+  /// Purges all of the gateway's responses from its HTTP cache, if there is one.
+  void purgeGateway();
+
   Readiness readiness();
 
   List<Listener> listeners();

@@ -1,5 +1,6 @@
 package dev.pinfold.node;
 
+import dev.pinfold.gateway.Gateway;
 import dev.pinfold.gateway.Takedowns;
 import dev.pinfold.http.admin.parts.Membership;
 import dev.pinfold.node.backup.BackupPart;
@@ -7,6 +8,7 @@ import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.denylist.DenylistPart;
 import dev.pinfold.node.feeds.FeedsPart;
 import dev.pinfold.node.feeds.SearchIndex;
+import dev.pinfold.node.gateway.GatewayHostsPart;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.member.ReplicationPart;
 import dev.pinfold.node.part.Part;
@@ -16,19 +18,23 @@ import dev.pinfold.node.webhooks.WebhooksPart;
 import dev.pinfold.pins.service.Services;
 import java.time.Clock;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The list of the server's optional parts.
 public final class Parts {
 
   /// The parts of a process that is not a running cluster member.
-  public static final List<Part> ALL = of(null, null);
+  public static final List<Part> ALL = of(null, null, () -> null);
 
   private Parts() {}
 
   /// Returns the parts in start order. The volume must be mounted before anything touches the data
   /// directory, and the backup must outlive the feeds to archive their last positions.
-  static List<Part> of(@Nullable Membership membership, @Nullable SearchIndex index) {
+  static List<Part> of(
+      @Nullable Membership membership,
+      @Nullable SearchIndex index,
+      Supplier<Gateway.@Nullable Fleet> fleet) {
     return List.of(
         new VolumesPart(),
         new ReplicationPart(membership),
@@ -37,12 +43,13 @@ public final class Parts {
         new FeedsPart(index),
         new DenylistPart(),
         new WebhooksPart(),
+        new GatewayHostsPart(fleet),
         new ServerInfoPart());
   }
 
   /// Returns the parts' restrictions on the gateway.
-  static Takedowns takedowns(NodeConfig config, Clock clock, Closing closing) {
-    return DenylistPart.takedowns(config, clock, closing);
+  static Takedowns takedowns(NodeConfig config, Clock clock, Runnable onReload, Closing closing) {
+    return DenylistPart.takedowns(config, clock, onReload, closing);
   }
 
   /// Applies the parts' restrictions on pins to the services of an offline command.

@@ -5,6 +5,7 @@ import dev.pinfold.agent.protocol.HttpCoordinator;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Pin;
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.PrivateFiles;
@@ -35,6 +36,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -119,7 +121,7 @@ public final class Server implements AutoCloseable {
       listeners.add(
           GatewayStartup.start(
               process,
-              Parts.takedowns(config, process.clock(), closing),
+              Parts.takedowns(config, process.clock(), node::purgeGateway, closing),
               node.reader(),
               node::fleet,
               node::recordEgress,
@@ -256,6 +258,13 @@ public final class Server implements AutoCloseable {
   public @Nullable URI gatewayUri() {
     Endpoint endpoint = config.gateway().endpoint();
     return endpoint.enabled() ? uri(endpoint) : null;
+  }
+
+  /// Returns whether the gateway is enabled and knows a daemon from which it can read a whole pin.
+  public boolean gatewayServes(Pin pin) {
+    return Stream.ofNullable(node.fleet())
+        .flatMap(fleet -> fleet.holders().of(List.of(pin)).stream())
+        .anyMatch(holder -> holder.hasWhole(pin));
   }
 
   /// Returns the MongoDB connection string, or null if that listener is disabled.

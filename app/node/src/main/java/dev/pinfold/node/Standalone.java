@@ -19,6 +19,7 @@ import dev.pinfold.pins.access.ServicesReader;
 import dev.pinfold.pins.egress.EgressBatch;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -36,15 +37,17 @@ record Standalone(
       ServerProcess process, Function<Leader, List<Listener>> listen, Closing closing) {
     NodeConfig config = process.config();
     Backends backends = new Backends(config, process.metrics(), process.clock());
+    AtomicReference<Gateway.@Nullable Fleet> started = new AtomicReference<>();
     Leader leader =
         Leader.start(
             process,
-            Parts.ALL,
+            Parts.of(null, null, started::get),
             backends,
             () -> DocumentStore.open(config, closing),
             config.data()::resolve,
             closing);
-    Gateway.Fleet fleet = GatewayStartup.startFleet(config, leader.services(), closing);
+    Gateway.Fleet fleet = GatewayStartup.startFleet(process, leader.services(), closing);
+    started.set(fleet);
     List<Listener> listeners = listen.apply(leader);
     Listener.startAll(listeners, closing);
     leader.announce("node is ready", closing);
@@ -77,6 +80,11 @@ record Standalone(
   @Override
   public ServicesReader reader() {
     return ServicesReader.of(leader.services());
+  }
+
+  @Override
+  public void purgeGateway() {
+    leader.store().purgeGateway().run();
   }
 
   @Override

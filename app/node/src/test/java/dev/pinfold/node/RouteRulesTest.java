@@ -152,6 +152,7 @@ class RouteRulesTest {
         admin PUT /v1/cluster/members/{name} WHOLE 4096 0
         admin PUT /v1/owners/{owner}/pins/{cid} WHOLE 262144 0
         admin PUT /v1/peers/{peer} WHOLE 262144 0
+        admin PUT /v1/peers/{peer}/gateway WHOLE 4096 0
         admin PUT /v1/peers/{peer}/mode WHOLE 4096 0
         admin PUT /v1/peers/{peer}/scrub WHOLE 262144 0
         admin PUT /v1/publications/{name} WHOLE 4096 0
@@ -233,6 +234,7 @@ class RouteRulesTest {
         admin POST /v1/session
         admin PUT /v1/cluster/members/{name}
         admin PUT /v1/peers/{peer}
+        admin PUT /v1/peers/{peer}/gateway
         admin PUT /v1/peers/{peer}/mode
         admin PUT /v1/peers/{peer}/scrub
         admin PUT /v1/rebalance

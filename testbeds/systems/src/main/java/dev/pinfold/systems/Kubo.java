@@ -126,6 +126,11 @@ public final class Kubo implements Closeable {
     return daemon.home().resolve("api.sock");
   }
 
+  /// Returns the path at which the daemon looks for CA certificates when it starts.
+  public Path trustFile() {
+    return daemon.home().resolve("ca.pem");
+  }
+
   /// Returns the repository directory (`IPFS_PATH`).
   public Path repository() {
     return daemon.data();
@@ -229,7 +234,12 @@ public final class Kubo implements Closeable {
 
   private List<String> command(String... arguments) {
     return Stream.concat(
-            Stream.of("env", "IPFS_PATH=" + repository(), "IPFS_TELEMETRY=off", program.toString()),
+            Stream.of(
+                "env",
+                "IPFS_PATH=" + repository(),
+                "IPFS_TELEMETRY=off",
+                "SSL_CERT_FILE=" + trustFile(),
+                program.toString()),
             Stream.of(arguments))
         .toList();
   }

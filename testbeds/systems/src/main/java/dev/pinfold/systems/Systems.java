@@ -389,4 +389,9 @@ public final class Systems {
             "-f",
             file));
   }
+
+  /// Returns Node.js 24, for clients that do not run on the oldest supported version.
+  public static Path node24() throws IOException {
+    return Installed.conda("nodejs24").resolve("bin/node");
+  }
 }

@@ -17,6 +17,7 @@ import dev.pinfold.http.admin.parts.FeedsResource;
 import dev.pinfold.http.admin.parts.ShardsResource;
 import dev.pinfold.http.admin.parts.VolumesResource;
 import dev.pinfold.http.admin.parts.WebhooksResource;
+import dev.pinfold.http.admin.peers.PeerGatewaysResource;
 import dev.pinfold.http.admin.pins.UploadsResource;
 import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.auth.OpenAccess;
@@ -135,6 +136,7 @@ final class TestServer implements AutoCloseable {
                     null, "", Map.of(), services.work().restoreMark(), services.store(), audit)))
         // The tests of app/node call these routes. Here they are only declared.
         .and(WebhooksResource.ROUTES.bind(new WebhooksResource(null, owners, audit)))
+        .and(PeerGatewaysResource.ROUTES.bind(new PeerGatewaysResource(null, services, audit)))
         .and(DenylistResource.ROUTES.bind(new DenylistResource(null, services, null, audit)))
         .and(
             ServerResource.ROUTES.bind(

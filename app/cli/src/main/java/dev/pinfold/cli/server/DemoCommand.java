@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -102,9 +103,14 @@ public final class DemoCommand implements Callable<Integer> {
     try (KuboDemo demo = new KuboDemo(program, data.resolve(KUBO), common.interruption())) {
       Map<String, String> settings = node.overrides();
       settings.putIfAbsent("ipfs.add-api", demo.startDaemons().toString());
+      if (!node.read().gateway().endpoint().enabled()) {
+        settings.putIfAbsent("gateway.listen", "127.0.0.1:0");
+      }
       try (Server server = Server.start(NodeConfig.read(node.file(), settings), 0)) {
         int pins = demo.replicate(server, server.owners().ensure(OWNER));
-        serve(server, pins, demo.apis(), token -> demo.describe(server, token, output));
+        URI site =
+            server.gatewayUri() instanceof URI gateway ? demo.awaitSite(server, gateway) : null;
+        serve(server, pins, demo.apis(), site, token -> demo.describe(server, token, output));
       }
     }
   }
@@ -113,24 +119,34 @@ public final class DemoCommand implements Callable<Integer> {
     SamplePins sample = new SamplePins();
     try (Server server = Server.start(node.read(), PEERS)) {
       long pins = sample.load(server, server.owners().ensure(OWNER), output, common.interruption());
-      serve(server, pins, List.of(), token -> sample.describe(server, token, pins, output));
+      serve(server, pins, List.of(), null, token -> sample.describe(server, token, pins, output));
     }
   }
 
   /// Prints the result and waits for Ctrl-C.
   ///
+  /// @param site the link to the example site; null without a gateway
   /// @param describe prints the text output, given the owner's token
-  private void serve(Server server, long pins, List<URI> daemons, Consumer<String> describe)
+  private void serve(
+      Server server, long pins, List<URI> daemons, @Nullable URI site, Consumer<String> describe)
       throws InterruptedException {
     Output output = common.output();
     String token = server.owners().tokens().issue(OWNER, "demo", null, null).text();
     ServeCommand.announce(server, output);
     if (output.isJson()) {
-      output.json(Json.object("pins", pins, "owner", OWNER, "token", token, "daemons", daemons));
+      Map<String, Object> result =
+          Json.object("pins", pins, "owner", OWNER, "token", token, "daemons", daemons);
+      result.compute("site", (_, _) -> site);
+      output.json(result);
     } else {
       describe.accept(token);
       output.line("");
       output.line((exit ? "" : "Press Ctrl-C to stop. ") + "The data stays in " + node.data + ".");
+      if (site != null && !exit) {
+        output.line("");
+        output.line("Open the example site through the gateway:");
+        output.line("  " + site);
+      }
     }
     output.flush();
     while (!exit && !common.interruption().await(WAIT)) {

@@ -10,6 +10,8 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Interruption;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,11 +63,25 @@ final class DemoDaemon implements AutoCloseable {
     try (InputStream offline = DemoDaemon.class.getResourceAsStream("/demo/offline-kubo.json")) {
       config.setAll((ObjectNode) JSON.readTree(Objects.requireNonNull(offline)));
     }
-    config.putObject("Addresses").put("API", ANY_PORT).putArray("Swarm").add(ANY_PORT);
+    config.withObjectProperty("Gateway").put("NoFetch", true).put("NoDNSLink", true);
+    config.withObjectProperty("Datastore").put("HashOnRead", true);
+    config
+        .putObject("Addresses")
+        .put("API", ANY_PORT)
+        .put("Gateway", freeAddress())
+        .putArray("Swarm")
+        .add(ANY_PORT);
     JSON.writerWithDefaultPrettyPrinter().writeValue(file.toFile(), config);
     ProcessBuilder daemon = command("daemon").redirectOutput(log.toFile());
     daemon.command().addAll(0, List.of("/bin/sh", "-c", SUPERVISE, "sh"));
     process = daemon.start();
+  }
+
+  /// The agent reads the gateway's port from the configuration, so it cannot be 0.
+  private static String freeAddress() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      return "/ip4/127.0.0.1/tcp/" + socket.getLocalPort();
+    }
   }
 
   /// Waits until the daemon is ready, and returns the URL of its RPC API.

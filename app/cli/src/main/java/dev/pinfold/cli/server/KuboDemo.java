@@ -36,6 +36,7 @@ final class KuboDemo implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String GREETING = "hello.txt";
+  private static final String SITE = "website";
 
   private final Path directory;
   private final Interruption interruption;
@@ -104,8 +105,11 @@ final class KuboDemo implements AutoCloseable {
 
   private List<Path> writeFiles() throws IOException {
     Path folder = Files.createDirectories(directory.resolve("files").toAbsolutePath());
-    Path site = Files.createDirectories(folder.resolve("website"));
-    Files.writeString(site.resolve("index.html"), "<h1>Pinned by Pinfold</h1>\n");
+    Path site = Files.createDirectories(folder.resolve(SITE));
+    Files.writeString(
+        site.resolve("index.html"),
+        "<!doctype html>\n<title>Pinfold demo</title>\n<link rel=stylesheet href=style.css>\n"
+            + "<h1>Pinned by Pinfold</h1>\n");
     Files.writeString(site.resolve("style.css"), "h1 { font-family: sans-serif }\n");
     Path sample = folder.resolve("pins.ndjson");
     try (InputStream in = KuboDemo.class.getResourceAsStream(SamplePins.RESOURCE)) {
@@ -144,6 +148,14 @@ final class KuboDemo implements AutoCloseable {
         .map(Peer::name)
         .sorted()
         .toList();
+  }
+
+  /// Waits until the gateway serves the example site, and returns its link.
+  URI awaitSite(Server server, URI gateway) throws InterruptedException {
+    Cid site = Objects.requireNonNull(files.get(SITE));
+    await(
+        () -> server.services().store().pin(site) instanceof Pin pin && server.gatewayServes(pin));
+    return gateway.resolve("/ipfs/" + site + "/");
   }
 
   /// Returns the RPC API of each daemon.

@@ -1,7 +1,7 @@
 import { html } from '../lit-html/lit-html.js'
 import { query, session } from '../core/api.js'
 import { link } from '../core/place.js'
-import { number, t } from '../core/text.js'
+import { number, t, word } from '../core/text.js'
 import { address, ago, card, command, heading, peerLink, peerStatus, reason, room } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { FAILING, failures, WAITING } from '../parts/summaries.js'
@@ -21,9 +21,24 @@ export const figures = () => [
 
 const view = page => [table(page.peers, [[t('peer'), peer => peerLink(peer.id, peer.name)], ...figures()], t('peers.empty')), pager(page.next)]
 
+/** Lists the peers from which the gateway cannot read. */
+function gateways ({ enabled, peers }) {
+  if (!enabled || !peers.length) return ''
+  const unready = peers.filter(peer => peer.state !== 'ready')
+  return card(t('peer.gateways'), [
+    table(unready.slice(0, PAGE), [
+      [t('peer'), peer => peerLink(peer.id, peer.name)],
+      [t('status'), peer => [word('holder', peer.state), reason(peer.reason)]],
+      ['URL', peer => peer.url]
+    ], t('peer.gateways.ready')),
+    unready.length ? command`pinfold peer gateway` : ''
+  ])
+}
+
 export default ({ cursor }) => html`
   ${heading(t('peers'))}
   <section class="card">${live(`peers?${query({ after: cursor, limit: PAGE })}`, view)}</section>
+  ${live('peer-gateways', gateways, { seconds: 10 })}
   ${card(t('peer.add'), html`
     <p>${t('peer.how')}</p>
     ${session().key

@@ -21,11 +21,13 @@ import org.jspecify.annotations.Nullable;
 /// @param redis the address with the current password; null if Redis is not used
 /// @param sharedFor how long an HTTP cache may serve a response; zero disables HTTP caching
 /// @param purge the purge endpoint with the current key; null disables purging
+/// @param gatewayPurge the purge endpoint of the gateway's cache; null disables purging
 /// @param purgesPerHour the most keys to purge in an hour; 0 for no limit
 public record CachesConfig(
     @Nullable Supplier<Remote> redis,
     Duration sharedFor,
     @Nullable Supplier<Remote> purge,
+    @Nullable Supplier<Remote> gatewayPurge,
     long purgesPerHour) {
   private static final Setting<@Nullable URI> REDIS =
       unset(
@@ -61,6 +63,12 @@ public record CachesConfig(
           ValueTypes.httpUri(),
           "URL that receives a POST with the cache tags of changed data. null disables"
               + " purging.");
+  private static final Setting<@Nullable URI> GATEWAY_PURGE =
+      unset(
+          "http-cache.gateway-purge-url",
+          ValueTypes.httpUri(),
+          "URL that receives a POST with the cache tags of content that the gateway no longer serves."
+              + " Set it on every server if an HTTP cache is in front of the gateway.");
   private static final Setting<@Nullable Path> PURGE_KEY =
       unset(
           "http-cache.purge-secret-file",
@@ -75,7 +83,16 @@ public record CachesConfig(
               + " of all responses replaces the waiting keys. 0 disables the limit.");
 
   static final List<Setting<?>> ALL =
-      List.of(REDIS, USER, PASSWORD, AUTHORITIES, SHARED_FOR, PURGE, PURGE_KEY, PURGE_RATE);
+      List.of(
+          REDIS,
+          USER,
+          PASSWORD,
+          AUTHORITIES,
+          SHARED_FOR,
+          PURGE,
+          GATEWAY_PURGE,
+          PURGE_KEY,
+          PURGE_RATE);
 
   private static <T> Setting<@Nullable T> unset(String path, ValueType<T> type, String about) {
     return new Setting<>(path, ValueTypes.protecting(type), "null", about);
@@ -96,6 +113,7 @@ public record CachesConfig(
     Path authorities = reader.get(AUTHORITIES);
     Duration sharedFor = reader.get(SHARED_FOR).truncatedTo(ChronoUnit.SECONDS);
     URI purge = reader.get(PURGE);
+    URI gatewayPurge = reader.get(GATEWAY_PURGE);
     long purgesPerHour = reader.get(PURGE_RATE);
     SecretFile key = reader.load(PURGE_KEY, file -> new SecretFile(file, SecretFiles::token));
     needs(
@@ -111,17 +129,22 @@ public record CachesConfig(
         redis != null && redis.getScheme().startsWith("rediss"),
         "a rediss:// URL");
     needs(reader, PURGE, !sharedFor.isZero(), SHARED_FOR.path());
+    String keyFile = "its credentials to be in " + PURGE_KEY.path() + ", not in the URL";
+    needs(reader, PURGE, purge == null || purge.getUserInfo() == null, keyFile);
     needs(
-        reader,
-        PURGE,
-        purge == null || purge.getUserInfo() == null,
-        "its credentials to be in " + PURGE_KEY.path() + ", not in the URL");
-    needs(reader, PURGE_KEY, purge != null, PURGE.path());
-    needs(reader, PURGE_RATE, purge != null, PURGE.path());
+        reader, GATEWAY_PURGE, gatewayPurge == null || gatewayPurge.getUserInfo() == null, keyFile);
+    for (Setting<?> dependent : List.of(PURGE_KEY, PURGE_RATE)) {
+      needs(
+          reader,
+          dependent,
+          purge != null || gatewayPurge != null,
+          PURGE.path() + " or " + GATEWAY_PURGE.path());
+    }
     return new CachesConfig(
         redis == null ? null : () -> new Remote(redis, user, text(password), authorities),
         sharedFor,
         purge == null ? null : () -> new Remote(purge, null, text(key), null),
+        gatewayPurge == null ? null : () -> new Remote(gatewayPurge, null, text(key), null),
         purgesPerHour);
   }
 

@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 /// @param endpoint enabled if `gateway.listen` is set
 /// @param domains the lower-case host names that serve each root from its own subdomain
 /// @param routing whether delegated routing is served
+/// @param autoApprove whether an address on an agent's own machine needs no approval
 public record GatewayConfig(
     Endpoint endpoint,
     Mode mode,
     List<String> domains,
     boolean routing,
+    boolean autoApprove,
     long cacheBytes,
     Duration holderTimeout) {
 
@@ -70,6 +72,13 @@ public record GatewayConfig(
           ValueTypes.flag(),
           "false",
           "Serve delegated routing at /routing/v1, which reveals the peers that store a CID.");
+  private static final Setting<Boolean> AUTO_APPROVE =
+      KEYS.define(
+          "auto-approve",
+          ValueTypes.flag(),
+          "true",
+          "Use a daemon's gateway without approval if it is on the machine from which its agent"
+              + " connects. Turn this off if agents connect through a TCP proxy or a tunnel.");
   private static final Setting<Long> CACHE_SIZE =
       KEYS.define(
           "cache-size",
@@ -97,6 +106,7 @@ public record GatewayConfig(
         reader.get(MODE),
         reader.get(DOMAINS).stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(),
         reader.get(ROUTING),
+        reader.get(AUTO_APPROVE),
         reader.get(CACHE_SIZE),
         reader.get(HOLDER_TIMEOUT));
   }

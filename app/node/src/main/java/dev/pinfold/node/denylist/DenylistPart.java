@@ -38,7 +38,7 @@ public final class DenylistPart implements Part {
       Services services = context.store().services();
       DenylistFiles denylist = install(config, services);
       if (!config.denylistFiles().isEmpty()) {
-        PeriodicTask reload = reloading(denylist);
+        PeriodicTask reload = reloading(denylist, () -> {});
         context.closing().add("denylist", reload::close);
         reload.startAfter(POLL);
       }
@@ -51,12 +51,14 @@ public final class DenylistPart implements Part {
   }
 
   /// Loads the denylist for the gateway, which also runs on followers, and keeps it current.
-  public static Takedowns takedowns(NodeConfig config, Clock clock, Closing closing) {
+  /// @param onReload runs after a file has been read again
+  public static Takedowns takedowns(
+      NodeConfig config, Clock clock, Runnable onReload, Closing closing) {
     if (config.denylistFiles().isEmpty()) {
       return (_, _) -> false;
     }
     DenylistFiles denylist = new DenylistFiles(config.denylistFiles(), clock);
-    PeriodicTask reload = reloading(denylist);
+    PeriodicTask reload = reloading(denylist, onReload);
     closing.add("gateway denylist", reload::close);
     reload.startAfter(POLL);
     return denylist::deniesAnyCodec;
@@ -75,11 +77,15 @@ public final class DenylistPart implements Part {
     return denylist;
   }
 
-  private static PeriodicTask reloading(DenylistFiles denylist) {
+  private static PeriodicTask reloading(DenylistFiles denylist, Runnable onReload) {
     return new PeriodicTask(
         Thread.ofPlatform().name("denylist").daemon(),
         () -> {
+          List<Denylist.FileStatus> before = denylist.files();
           denylist.poll();
+          if (!denylist.files().equals(before)) {
+            onReload.run();
+          }
           return POLL;
         },
         e -> {

@@ -20,9 +20,12 @@ import dev.pinfold.pins.access.GatewayAccess;
 import dev.pinfold.pins.access.ServicesReader;
 import dev.pinfold.pins.egress.EgressBatch;
 import dev.pinfold.pins.service.Services;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.jspecify.annotations.Nullable;
@@ -34,15 +37,30 @@ public final class GatewayStartup {
 
   /// Starts the components that need an open store. Returns null if the gateway is disabled.
   public static Gateway.@Nullable Fleet startFleet(
-      NodeConfig config, Services services, Closing closing) {
+      ServerProcess process, Services services, Closing closing) {
+    NodeConfig config = process.config();
     if (!config.gateway().endpoint().enabled()) {
       return null;
     }
     Holders holders =
-        Holders.start(services, new AddressRule(true, AddressRule::isOwn, _ -> false));
+        Holders.start(
+            services,
+            new AddressRule(
+                config.gateway().autoApprove(),
+                AddressRule::isOwn,
+                address -> isMember(config, address)));
     closing.add("gateway holders", holders::close);
+    closing.add("holder metrics", process.metrics().offer(new HolderMetrics(holders)));
     return new Gateway.Fleet(
         holders, config.gateway().routing() ? new Routing(services.peers(), holders) : null);
+  }
+
+  private static boolean isMember(NodeConfig config, InetAddress address) {
+    return Stream.ofNullable(config.replicated())
+        .flatMap(cluster -> cluster.members().stream())
+        .anyMatch(
+            member ->
+                address.equals(new InetSocketAddress(member.address().host(), 0).getAddress()));
   }
 
   /// Starts the meter and the listener, and returns the listener.

@@ -4,6 +4,7 @@ import dev.pinfold.feeds.caches.Channel;
 import dev.pinfold.feeds.caches.Purger;
 import dev.pinfold.feeds.caches.SharedBuckets;
 import dev.pinfold.feeds.caches.SharedCache;
+import dev.pinfold.gateway.CacheTags;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.limit.OwnerRateLimit;
 import dev.pinfold.node.config.CachesConfig;
@@ -15,6 +16,7 @@ import dev.pinfold.pins.move.Serving;
 import dev.pinfold.pins.service.TimedCache;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,8 +31,12 @@ import org.jspecify.annotations.Nullable;
 /// @param owners caches owners and tokens
 /// @param buckets shared rate limit buckets; null if rate limits are local to the node
 /// @param alerts supplies an alert for each cache that is failing
+/// @param purgeGateway see [Store]
 record Caches(
-    ReadCache owners, OwnerRateLimit.@Nullable Buckets buckets, Supplier<List<Alert>> alerts) {
+    ReadCache owners,
+    OwnerRateLimit.@Nullable Buckets buckets,
+    Supplier<List<Alert>> alerts,
+    Runnable purgeGateway) {
   /// Keeps a restored copy out of Redis, where the original would accept its values.
   private record UnlessCopy(BooleanSupplier isCopy, ReadCache shared, ReadCache local)
       implements ReadCache {
@@ -73,16 +79,30 @@ record Caches(
       pins = new UnlessCopy(isCopy, ofPins, pins);
       buckets = new SharedBuckets(channel)::take;
     }
+    List<Purger> purgers = new ArrayList<>();
     if (config.purge() != null) {
       Purger purger = new Purger(config.purge(), config.purgesPerHour());
       closing.add("purges", purger::close);
-      closing.add("purge metrics", metrics.offer(() -> collect(purger)));
+      purgers.add(purger);
       failures.put("purge", purger::failure);
       owners = purger.behind(owners, _ -> List.of(Purger.ALL));
       pins = purger.behind(pins, subjects -> subjects);
     }
+    Runnable purgeGateway = () -> {};
+    if (config.gatewayPurge() != null) {
+      Purger purger = new Purger(config.gatewayPurge(), config.purgesPerHour(), CacheTags.ALL);
+      GatewayPurges purges = new GatewayPurges(purger);
+      closing.add("gateway purges", purges::close);
+      purgers.add(purger);
+      failures.put("gateway_purge", purger::failure);
+      serving.onWrite(purges);
+      purgeGateway = () -> purges.purge(CacheTags.ALL);
+    }
+    if (!purgers.isEmpty()) {
+      closing.add("purge metrics", metrics.offer(() -> collect(purgers)));
+    }
     serving.use(pins);
-    return new Caches(owners, buckets, () -> alerts(failures));
+    return new Caches(owners, buckets, () -> alerts(failures), purgeGateway);
   }
 
   private static List<Alert> alerts(Map<String, Supplier<@Nullable String>> failures) {
@@ -113,12 +133,12 @@ record Caches(
     return scrape.build();
   }
 
-  private static MetricSnapshots collect(Purger purger) {
+  private static MetricSnapshots collect(List<Purger> purgers) {
     ScrapeBuilder scrape = new ScrapeBuilder();
     scrape.counter(
         "pinfold_cache_purge_failures",
         "Failed purge requests to the HTTP cache.",
-        purger.failures());
+        purgers.stream().mapToLong(Purger::failures).sum());
     return scrape.build();
   }
 }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param mover selects the active store and migrates pins between stores
 /// @param buckets rate limit buckets; null unless they are shared with other servers
 /// @param alerts supplies the alerts of the caches
+/// @param purgeGateway purges all of the gateway's responses from its HTTP cache, if there is one
 public record Store(
     NodeConfig config,
     Backends backends,
@@ -34,7 +35,8 @@ public record Store(
     MeteredPinStore pins,
     Services services,
     OwnerRateLimit.@Nullable Buckets buckets,
-    Supplier<List<Alert>> alerts) {
+    Supplier<List<Alert>> alerts,
+    Runnable purgeGateway) {
 
   /// Opens the configured store of `backends`, and closes `backends` with `closing`.
   /// @throws dev.pinfold.base.ProblemException such as `directory_in_use` or `store_unsuitable`
@@ -78,7 +80,15 @@ public record Store(
     services.peers().restrictAllocation(config.allocation()::allows);
     services.work().space().collections().setWatermark(config.allocation().gcWatermark());
     serving.onSwitch(services.work()::storeSwitched);
-    return new Store(config, backends, mover, pins, services, caches.buckets(), caches.alerts());
+    return new Store(
+        config,
+        backends,
+        mover,
+        pins,
+        services,
+        caches.buckets(),
+        caches.alerts(),
+        caches.purgeGateway());
   }
 
   /// Returns why the store is not ready, or null. Does not block.

@@ -13,6 +13,7 @@ import dev.pinfold.model.PinMode;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Confirmations;
+import dev.pinfold.pins.hosts.HolderStatus;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

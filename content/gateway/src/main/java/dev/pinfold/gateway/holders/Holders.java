@@ -10,6 +10,7 @@ import dev.pinfold.content.kubo.ProbeBlock;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.hosts.HolderStatus;
 import dev.pinfold.pins.hosts.PeerGateways;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
@@ -116,6 +117,14 @@ public final class Holders implements AutoCloseable {
   /// Returns the state of every peer's gateway, sorted by peer id.
   public List<HolderStatus> statuses() {
     return hosts.values().stream().map(host -> host.status().get()).toList();
+  }
+
+  /// Returns the live peers whose gateways need the operator's attention.
+  public List<HolderStatus> unusable() {
+    return statuses().stream()
+        .filter(
+            status -> !status.reason().isEmpty() && peers.outages().reason(status.peer()) == null)
+        .toList();
   }
 
   private Stream<Holder> all() {

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /// The keys that wait to be purged, with a token bucket that limits their rate. If more keys wait
-/// than the limit allows, [Purger#ALL] replaces them, so the limit costs cache hits and not
-/// freshness.
+/// than the limit allows, the key of all responses replaces them, so the limit costs cache hits and
+/// not freshness.
 ///
 /// Safe for use by many threads.
 final class PurgeQueue {
@@ -16,6 +16,7 @@ final class PurgeQueue {
   private static final int BURST_SECONDS = 60;
 
   private final Set<String> waiting = new HashSet<>();
+  private final String all;
   private final LongSupplier nanos;
   private final double perSecond;
   private final double burst;
@@ -23,7 +24,8 @@ final class PurgeQueue {
   private long filledNanos;
 
   /// @param perHour the most keys in any hour, including a burst; 0 for no limit
-  PurgeQueue(long perHour, LongSupplier nanos) {
+  PurgeQueue(String all, long perHour, LongSupplier nanos) {
+    this.all = all;
     this.nanos = nanos;
     this.perSecond = perHour / (3_600.0 + BURST_SECONDS);
     this.burst = Math.max(1, perSecond * BURST_SECONDS);
@@ -33,9 +35,9 @@ final class PurgeQueue {
 
   synchronized void add(Collection<String> keys) {
     waiting.addAll(keys);
-    if (waiting.size() > WAITING_MAX || waiting.contains(Purger.ALL)) {
+    if (waiting.size() > WAITING_MAX || waiting.contains(all)) {
       waiting.clear();
-      waiting.add(Purger.ALL);
+      waiting.add(all);
     }
   }
 
@@ -49,7 +51,7 @@ final class PurgeQueue {
         return List.of();
       }
       if (waiting.size() > tokens) {
-        add(List.of(Purger.ALL));
+        add(List.of(all));
       }
       tokens -= waiting.size();
     }

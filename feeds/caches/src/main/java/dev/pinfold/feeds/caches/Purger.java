@@ -33,6 +33,7 @@ public final class Purger implements AutoCloseable {
   private static final int TAGS_MAX = 100;
 
   private final Supplier<Remote> remotes;
+  private final String all;
   private final HttpLink link;
   private final PurgeQueue waiting;
   private final LongAdder failures = new LongAdder();
@@ -44,7 +45,13 @@ public final class Purger implements AutoCloseable {
   /// @param remotes supplies the address with the current secret, which is sent as `Fastly-Key`
   /// @param keysPerHour the rate limit; 0 for none
   public Purger(Supplier<Remote> remotes, long keysPerHour) {
-    this.waiting = new PurgeQueue(keysPerHour, System::nanoTime);
+    this(remotes, keysPerHour, ALL);
+  }
+
+  /// @param all the tag that every response has, instead of [#ALL]
+  public Purger(Supplier<Remote> remotes, long keysPerHour, String all) {
+    this.all = all;
+    this.waiting = new PurgeQueue(all, keysPerHour, System::nanoTime);
     this.remotes = remotes;
     this.link = new HttpLink(remotes.get());
     task.startAfter(PAUSE);
@@ -67,6 +74,11 @@ public final class Purger implements AutoCloseable {
         waiting.add(tags.apply(subjects));
       }
     };
+  }
+
+  /// Queues tags for purging.
+  public void add(Collection<String> tags) {
+    waiting.add(tags);
   }
 
   public long failures() {
@@ -102,7 +114,7 @@ public final class Purger implements AutoCloseable {
     // Only close() interrupts a request.
     if (!Thread.currentThread().isInterrupted()) {
       failures.increment();
-      waiting.add(List.of(ALL));
+      waiting.add(List.of(all));
       String message = "cannot purge the HTTP cache at " + remotes.get() + ": " + failure;
       lastFailure = message;
       seldom.say("", more -> LOG.log(System.Logger.Level.WARNING, message + more));

@@ -31,7 +31,7 @@ class PurgerTest {
   @ValueSource(ints = {100, 100_000})
   void theRateLimitHoldsAndLosesNoChange(int perHour) {
     AtomicLong nanos = new AtomicLong();
-    PurgeQueue queue = new PurgeQueue(perHour, nanos::get);
+    PurgeQueue queue = new PurgeQueue(Purger.ALL, perHour, nanos::get);
     queue.add(List.of("first"));
     assertEquals(List.of("first"), queue.take());
     int purged = 1;

@@ -1,9 +1,12 @@
 package dev.pinfold.pins.move;
 
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestIndex;
+import org.jspecify.annotations.Nullable;
 
 /// The active store: the one that serves requests before, during and after a move. A switch to the
 /// other store blocks writes while it runs.
@@ -11,12 +14,23 @@ import dev.pinfold.pins.RequestIndex;
 /// Thread-safe.
 public final class Serving {
 
+  /// Is notified after each write, also after one that failed and may have been applied. It must
+  /// not block.
+  public interface WriteListener {
+    /// @param outcome null if the store threw an exception
+    void applied(Command command, @Nullable Outcome outcome);
+
+    /// Reports that a registry record was written or removed.
+    void written(String kind, String id);
+  }
+
   private final Gate gate = new Gate();
   private final PinStore pins = new ServingPinStore(this);
   private final Registry registry = new ServingRegistry(this);
   private volatile Backend backend;
   private volatile ReadCache cache = ReadCache.NONE;
   private volatile RequestIndex index = RequestIndex.NONE;
+  private volatile @Nullable WriteListener writes;
   private volatile Runnable switched = () -> {};
 
   public Serving(Backend backend) {
@@ -56,6 +70,14 @@ public final class Serving {
   /// Calls the listener at each switch, while writes still wait.
   public void onSwitch(Runnable listener) {
     switched = listener;
+  }
+
+  public void onWrite(WriteListener listener) {
+    writes = listener;
+  }
+
+  @Nullable WriteListener writes() {
+    return writes;
   }
 
   ReadCache cache() {

@@ -3,6 +3,7 @@ package dev.pinfold.pins.move;
 import dev.pinfold.pins.Registry;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -26,23 +27,33 @@ final class ServingRegistry implements Registry {
 
   @Override
   public void put(String kind, String id, byte[] json) {
-    serving
-        .gate()
-        .pass(
-            () -> {
-              now().put(kind, id, json);
-              return json;
-            });
+    write(
+        kind,
+        id,
+        () -> {
+          now().put(kind, id, json);
+          return json;
+        });
   }
 
   @Override
   public byte @Nullable [] update(String kind, String id, UnaryOperator<byte @Nullable []> change) {
-    return serving.gate().<byte @Nullable []>pass(() -> now().update(kind, id, change));
+    return this.<byte @Nullable []>write(kind, id, () -> now().update(kind, id, change));
   }
 
   @Override
   public boolean remove(String kind, String id) {
-    return serving.gate().pass(() -> now().remove(kind, id));
+    return write(kind, id, () -> now().remove(kind, id));
+  }
+
+  private <T extends @Nullable Object> T write(String kind, String id, Supplier<T> write) {
+    try {
+      return serving.gate().<T>pass(write);
+    } finally {
+      if (serving.writes() instanceof Serving.WriteListener listener) {
+        listener.written(kind, id);
+      }
+    }
   }
 
   @Override

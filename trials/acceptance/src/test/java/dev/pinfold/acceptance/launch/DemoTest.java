@@ -73,9 +73,15 @@ class DemoTest {
       try (BufferedReader lines = demo.inputReader(UTF_8)) {
         String ready = lines.readLine();
         assertNotNull(ready, notes());
-        JSON.readTree(lines.readLine())
-            .path("daemons")
-            .forEach(api -> daemons.add(URI.create(api.asText())));
+        JsonNode result = JSON.readTree(lines.readLine());
+        URI site = URI.create(result.path("site").asText());
+        assertTrue(
+            Http.at(URI.create("http://" + site.getAuthority()))
+                .get(site.getPath())
+                .expect(200)
+                .body()
+                .contains("Pinned by Pinfold"));
+        result.path("daemons").forEach(api -> daemons.add(URI.create(api.asText())));
         assertReplicas(URI.create(JSON.readTree(ready).path("cluster").asText()), daemons);
         if (!killed) {
           demo.toHandle().destroy();

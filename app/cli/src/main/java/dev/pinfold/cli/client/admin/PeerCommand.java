@@ -46,6 +46,7 @@ public final class PeerCommand {
             .with("df", PeerDfCommand::new)
             .with("gc", PeerGcCommand::new)
             .with("scrub", PeerScrubCommand::new)
+            .with("gateway", PeerGatewayCommand::new)
             .with("impact", PeerModeCommands.Impact::new)
             .with("cordon", PeerModeCommands.Cordon::new)
             .with("maintenance", PeerModeCommands.Maintenance::new)

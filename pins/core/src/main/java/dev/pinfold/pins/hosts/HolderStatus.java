@@ -1,4 +1,4 @@
-package dev.pinfold.gateway.holders;
+package dev.pinfold.pins.hosts;
 
 import java.net.URI;
 import java.util.Locale;
