@@ -55,12 +55,12 @@ class GatewayClientsTest {
             "gateway.tls.certificate-file=" + tls + "/tls.crt",
             "gateway.tls.key-file=" + tls + "/tls.key")) {
       String root = served.publish("alice", content);
-      try (Kubo overHttp = client(url, tls, true)) {
+      try (Kubo overHttp = client(url, tls, served.kubo(), true)) {
         assertArrayEquals(
             content, overHttp.pipe(new byte[0], "--timeout=2m", "cat", root + "/file"));
         assertEquals("", served.kubo().run("swarm", "peers"));
       }
-      try (Kubo overBitswap = client(url, tls, false)) {
+      try (Kubo overBitswap = client(url, tls, served.kubo(), false)) {
         String inner = served.kubo().add(content, "--only-hash");
         assertArrayEquals(content, overBitswap.pipe(new byte[0], "--timeout=2m", "cat", inner));
       }
@@ -81,7 +81,8 @@ class GatewayClientsTest {
   }
 
   /// Starts a daemon that retrieves either over HTTP or over Bitswap.
-  private static Kubo client(String router, Path tls, boolean http) throws IOException {
+  private static Kubo client(String router, Path tls, Kubo holder, boolean http)
+      throws IOException {
     Kubo client = Kubo.start();
     Files.copy(tls.resolve("ca.crt"), client.trustFile());
     client.run(
@@ -91,7 +92,9 @@ class GatewayClientsTest {
         "{\"Type\":\"delegated\",\"DelegatedRouters\":[\"" + router + "\"]}");
     client.run("config", "--json", "Provide.Enabled", "false");
     client.run("config", "--json", "HTTPRetrieval.Enabled", String.valueOf(http));
-    client.run("config", "--json", "Bitswap.Libp2pEnabled", String.valueOf(!http));
+    if (http) {
+      client.run("config", "--json", "Routing.IgnoreProviders", "[\"" + holder.id() + "\"]");
+    }
     client.restart();
     return client;
   }

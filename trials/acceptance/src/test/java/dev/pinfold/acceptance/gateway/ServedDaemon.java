@@ -68,7 +68,7 @@ record ServedDaemon(Kubo kubo, ServerProcess server, Http gateway) implements Au
     server
         .admin()
         .with("Content-Type", "application/json")
-        .send("PATCH", "/v1/owners/" + owner + "/gateway", "{\"restricted\":true}")
+        .send("PATCH", "/v1/owners/" + owner + "/gateway", "{\"access\":\"restricted\"}")
         .expect(200);
   }
 
