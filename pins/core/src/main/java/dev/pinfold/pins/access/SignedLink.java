@@ -29,6 +29,8 @@ public record SignedLink(int owner, long expires, int depth, String signature) {
   private static final Pattern TEXT =
       Pattern.compile("(\\d{1,10})\\.(\\d{1,12})\\.(\\d{1,4})\\.([\\w-]{43})");
 
+  /// Signs a link with the key of its owner.
+  ///
   /// @param path the decoded segments below the root
   public static SignedLink sign(
       String key, int owner, Cid root, List<String> path, Instant expires) {

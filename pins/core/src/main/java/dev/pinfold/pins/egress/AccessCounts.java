@@ -24,6 +24,8 @@ public final class AccessCounts {
 
   private static final int CHANGES_MAX = 1_000;
 
+  /// The reads of one pin.
+  ///
   /// @param last null if the pin was never read
   public record Count(long reads, @Nullable Instant last) {}
 

@@ -43,7 +43,7 @@ public final class OwnerGateways {
     return decode(stored(owner));
   }
 
-  /// Returns the key that signs an owner's links, or an empty string if there is none yet.
+  /// Returns the key that signs an owner's links, or an empty string if it is not created yet.
   public String linkKey(int owner) {
     return stored(owner).path(KEY).asText();
   }
@@ -68,7 +68,7 @@ public final class OwnerGateways {
     return host.length() <= HOST_CHARS_MAX && HOST.matcher(host).matches();
   }
 
-  /// Changes an owner's settings atomically, and creates the link key if there is none.
+  /// Changes an owner's settings atomically, and creates a missing link key.
   ///
   /// @param change may run more than once
   /// @throws ProblemException `invalid_host`, `host_in_use`
