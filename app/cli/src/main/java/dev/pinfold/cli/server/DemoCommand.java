@@ -108,8 +108,8 @@ public final class DemoCommand implements Callable<Integer> {
       }
       try (Server server = Server.start(NodeConfig.read(node.file(), settings), 0)) {
         int pins = demo.replicate(server, server.owners().ensure(OWNER));
-        URI site =
-            server.gatewayUri() instanceof URI gateway ? demo.awaitSite(server, gateway) : null;
+        URI gateway = server.gatewayUri();
+        URI site = gateway == null ? null : demo.awaitSite(server, gateway);
         serve(server, pins, demo.apis(), site, token -> demo.describe(server, token, output));
       }
     }

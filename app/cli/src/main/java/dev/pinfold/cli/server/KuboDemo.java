@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /// The demo with real peers: three Kubo daemons, and files that replicate from the first to the
 /// others.
@@ -154,7 +155,8 @@ final class KuboDemo implements AutoCloseable {
   URI awaitSite(Server server, URI gateway) throws InterruptedException {
     Cid site = Objects.requireNonNull(files.get(SITE));
     await(
-        () -> server.services().store().pin(site) instanceof Pin pin && server.gatewayServes(pin));
+        () ->
+            Stream.ofNullable(server.services().store().pin(site)).anyMatch(server::gatewayServes));
     return gateway.resolve("/ipfs/" + site + "/");
   }
 

@@ -134,7 +134,8 @@ public final class Holders implements AutoCloseable {
   }
 
   private static void add(List<Choice> choices, @Nullable Host host, boolean pinned) {
-    if (host != null && host.holder() instanceof Holder holder) {
+    if (host != null && host.holder() != null) {
+      Holder holder = host.holder();
       Rank rank = holder.isSuspect() ? Rank.SUSPECT : host.rank();
       choices.add(new Choice(holder, pinned ? rank : Rank.UNSETTLED));
     }
@@ -241,7 +242,8 @@ public final class Holders implements AutoCloseable {
 
   private Holder holder(String peer, URI url, ProbeBlock block) {
     Host last = hosts.get(peer);
-    return last != null && last.holder() instanceof Holder known && known.isSame(url, block)
+    Holder known = last == null ? null : last.holder();
+    return known != null && known.isSame(url, block)
         ? known
         : new Holder(peer, url, block, peers.confirmations());
   }

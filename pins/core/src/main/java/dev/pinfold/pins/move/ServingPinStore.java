@@ -54,7 +54,8 @@ final class ServingPinStore extends ForwardingPinStore {
       if (!serving.cache().equals(ReadCache.NONE) && !batch.isEmpty()) {
         serving.cache().changed(subjects(batch, outcomes));
       }
-      if (serving.writes() instanceof Serving.WriteListener listener) {
+      Serving.WriteListener listener = serving.writes();
+      if (listener != null) {
         for (int i = 0; i < batch.size(); i++) {
           listener.applied(batch.get(i).command(), outcomes.isEmpty() ? null : outcomes.get(i));
         }

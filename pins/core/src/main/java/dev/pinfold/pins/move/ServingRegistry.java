@@ -50,7 +50,8 @@ final class ServingRegistry implements Registry {
     try {
       return serving.gate().<T>pass(write);
     } finally {
-      if (serving.writes() instanceof Serving.WriteListener listener) {
+      Serving.WriteListener listener = serving.writes();
+      if (listener != null) {
         listener.written(kind, id);
       }
     }
