@@ -109,8 +109,12 @@ final class KuboDemo implements AutoCloseable {
     Path site = Files.createDirectories(folder.resolve(SITE));
     Files.writeString(
         site.resolve("index.html"),
-        "<!doctype html>\n<title>Pinfold demo</title>\n<link rel=stylesheet href=style.css>\n"
-            + "<h1>Pinned by Pinfold</h1>\n");
+        """
+        <!doctype html>
+        <title>Pinfold demo</title>
+        <link rel="stylesheet" href="style.css">
+        <h1>Pinned by Pinfold</h1>
+        """);
     Files.writeString(site.resolve("style.css"), "h1 { font-family: sans-serif }\n");
     Path sample = folder.resolve("pins.ndjson");
     try (InputStream in = KuboDemo.class.getResourceAsStream(SamplePins.RESOURCE)) {

@@ -31,6 +31,8 @@ public final class PeerGateways {
     public static final Report NONE = new Report(List.of(), "", false);
   }
 
+  /// A peer's report and setting.
+  ///
   /// @param approved the URL that the operator has set, which overrides the report
   /// @param disabled whether the operator has excluded the peer from serving
   public record Entry(Report report, @Nullable URI approved, boolean disabled) {

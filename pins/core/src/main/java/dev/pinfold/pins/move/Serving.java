@@ -17,6 +17,8 @@ public final class Serving {
   /// Is notified after each write, also after one that failed and may have been applied. It must
   /// not block.
   public interface WriteListener {
+    /// Reports a command on a pin.
+    ///
     /// @param outcome null if the store threw an exception
     void applied(Command command, @Nullable Outcome outcome);
 
