@@ -5,7 +5,7 @@ import xkey;
 
 backend gateway {
   .host = "127.0.0.1";
-  .port = "8088";
+  .port = "8081";
 }
 
 sub vcl_recv {

@@ -29,7 +29,7 @@ class GatewayPurgeTest {
     try (SystemProcess varnish =
             Systems.varnish(
                 Files.readString(Path.of("../../etc/varnish-gateway.vcl"))
-                    .replace("8088", "" + port));
+                    .replace("8081", "" + port));
         ServedDaemon served =
             ServedDaemon.start(
                 "gateway-purge",
