@@ -7,7 +7,7 @@ import { judge } from './judge.js'
 import { directory, Server, TOKEN } from './server.js'
 
 writeFileSync(`${directory}/fleet.yaml`, 'classes: {eu: {tags: {region: eu}}, us: {tags: {region: us}}}\nreplication: {min: 2, max: 2}\n')
-const server = await Server.filled(['--config', 'fleet.yaml'])
+const server = await Server.filled(['--config', 'fleet.yaml', '--set', 'gateway.listen=127.0.0.1:0'])
 // A drain would wait for this unfinished fetch.
 for (const peer of ['a', 'b']) await server.ask('POST', `peers/${peer}/drift`, { cid: cidOf('film'), held: true })
 const tab = await Tab.open(server.url, TOKEN)
@@ -70,6 +70,11 @@ await check('an owner gets a class, and the usage page lists it', async () => {
   await eventually('the class is applied', () => server.ask('GET', 'owners/bob'), bob => !bob.class_changing)
   await tab.visit('usage')
   await tab.sees('eu:', tab.row('bob'))
+})
+
+await check('peers without a usable gateway are listed', async () => {
+  await tab.visit('peers')
+  await tab.sees(/rack-a.*No address/s, tab.card('Gateways of the daemons'))
 })
 
 await end()

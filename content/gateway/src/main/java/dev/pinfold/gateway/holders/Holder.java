@@ -117,7 +117,12 @@ public final class Holder {
     HolderStatus.State state =
         failure.isEmpty() ? HolderStatus.State.READY : HolderStatus.State.FAILING;
     return new HolderStatus(
-        peer, first ? HolderStatus.State.PROBING : state, url, approved, noFetch, failure);
+        peer,
+        first ? HolderStatus.State.PROBING : state,
+        url.toString(),
+        approved,
+        noFetch,
+        failure);
   }
 
   void awaitFirstProbe(Deadline deadline) throws InterruptedException {

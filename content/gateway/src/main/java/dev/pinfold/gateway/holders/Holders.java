@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
@@ -217,10 +218,10 @@ public final class Holders implements AutoCloseable {
     if (entry.disabled()) {
       return unusable(peer, HolderStatus.State.DISABLED, null, "");
     }
-    boolean approved = entry.approved() != null;
+    boolean approved = !entry.approved().isEmpty();
     AddressRule.Verdict verdict =
         approved
-            ? new AddressRule.Verdict(entry.approved(), "")
+            ? new AddressRule.Verdict(URI.create(entry.approved()), "")
             : rule.judge(entry.report(), peer.ipfsAddresses());
     URI url = verdict.url();
     if (url == null || !verdict.isAccepted()) {
@@ -261,7 +262,9 @@ public final class Holders implements AutoCloseable {
   private static Host unusable(
       Peer peer, HolderStatus.State state, @Nullable URI url, String reason) {
     return new Host(
-        null, Rank.SUSPECT, () -> new HolderStatus(peer.id(), state, url, false, false, reason));
+        null,
+        Rank.SUSPECT,
+        () -> new HolderStatus(peer.id(), state, Objects.toString(url, ""), false, false, reason));
   }
 
   @Override

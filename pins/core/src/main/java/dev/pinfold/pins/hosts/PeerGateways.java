@@ -6,11 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
-import java.net.URI;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -33,10 +31,10 @@ public final class PeerGateways {
 
   /// A peer's report and setting.
   ///
-  /// @param approved the URL that the operator has set, which overrides the report
+  /// @param approved the URL that the operator has set, which overrides the report; may be empty
   /// @param disabled whether the operator has excluded the peer from serving
-  public record Entry(Report report, @Nullable URI approved, boolean disabled) {
-    public static final Entry NONE = new Entry(Report.NONE, null, false);
+  public record Entry(Report report, String approved, boolean disabled) {
+    public static final Entry NONE = new Entry(Report.NONE, "", false);
   }
 
   private final Registry registry;
@@ -63,8 +61,8 @@ public final class PeerGateways {
     }
   }
 
-  /// Replaces the operator's setting. Without a URL, an enabled peer follows its agent's report.
-  public void set(String peer, @Nullable URI approved, boolean disabled) {
+  /// Replaces the operator's setting. With an empty URL, an enabled peer follows the report.
+  public void set(String peer, String approved, boolean disabled) {
     update(peer, old -> new Entry(old.report(), approved, disabled));
   }
 
@@ -80,7 +78,7 @@ public final class PeerGateways {
     entry.report().listen().forEach(json.putArray("listen")::add);
     json.put("source", entry.report().source())
         .put("no_fetch", entry.report().noFetch())
-        .put("approved", Objects.toString(entry.approved(), ""))
+        .put("approved", entry.approved())
         .put("disabled", entry.disabled());
     return RecordJson.write(json);
   }
@@ -90,13 +88,13 @@ public final class PeerGateways {
       return Entry.NONE;
     }
     ObjectNode json = RecordJson.read(record);
-    String approved = json.path("approved").asText();
+
     return new Entry(
         new Report(
             json.path("listen").valueStream().map(JsonNode::asText).toList(),
             json.path("source").asText(),
             json.path("no_fetch").asBoolean()),
-        approved.isEmpty() ? null : URI.create(approved),
+        json.path("approved").asText(),
         json.path("disabled").asBoolean());
   }
 }

@@ -57,7 +57,7 @@ public record PeerGatewaysResource(
         .text("id", status.peer())
         .text("name", peer == null ? "" : peer.name())
         .text("state", status.state().word())
-        .text("url", Objects.toString(status.url(), ""))
+        .text("url", status.url())
         .bool("approved", status.approved())
         .bool("no_fetch", status.noFetch())
         .text("reason", status.reason())
@@ -73,7 +73,7 @@ public record PeerGatewaysResource(
     if (disabled && url != null) {
       throw Members.invalid("$.disabled", true, "false, if url is set");
     }
-    new PeerGateways(services.registry()).set(peer, url, disabled);
+    new PeerGateways(services.registry()).set(peer, Objects.toString(url, ""), disabled);
     audit.note(
         exchange,
         AuditEvent.Kind.CLUSTER_CHANGED,
