@@ -97,7 +97,8 @@ public final class ServedBenchmark {
       case HEALTH -> new HealthPart(plan, sets, report).run();
       case FLEET -> FleetPart.run(plan, sets, report);
       case DRAIN -> DrainPart.run(plan, sets, report);
-      case WAKING -> {
+      case GATEWAY -> GatewayPart.run(plan, sets, report);
+case WAKING -> {
         for (int peers : List.of(20, 200)) {
           new WakingPart(plan, report).run(sets.empty("waking"), peers);
         }

@@ -1,0 +1,209 @@
+package dev.pinfold.node.gateway;
+
+import java.util.LinkedHashMap;
+import java.util.concurrent.ExecutionException;
+import java.io.IOException;
+import java.util.ArrayList;
+import dev.pinfold.systems.Kubo;
+import org.junit.jupiter.api.BeforeAll;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import java.util.stream.Stream;
+import dev.pinfold.model.Cid;
+import org.junit.jupiter.api.TestInstance;
+import java.nio.file.Path;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.util.Map;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import java.util.HexFormat;
+import java.nio.file.Files;
+import dev.pinfold.node.Server;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import org.eclipse.jetty.client.ContentResponse;
+import static dev.pinfold.node.gateway.TestGateway.POLL;
+
+/// Reads from two Kubo daemons that have `NoFetch` off, as by default.
+@Tag("daemons")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class GatewayContentTest {
+
+  private final List<Kubo> daemons = new ArrayList<>();
+  private final Random random = new Random(1);
+  private TestGateway gateway;
+  private Path directory;
+
+  @BeforeAll
+  void start(@TempDir Path temporary) throws Exception {
+    directory = temporary;
+    gateway = new TestGateway(directory, 0, Map.of("gateway.domains", "[gw.test]"));
+    for (int i = 0; i < 2; i++) {
+      Kubo daemon = Kubo.startWithGateway();
+      daemons.add(daemon);
+      daemon.run("config", "--json", "Gateway.NoFetch", "false");
+      daemon.run("config", "--json", "Datastore.HashOnRead", "true");
+      daemon.restart();
+      gateway.server.startAgent("peer" + i, daemon.api(), null);
+    }
+    gateway.awaitHolders();
+  }
+
+  @AfterAll
+  void stop() throws IOException {
+    gateway.close();
+    for (Kubo daemon : daemons) {
+      daemon.close();
+    }
+  }
+
+  /// Stores a directory of names and texts in turn on both daemons, and returns its CID.
+  private String store(String... files) throws IOException {
+    Path root = Files.createTempDirectory(directory, "site");
+    for (int i = 0; i < files.length; i += 2) {
+      Files.createDirectories(root.resolve(files[i]).getParent());
+      Files.writeString(root.resolve(files[i]), files[i + 1]);
+    }
+    String cid = "";
+    for (Kubo daemon : daemons) {
+      cid = daemon.run("add", "-Qr", "--pin=false", "--cid-version=1", root.toString());
+    }
+    return cid;
+  }
+
+  private String pinned(String... files) throws Exception {
+    String path = gateway.pin(store(files), "");
+    gateway.await(200, path + "/");
+    return path;
+  }
+
+  private String resolve(String path) throws IOException {
+    return daemons.getFirst().run("resolve", path);
+  }
+
+  private static String subdomain(String path) {
+    return path.substring("/ipfs/".length()) + ".ipfs.gw.test";
+  }
+
+  private int status(String path, String... headers) throws Exception {
+    return gateway.get(path, headers).getStatus();
+  }
+
+  @Test
+  void get_pinnedRoot_isServedInBothVersionsUntilUnpinned() throws Exception {
+    String root = pinned("a.txt", "versions");
+    Cid cid = Cid.parse(root.substring("/ipfs/".length()));
+    assertEquals("versions", gateway.get("/ipfs/" + Cid.v0(cid.multihash()) + "/a.txt").getContentAsString());
+    assertEquals("versions", gateway.get("/a.txt", "Host", subdomain(root)).getContentAsString());
+    assertEquals(404, status(root + "/missing"));
+    assertEquals(404, status(resolve(root + "/a.txt")));
+
+    assertEquals(200, status(root + "/a.txt"));
+    long hits = gateway.metric("cache_hits_total");
+    assertEquals("versions", gateway.get(root + "/a.txt").getContentAsString());
+    assertEquals(hits + 1, gateway.metric("cache_hits_total"));
+    assertEquals("ers", gateway.get(root + "/a.txt", "Range", "bytes=1-3").getContentAsString());
+
+    gateway.cluster("DELETE", cid.toString());
+    gateway.await(404, root + "/a.txt");
+  }
+
+  @Test
+  void get_pathOrRedirectRuleThatLeavesTheRoot_servesNoOtherRoot() throws Exception {
+    String other = store("a.txt", "not pinned") + "/a.txt";
+    for (String rule : List.of("/x /../%s 200", "/x /../%s 404", "/x/* /.:splat./%s 200")) {
+      String root = pinned("_redirects", rule.formatted(other));
+      for (String path : List.of("/x", "/x//")) {
+        ContentResponse response = gateway.get(path, "Host", subdomain(root));
+        assertNotEquals("not pinned", response.getContentAsString(), rule);
+      }
+      assertEquals(400, status(root + "/%2e%2e/" + other));
+    }
+    String app = pinned("_redirects", "/* /app.min.txt 200", "app.min.txt", "app");
+    assertEquals("app", gateway.get("/x", "Host", subdomain(app)).getContentAsString());
+  }
+
+  @Test
+  void get_directPin_servesItsBlockAndFetchesNothing() throws Exception {
+    String cid = store("a.txt", "below a direct pin");
+    String child = resolve("/ipfs/" + cid + "/a.txt").substring("/ipfs/".length());
+    daemons.getFirst().run("block", "rm", child);
+    daemons.getFirst().connect(daemons.getLast());
+    String root = gateway.pin(cid, "?mode=direct");
+
+    assertEquals(200, status(root + "?format=raw", "Accept", "application/vnd.ipld.car"));
+    for (String below : List.of("/", "/a.txt", "?format=car", "?%66ormat=car&format=raw")) {
+      assertEquals(404, status(root + below), below);
+    }
+    assertFalse(daemons.getFirst().hasBlock(child));
+  }
+
+  @Test
+  void get_deniedCidOrPathBelowTheRoot_returns410AlsoFromTheCache() throws Exception {
+    String root = pinned("file", "denied file", "site/index.html", "denied page", "dir/x", "denied path", "dir/y", "allowed");
+    List<String> paths = List.of("/file", "/site/", "/dir/x", "?format=car", "/file?format=raw");
+    for (String path : paths) {
+      assertEquals(200, status(root + path), path);
+    }
+    gateway.deny(resolve(root + "/file"));
+    gateway.deny(resolve(root + "/site/index.html"));
+    gateway.deny(resolve(root + "/dir") + "/x");
+    gateway.await(410, root + "/dir/x");
+
+    for (String path : paths) {
+      assertEquals(410, status(root + path), path);
+    }
+    assertEquals(410, status(root + "/file", "If-None-Match", "*"));
+    assertEquals(410, status("/site/", "Host", subdomain(root)));
+    assertEquals(200, status(root + "/dir/y"));
+  }
+
+  @Test
+  void get_damagedReplicas_continuesOnAnIntactOneOrAborts() throws Exception {
+    List<String> chunks = Stream.generate(this::chunk).limit(4).toList();
+    // The last block is a duplicate, which a complete CAR file omits.
+    String file = pinned("large", String.join("", chunks) + chunks.getFirst()) + "/large";
+    Map<String, byte[]> intact = new LinkedHashMap<>();
+    for (String query : List.of("?format=car", "?format=car&dag-scope=entity&entity-bytes=9:-9", "")) {
+      intact.put(file + query, gateway.get(file + query).getContent());
+    }
+
+    damage(daemons.getFirst(), chunks.get(2));
+    for (Map.Entry<String, byte[]> expected : intact.entrySet()) {
+      long failures = gateway.metric("holder_failures_total");
+      POLL.until("a read starts on the damaged replica", () -> {
+        assertArrayEquals(expected.getValue(), gateway.get(expected.getKey()).getContent());
+        return gateway.metric("holder_failures_total") > failures;
+      });
+    }
+
+    damage(daemons.getLast(), chunks.get(2));
+    for (String path : intact.keySet()) {
+      assertThrows(ExecutionException.class, () -> gateway.get(path), path);
+    }
+    assertThrows(ExecutionException.class, () -> gateway.get(file + "?format=tar"));
+    assertEquals(200, status(file + "?format=car&dag-scope=entity&entity-bytes=0:9"));
+  }
+
+  private String chunk() {
+    byte[] bytes = new byte[128 << 10];
+    random.nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes);
+  }
+
+  private static void damage(Kubo daemon, String block) throws IOException {
+    try (Stream<Path> files = Files.walk(daemon.repository().resolve("blocks"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (Arrays.equals(block.getBytes(UTF_8), Files.readAllBytes(file))) {
+          Files.writeString(file, "x" + block.substring(1));
+        }
+      }
+    }
+  }
+}

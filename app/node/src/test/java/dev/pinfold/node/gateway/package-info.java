@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.node.gateway;
+
+import org.jspecify.annotations.NullMarked;

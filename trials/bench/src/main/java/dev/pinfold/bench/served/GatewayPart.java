@@ -1,0 +1,249 @@
+package dev.pinfold.bench.served;
+
+import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import dev.pinfold.bench.served.harness.PinSets;
+import java.time.Duration;
+import java.io.OutputStream;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.Callable;
+import java.util.SplittableRandom;
+import java.nio.file.Files;
+import java.util.concurrent.TimeUnit;
+import dev.pinfold.systems.Kubo;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.Executors;
+import dev.pinfold.systems.Poll;
+import java.util.stream.Stream;
+import java.util.concurrent.ExecutorService;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.concurrent.Future;
+import java.util.ArrayList;
+import java.util.HashMap;
+import dev.pinfold.bench.Report;
+import dev.pinfold.bench.Report.Goal;
+import dev.pinfold.bench.InTurn;
+import dev.pinfold.bench.served.harness.Plan;
+import dev.pinfold.bench.served.harness.Plan.Part;
+import dev.pinfold.bench.served.harness.RawHttp;
+import dev.pinfold.bench.served.harness.ServerProcess;
+
+/// Reads the same files from Kubo directly, through nginx and through the gateway, in turn.
+final class GatewayPart {
+
+  private static final int FILES = 200;
+  private static final int SMALL_BYTES = 4 << 10;
+  private static final int CONNECTIONS = 16;
+  private static final Poll POLL = Poll.every(100, Duration.ofMinutes(2));
+
+  /// A tuned proxy: persistent connections, a large buffer, and no log or temporary files.
+  private static final String NGINX =
+      """
+      daemon off; worker_processes auto; pid nginx.pid;
+      events {}
+      http {
+        access_log off; keepalive_requests 10000000;
+        client_body_temp_path temp; proxy_temp_path temp; fastcgi_temp_path temp;
+        uwsgi_temp_path temp; scgi_temp_path temp;
+        upstream kubo { server 127.0.0.1:%s; keepalive 64; keepalive_requests 10000000; }
+        server {
+          listen 127.0.0.1:%s;
+          location / {
+            proxy_pass http://kubo; proxy_http_version 1.1;
+            proxy_set_header Connection ""; proxy_set_header Host 127.0.0.1;
+            proxy_buffering off; proxy_buffer_size 64k; proxy_buffers 4 64k;
+          }
+        }
+      }
+      """;
+
+  /// A way to the content.
+  ///
+  /// @param proxy the process whose CPU time is reported, or null
+  /// @param repeated false if a unique query makes every request miss the gateway's cache
+  private record Route(String name, int port, @Nullable ProcessHandle proxy, boolean repeated) {
+
+    long cpuNanos() {
+      return Stream.ofNullable(proxy).flatMap(parent -> Stream.concat(Stream.of(parent), parent.children()))
+          .mapToLong(process -> process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos()).sum();
+    }
+  }
+
+  private interface Workload {
+    double run(Route route) throws Exception;
+  }
+
+  private final Plan plan;
+  private final Report report;
+  private final long largeBytes;
+  private final AtomicLong requests = new AtomicLong();
+  private final List<String> small = new ArrayList<>();
+  private String large = "";
+
+  private GatewayPart(Plan plan, Report report) {
+    this.plan = plan;
+    this.report = report;
+    this.largeBytes = plan.quick() ? 256L << 20 : 1L << 30;
+  }
+
+  static void run(Plan plan, PinSets sets, Report report) throws Exception {
+    Path data = sets.empty("gateway");
+    int[] ports = ServerProcess.freePorts(2);
+    try (Kubo kubo = Kubo.startWithGateway();
+        ServerProcess server = ServerProcess.start(plan, data, "--ipfs=" + kubo.api(), "--set=replication.min=1", "--set=replication.max=1", "--set=gateway.listen=127.0.0.1:" + ports[0])) {
+      int direct = kubo.gateway().getPort();
+      Path config = Files.writeString(data.resolve("nginx.conf"), NGINX.formatted(direct, ports[1])).toAbsolutePath();
+      Process nginx = new ProcessBuilder("nginx", "-e", "stderr", "-p", data.toAbsolutePath().toString(), "-c", config.toString()).inheritIO().start();
+      try {
+        GatewayPart part = new GatewayPart(plan, report);
+        server.await(ports[0], "/ipfs/bafkqaaa");
+        part.pinFiles(kubo, server, Files.createDirectories(data.resolve("files")));
+        server.await(ports[0], "/ipfs/" + part.small.getLast());
+        part.measure(server, List.of(new Route("Kubo", direct, null, false), new Route("nginx", ports[1], nginx.toHandle(), false),
+            new Route("gateway", ports[0], server.handle(), false), new Route("gateway, cached", ports[0], server.handle(), true)));
+      } finally {
+        nginx.destroy();
+        nginx.waitFor();
+      }
+    }
+    PinSets.delete(data);
+  }
+
+  private void pinFiles(Kubo kubo, ServerProcess server, Path files) throws IOException {
+    List<String> add = new ArrayList<>(List.of("add", "-q", "--pin=false", "--cid-version=1"));
+    SplittableRandom random = new SplittableRandom(1);
+    byte[] bytes = new byte[SMALL_BYTES];
+    for (int i = 0; i <= FILES; i++) {
+      Path file = files.resolve(Integer.toString(1_000 + i));
+      try (OutputStream out = Files.newOutputStream(file)) {
+        for (long left = i < FILES ? SMALL_BYTES : largeBytes; left > 0; left -= SMALL_BYTES) {
+          random.nextBytes(bytes);
+          out.write(bytes);
+        }
+      }
+      add.add(file.toString());
+    }
+    kubo.run(add.toArray(String[]::new)).lines().forEach(small::add);
+    PinSets.delete(files);
+    try (RawHttp cluster = new RawHttp(server.clusterPort())) {
+      for (String cid : small) {
+        cluster.ask("POST", "/pins/" + cid, "", "").orThrow();
+      }
+      for (String cid : small) {
+        POLL.until("the file is pinned", () -> cluster.ask("GET", "/pins/" + cid, "", "").body().contains("\"pinned\""));
+      }
+    }
+    large = small.removeLast();
+  }
+
+  private void measure(ServerProcess server, List<Route> routes) throws Exception {
+    for (int round = 0; round < (plan.quick() ? 2 : 4); round++) {
+      rate(routes.get(2), 8);
+      rate(routes.get(3), 2);
+      throughput(routes.get(2));
+    }
+    List<Double> rates = compare("4 KiB files", "requests/s", routes, route -> rate(route, plan.quick() ? 1 : 2));
+    goal("4 KiB files, gateway / nginx", rates.get(2) / rates.get(1), "times", Goal.atLeast(0.8));
+    goal("4 KiB files, cached / Kubo", rates.get(3) / rates.get(0), "times", Goal.atLeast(1));
+
+    List<Double> latencies = compare("median latency", "ms", routes, this::latency);
+    goal("median latency, gateway - Kubo", latencies.get(2) - latencies.get(0), "ms", Goal.atMost(2));
+
+    String file = (largeBytes >> 20) + " MiB file";
+    List<Double> speeds = compare(file, "MB/s", routes.subList(0, 3), this::throughput);
+    goal(file + ", gateway / nginx", speeds.get(2) / speeds.get(1), "times", Goal.atLeast(0.9));
+
+    long before = server.memoryBytes("VmRSS");
+    try (RawHttp stalled = new RawHttp(routes.get(2).port())) {
+      stalled.out().write(request("/ipfs/" + large));
+      stalled.out().flush();
+      throughput(routes.get(2));
+      goal("resident memory added by a fast and a stalled reader", Math.max(0, server.memoryBytes("VmRSS") - before) / 1e6, "MB", Goal.atMost(32));
+    }
+  }
+
+  private List<Double> compare(String work, String unit, List<Route> routes, Workload workload) throws Exception {
+    Map<Route, Long> cpu = new HashMap<>();
+    Map<Route, Long> counts = new HashMap<>();
+    List<InTurn.Way> ways = new ArrayList<>();
+    for (Route route : routes) {
+      ways.add(() -> {
+        long nanos = route.cpuNanos();
+        long first = requests.get();
+        double figure = workload.run(route);
+        cpu.merge(route, route.cpuNanos() - nanos, Long::sum);
+        counts.merge(route, requests.get() - first, Long::sum);
+        return figure;
+      });
+    }
+    report.begin();
+    List<Double> medians = InTurn.medians(plan.quick() ? 3 : 5, ways);
+    for (Route route : routes) {
+      long micros = cpu.getOrDefault(route, 0L) / 1_000 / counts.getOrDefault(route, 1L);
+      report.figure(Part.GATEWAY, work + ", " + route.name(), FILES, medians.get(routes.indexOf(route)), unit, null, route.proxy() == null ? "" : micros + " µs of proxy CPU per request");
+    }
+    return medians;
+  }
+
+  private void goal(String work, double value, String unit, Goal goal) {
+    report.figure(Part.GATEWAY, work, FILES, value, unit, goal, "");
+  }
+
+  private double rate(Route route, int seconds) throws Exception {
+    long first = requests.get();
+    long start = System.nanoTime();
+    Callable<Boolean> client = () -> {
+      try (RawHttp http = new RawHttp(route.port())) {
+        while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(seconds)) {
+          read(http, route, small, SMALL_BYTES);
+        }
+      }
+      return true;
+    };
+    try (ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS)) {
+      for (Future<Boolean> done : threads.invokeAll(Collections.nCopies(CONNECTIONS, client))) {
+        done.get();
+      }
+    }
+    return (requests.get() - first) * 1e9 / (System.nanoTime() - start);
+  }
+
+  private double latency(Route route) throws IOException {
+    long[] nanos = new long[500];
+    try (RawHttp http = new RawHttp(route.port())) {
+      for (int i = 0; i < nanos.length; i++) {
+        nanos[i] = read(http, route, small, SMALL_BYTES);
+      }
+    }
+    Arrays.sort(nanos);
+    return nanos[nanos.length / 2] / 1e6;
+  }
+
+  private double throughput(Route route) throws IOException {
+    try (RawHttp http = new RawHttp(route.port())) {
+      return largeBytes * 1e3 / read(http, route, List.of(large), largeBytes);
+    }
+  }
+
+  /// Kubo redirects requests for the host name `localhost`.
+  private static byte[] request(String path) { return ("GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n").getBytes(StandardCharsets.US_ASCII); }
+
+  /// Reads the next of some files, checks its length, and returns the time in nanoseconds.
+  private long read(RawHttp http, Route route, List<String> cids, long bytes) throws IOException {
+    long number = requests.incrementAndGet();
+    String path = "/ipfs/" + cids.get((int) (number % cids.size())) + (route.repeated() ? "" : "?n=" + number);
+    long[] received = {0};
+    long start = System.nanoTime();
+    http.out().write(request(path));
+    http.out().flush();
+    int status = http.answer((_, _, length) -> received[0] += length);
+    if (status != 200 || received[0] != bytes) {
+      throw new IOException(route.name() + " returned status " + status + " and " + received[0] + " bytes");
+    }
+    return System.nanoTime() - start;
+  }
+}
