@@ -21,7 +21,7 @@ import org.eclipse.jetty.util.component.LifeCycle;
 /// A server with a gateway in this process, and a client that sends any path and host name.
 final class TestGateway implements AutoCloseable {
 
-  static final Poll POLL = Poll.every(50, Duration.ofMinutes(2));
+  static final Poll POLL = Poll.every(50, Duration.ofSeconds(30));
 
   final Server server;
   private final Path denylist;
