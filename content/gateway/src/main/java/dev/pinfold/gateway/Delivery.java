@@ -78,12 +78,15 @@ final class Delivery implements Reply.Progress {
   /// Kubo does not name the `index.html` that it returns for a directory, so this looks it up.
   private Resolved resolve(ResponseHead head) {
     Target target = request.target();
+    // Without a slash, Kubo redirects every client but `go get`.
+    boolean slash = Target.decode(target.path()).endsWith("/");
     if (head.status() < 300
-        && target.path().endsWith("/")
+        && (slash || Target.parameter(asked.query(), "go-get") != null)
         && !head.isListing()
         && !asked.isRaw()
         && !head.get(HttpHeader.ETAG).startsWith("W/")) {
-      Target index = Target.of(target.name(), target.path() + "index.html");
+      Target index =
+          Target.of(target.name(), target.path() + (slash ? "index.html" : "/index.html"));
       memory.add(ConnectionPool.BUFFER_BYTES);
       try (Retrieval retrieval = retrieval(HolderRequest.block(true, index))) {
         ResponseHead found = retrieval.open();

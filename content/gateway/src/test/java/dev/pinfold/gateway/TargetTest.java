@@ -1,18 +1,31 @@
 package dev.pinfold.gateway;
 
-import java.util.List;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TargetTest {
 
   @ParameterizedTest
-  @ValueSource(strings = {"/..", "/./a", "/%2e%2E/a", "/.%2e", "/..%2fa", "/a%2F..%2F..", "%2f..%2fa", "/%", "/%zz"})
+  @ValueSource(
+      strings = {
+        "/..",
+        "/./a",
+        "/%2e%2E/a",
+        "/.%2e",
+        "/..%2fa",
+        "/a%2F..%2F..",
+        "%2f..%2fa",
+        "/%",
+        "/%zz"
+      })
   void ofPath_dotSegmentOrInvalidEncoding_isRejected(String below) {
-    assertEquals(400, assertThrows(Rejection.class, () -> Target.ofPath("/ipfs/bafkqaaa" + below)).status);
+    assertEquals(
+        400, assertThrows(Rejection.class, () -> Target.ofPath("/ipfs/bafkqaaa" + below)).status);
   }
 
   @Test

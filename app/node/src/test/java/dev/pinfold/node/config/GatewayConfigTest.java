@@ -1,16 +1,18 @@
 package dev.pinfold.node.config;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
 
 class GatewayConfigTest {
 
   @Test
   void read_listenAddress_enablesThePinnedMode() {
     assertFalse(ConfigAssertions.DEFAULTS.gateway().endpoint().enabled());
-    GatewayConfig gateway = ConfigAssertions.parse("gateway: {listen: '0.0.0.0:8081', cache-size: 0}").gateway();
+    GatewayConfig gateway =
+        ConfigAssertions.parse("gateway: {listen: '0.0.0.0:8081', cache-size: 0}").gateway();
     assertTrue(gateway.endpoint().enabled());
     assertEquals(GatewayConfig.Mode.PINNED, gateway.mode());
     assertEquals(0, gateway.cacheBytes());

@@ -1,34 +1,34 @@
 package dev.pinfold.node.gateway;
 
-import java.util.LinkedHashMap;
-import java.util.concurrent.ExecutionException;
-import java.io.IOException;
-import java.util.ArrayList;
-import dev.pinfold.systems.Kubo;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
-import java.util.stream.Stream;
-import dev.pinfold.model.Cid;
-import org.junit.jupiter.api.TestInstance;
-import java.nio.file.Path;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import java.util.List;
-import org.junit.jupiter.api.Tag;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import java.util.Arrays;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.util.Map;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import java.util.HexFormat;
-import java.nio.file.Files;
-import dev.pinfold.node.Server;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import org.eclipse.jetty.client.ContentResponse;
 import static dev.pinfold.node.gateway.TestGateway.POLL;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.systems.Kubo;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import org.eclipse.jetty.client.ContentResponse;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Reads from two Kubo daemons that have `NoFetch` off, as by default.
 @Tag("daemons")
@@ -72,7 +72,14 @@ class GatewayContentTest {
     }
     String cid = "";
     for (Kubo daemon : daemons) {
-      cid = daemon.run("add", "-Qr", "--pin=false", "--cid-version=1", root.toString());
+      cid =
+          daemon.run(
+              "add",
+              "-Qr",
+              "--pin=false",
+              "--cid-version=1",
+              "--chunker=size-16384",
+              root.toString());
     }
     return cid;
   }
@@ -99,7 +106,9 @@ class GatewayContentTest {
   void get_pinnedRoot_isServedInBothVersionsUntilUnpinned() throws Exception {
     String root = pinned("a.txt", "versions");
     Cid cid = Cid.parse(root.substring("/ipfs/".length()));
-    assertEquals("versions", gateway.get("/ipfs/" + Cid.v0(cid.multihash()) + "/a.txt").getContentAsString());
+    assertEquals(
+        "versions",
+        gateway.get("/ipfs/" + Cid.v0(cid.multihash()) + "/a.txt").getContentAsString());
     assertEquals("versions", gateway.get("/a.txt", "Host", subdomain(root)).getContentAsString());
     assertEquals(404, status(root + "/missing"));
     assertEquals(404, status(resolve(root + "/a.txt")));
@@ -146,8 +155,18 @@ class GatewayContentTest {
 
   @Test
   void get_deniedCidOrPathBelowTheRoot_returns410AlsoFromTheCache() throws Exception {
-    String root = pinned("file", "denied file", "site/index.html", "denied page", "dir/x", "denied path", "dir/y", "allowed");
-    List<String> paths = List.of("/file", "/site/", "/dir/x", "?format=car", "/file?format=raw");
+    String root =
+        pinned(
+            "file",
+            "denied file",
+            "site/index.html",
+            "denied page",
+            "dir/x",
+            "denied path",
+            "dir/y",
+            "allowed");
+    List<String> paths =
+        List.of("/file", "/site/", "/site?go-get=1", "/dir/x", "?format=car", "/file?format=raw");
     for (String path : paths) {
       assertEquals(200, status(root + path), path);
     }
@@ -166,24 +185,27 @@ class GatewayContentTest {
 
   @Test
   void get_damagedReplicas_continuesOnAnIntactOneOrAborts() throws Exception {
-    List<String> chunks = Stream.generate(this::chunk).limit(4).toList();
+    List<String> chunks = Stream.generate(this::chunk).limit(40).toList();
     // The last block is a duplicate, which a complete CAR file omits.
     String file = pinned("large", String.join("", chunks) + chunks.getFirst()) + "/large";
     Map<String, byte[]> intact = new LinkedHashMap<>();
-    for (String query : List.of("?format=car", "?format=car&dag-scope=entity&entity-bytes=9:-9", "")) {
+    for (String query :
+        List.of("?format=car", "?format=car&dag-scope=entity&entity-bytes=9:-9", "")) {
       intact.put(file + query, gateway.get(file + query).getContent());
     }
 
-    damage(daemons.getFirst(), chunks.get(2));
+    damage(daemons.getFirst(), chunks.get(35));
     for (Map.Entry<String, byte[]> expected : intact.entrySet()) {
       long failures = gateway.metric("holder_failures_total");
-      POLL.until("a read starts on the damaged replica", () -> {
-        assertArrayEquals(expected.getValue(), gateway.get(expected.getKey()).getContent());
-        return gateway.metric("holder_failures_total") > failures;
-      });
+      POLL.until(
+          "a read starts on the damaged replica",
+          () -> {
+            assertArrayEquals(expected.getValue(), gateway.get(expected.getKey()).getContent());
+            return gateway.metric("holder_failures_total") > failures;
+          });
     }
 
-    damage(daemons.getLast(), chunks.get(2));
+    damage(daemons.getLast(), chunks.get(35));
     for (String path : intact.keySet()) {
       assertThrows(ExecutionException.class, () -> gateway.get(path), path);
     }
@@ -192,7 +214,7 @@ class GatewayContentTest {
   }
 
   private String chunk() {
-    byte[] bytes = new byte[128 << 10];
+    byte[] bytes = new byte[8 << 10];
     random.nextBytes(bytes);
     return HexFormat.of().formatHex(bytes);
   }

@@ -1,50 +1,49 @@
 package dev.pinfold.node.gateway;
 
-import dev.pinfold.pins.hosts.PeerGateways;
-import java.util.UUID;
-import java.time.Instant;
+import static dev.pinfold.node.gateway.TestGateway.POLL;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
 import dev.pinfold.base.Sha256;
+import dev.pinfold.base.tls.Authority;
+import dev.pinfold.base.tls.PemContext;
+import dev.pinfold.content.kubo.ProbeBlock;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Multihash;
+import dev.pinfold.pins.hosts.PeerGateways;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import java.io.OutputStream;
-import java.net.URI;
-import dev.pinfold.model.Cid;
-import dev.pinfold.base.tls.Authority;
-import org.junit.jupiter.api.TestInstance;
-import java.util.concurrent.CompletableFuture;
-import java.nio.file.Path;
-import java.net.http.HttpRequest;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import java.util.List;
-import dev.pinfold.base.tls.PemContext;
-import dev.pinfold.model.Multihash;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.api.Tag;
-import java.net.http.HttpResponse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import com.sun.net.httpserver.HttpServer;
-import java.util.concurrent.atomic.AtomicInteger;
-import dev.pinfold.content.kubo.ProbeBlock;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import com.sun.net.httpserver.HttpExchange;
-import java.util.Map;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import java.util.concurrent.ExecutorService;
-import java.net.InetSocketAddress;
-import java.io.InputStream;
-import java.nio.file.Files;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import java.util.concurrent.Executors;
-import dev.pinfold.node.Server;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import org.eclipse.jetty.client.ContentResponse;
-import static dev.pinfold.node.gateway.TestGateway.POLL;
-import java.net.http.HttpClient;
-import com.sun.net.httpserver.HttpHandler;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Reads over HTTP/2 from holders that misbehave in ways that a real daemon cannot be made to.
 @Tag("daemons")
@@ -65,10 +64,19 @@ class GatewayFaultsTest {
     holder.start();
     Authority authority = Authority.make(Instant.now());
     Authority.Pair pair = authority.vouch(List.of("127.0.0.1"), Instant.now());
-    gateway = new TestGateway(directory, 2, Map.of(
-        "gateway.tls.certificate-file", Files.writeString(directory.resolve("cert"), pair.certificate()).toString(),
-        "gateway.tls.key-file", Files.writeString(directory.resolve("key"), pair.key()).toString(),
-        "gateway.holder-timeout", "4s", "limits.write-timeout", "4s"));
+    gateway =
+        new TestGateway(
+            directory,
+            2,
+            Map.of(
+                "gateway.tls.certificate-file",
+                Files.writeString(directory.resolve("cert"), pair.certificate()).toString(),
+                "gateway.tls.key-file",
+                Files.writeString(directory.resolve("key"), pair.key()).toString(),
+                "gateway.holder-timeout",
+                "4s",
+                "limits.write-timeout",
+                "4s"));
     Path trusted = Files.writeString(directory.resolve("ca"), authority.pair().certificate());
     reader = HttpClient.newBuilder().sslContext(PemContext.of(null, null, trusted)).build();
     POLL.until("both peers have joined", () -> gateway.server.peers().all().size() == 2);
@@ -95,9 +103,15 @@ class GatewayFaultsTest {
 
   /// Pins a CID whose requests go to the handlers in turn, and returns its path.
   private String pin(HttpHandler... handlers) {
-    Cid cid = Cid.v1(Cid.RAW, Multihash.of(Multihash.SHA2_256, Sha256.of(UUID.randomUUID().toString().getBytes(UTF_8))));
+    Cid cid =
+        Cid.v1(
+            Cid.RAW,
+            Multihash.of(
+                Multihash.SHA2_256, Sha256.of(UUID.randomUUID().toString().getBytes(UTF_8))));
     AtomicInteger calls = new AtomicInteger();
-    holder.createContext("/ipfs/" + cid, exchange -> handlers[calls.getAndIncrement() % handlers.length].handle(exchange));
+    holder.createContext(
+        "/ipfs/" + cid,
+        exchange -> handlers[calls.getAndIncrement() % handlers.length].handle(exchange));
     return gateway.pin(cid.toString(), "");
   }
 
@@ -128,11 +142,20 @@ class GatewayFaultsTest {
 
   @Test
   void get_credentialsAndCookies_passInNeitherDirection() throws Exception {
-    String path = pin(exchange -> {
-      exchange.getResponseHeaders().add("Set-Cookie", "a=b");
-      text(200, exchange.getRequestURI() + " " + exchange.getRequestHeaders().values()).handle(exchange);
-    });
-    HttpResponse<String> response = reader.send(request(path + "?access=secret&filename=a").header("Authorization", "Bearer secret").header("Cookie", "a=secret").build(), HttpResponse.BodyHandlers.ofString());
+    String path =
+        pin(
+            exchange -> {
+              exchange.getResponseHeaders().add("Set-Cookie", "a=b");
+              text(200, exchange.getRequestURI() + " " + exchange.getRequestHeaders().values())
+                  .handle(exchange);
+            });
+    HttpResponse<String> response =
+        reader.send(
+            request(path + "?access=secret&filename=a")
+                .header("Authorization", "Bearer secret")
+                .header("Cookie", "a=secret")
+                .build(),
+            HttpResponse.BodyHandlers.ofString());
 
     assertEquals(HttpClient.Version.HTTP_2, response.version());
     assertTrue(response.body().startsWith(path + "?filename=a "), response.body());
@@ -148,13 +171,21 @@ class GatewayFaultsTest {
 
   @Test
   void get_holderStallsInTheBody_continuesOnTheNext() throws Exception {
-    HttpHandler stalling = exchange -> { sendHalf(exchange); stopped.join(); };
+    HttpHandler stalling =
+        exchange -> {
+          sendHalf(exchange);
+          stopped.join();
+        };
     assertEquals("halfdone", get(pin(stalling, text(200, "halfdone"))).body());
   }
 
   @Test
   void get_nextHolderHasOtherBytes_aborts() {
-    HttpHandler failing = exchange -> { sendHalf(exchange); throw new IOException("the holder fails"); };
+    HttpHandler failing =
+        exchange -> {
+          sendHalf(exchange);
+          throw new IOException("the holder fails");
+        };
     String path = pin(failing, text(200, "HALFDONE"));
     assertThrows(IOException.class, () -> get(path));
   }
@@ -163,7 +194,8 @@ class GatewayFaultsTest {
   void get_takedownDuringTheBody_aborts() throws Exception {
     String path = pin(GatewayFaultsTest::sendEndlessly);
     long aborted = gateway.metric("aborted_responses_total");
-    try (InputStream body = reader.send(request(path).build(), HttpResponse.BodyHandlers.ofInputStream()).body()) {
+    try (InputStream body =
+        reader.send(request(path).build(), HttpResponse.BodyHandlers.ofInputStream()).body()) {
       gateway.deny(path);
       assertThrows(IOException.class, () -> body.transferTo(OutputStream.nullOutputStream()));
     }
@@ -173,9 +205,11 @@ class GatewayFaultsTest {
 
   @ParameterizedTest
   @EnumSource(HttpClient.Version.class)
-  void get_readerStopsReading_isDisconnectedAndReleasesItsMemory(HttpClient.Version version) throws Exception {
+  void get_readerStopsReading_isDisconnectedAndReleasesItsMemory(HttpClient.Version version)
+      throws Exception {
     HttpRequest endless = request(pin(GatewayFaultsTest::sendEndlessly)).version(version).build();
-    try (InputStream body = reader.send(endless, HttpResponse.BodyHandlers.ofInputStream()).body()) {
+    try (InputStream body =
+        reader.send(endless, HttpResponse.BodyHandlers.ofInputStream()).body()) {
       assertEquals("other", get(pin(text(200, "other"))).body());
       POLL.until("the memory is released", () -> gateway.metric("memory_bytes") == 0);
       assertThrows(IOException.class, () -> body.transferTo(OutputStream.nullOutputStream()));

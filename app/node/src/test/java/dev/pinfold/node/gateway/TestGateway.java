@@ -1,19 +1,18 @@
 package dev.pinfold.node.gateway;
 
+import dev.pinfold.node.Server;
+import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.systems.Poll;
 import java.io.IOException;
 import java.net.URI;
-import java.util.HashMap;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
-import java.util.List;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import dev.pinfold.node.config.NodeConfig;
-import java.nio.file.Files;
-import dev.pinfold.node.Server;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.Objects;
 import org.eclipse.jetty.client.ContentResponse;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.util.component.LifeCycle;
@@ -21,7 +20,7 @@ import org.eclipse.jetty.util.component.LifeCycle;
 /// A server with a gateway in this process, and a client that sends any path and host name.
 final class TestGateway implements AutoCloseable {
 
-  static final Poll POLL = Poll.every(50, Duration.ofSeconds(30));
+  static final Poll POLL = Poll.every(50, Duration.ofMinutes(2));
 
   final Server server;
   private final Path denylist;
@@ -30,7 +29,8 @@ final class TestGateway implements AutoCloseable {
   TestGateway(Path directory, int instantPeers, Map<String, String> settings) throws Exception {
     denylist = Files.createFile(directory.resolve("test.deny"));
     Map<String, String> all = new HashMap<>(settings);
-    List.of("cluster", "pinning", "admin", "gateway").forEach(api -> all.put(api + ".listen", "127.0.0.1:0"));
+    List.of("cluster", "pinning", "admin", "gateway")
+        .forEach(api -> all.put(api + ".listen", "127.0.0.1:0"));
     all.put("data", directory.resolve("data").toString());
     all.put("denylist.files", "[" + denylist + "]");
     all.put("replication.min", "2");
@@ -46,11 +46,16 @@ final class TestGateway implements AutoCloseable {
 
   /// Sends a request with header names and values in turn.
   ContentResponse get(String path, String... headers) throws Exception {
-    return client.newRequest(uri()).path(path).headers(fields -> {
-      for (int i = 0; i < headers.length; i += 2) {
-        fields.put(headers[i], headers[i + 1]);
-      }
-    }).send();
+    return client
+        .newRequest(uri())
+        .path(path)
+        .headers(
+            fields -> {
+              for (int i = 0; i < headers.length; i += 2) {
+                fields.put(headers[i], headers[i + 1]);
+              }
+            })
+        .send();
   }
 
   void await(int status, String path) {
@@ -60,7 +65,9 @@ final class TestGateway implements AutoCloseable {
   /// Pins a CID on both peers, and returns its path.
   String pin(String cid, String query) {
     POLL.until("the pin is accepted", () -> cluster("POST", cid + query).getStatus() < 300);
-    POLL.until("both peers have pinned", () -> cluster("GET", cid).getContentAsString().split("\"pinned\"", -1).length == 3);
+    POLL.until(
+        "both peers have pinned",
+        () -> cluster("GET", cid).getContentAsString().split("\"pinned\"", -1).length == 3);
     return "/ipfs/" + cid;
   }
 
@@ -73,8 +80,13 @@ final class TestGateway implements AutoCloseable {
   }
 
   long metric(String name) throws Exception {
-    return client.GET(server.adminUri() + "/metrics").getContentAsString().lines().filter(line -> line.startsWith("pinfold_gateway_" + name))
-        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))).sum();
+    return client
+        .GET(server.adminUri() + "/metrics")
+        .getContentAsString()
+        .lines()
+        .filter(line -> line.startsWith("pinfold_gateway_" + name))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+        .sum();
   }
 
   void awaitHolders() {

@@ -1,36 +1,36 @@
 package dev.pinfold.bench.served;
 
-import java.nio.charset.StandardCharsets;
-import java.io.IOException;
-import dev.pinfold.bench.served.harness.PinSets;
-import java.time.Duration;
-import java.io.OutputStream;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.Callable;
-import java.util.SplittableRandom;
-import java.nio.file.Files;
-import java.util.concurrent.TimeUnit;
-import dev.pinfold.systems.Kubo;
-import java.util.Arrays;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.Executors;
-import dev.pinfold.systems.Poll;
-import java.util.stream.Stream;
-import java.util.concurrent.ExecutorService;
-import java.nio.file.Path;
-import java.util.Collections;
-import java.util.concurrent.Future;
-import java.util.ArrayList;
-import java.util.HashMap;
+import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
-import dev.pinfold.bench.InTurn;
+import dev.pinfold.bench.served.harness.PinSets;
 import dev.pinfold.bench.served.harness.Plan;
 import dev.pinfold.bench.served.harness.Plan.Part;
 import dev.pinfold.bench.served.harness.RawHttp;
 import dev.pinfold.bench.served.harness.ServerProcess;
+import dev.pinfold.systems.Kubo;
+import dev.pinfold.systems.Poll;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the same files from Kubo directly, through nginx and through the gateway, in turn.
 final class GatewayPart {
@@ -68,8 +68,10 @@ final class GatewayPart {
   private record Route(String name, int port, @Nullable ProcessHandle proxy, boolean repeated) {
 
     long cpuNanos() {
-      return Stream.ofNullable(proxy).flatMap(parent -> Stream.concat(Stream.of(parent), parent.children()))
-          .mapToLong(process -> process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos()).sum();
+      return Stream.ofNullable(proxy)
+          .flatMap(parent -> Stream.concat(Stream.of(parent), parent.children()))
+          .mapToLong(process -> process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
+          .sum();
     }
   }
 
@@ -94,17 +96,41 @@ final class GatewayPart {
     Path data = sets.empty("gateway");
     int[] ports = ServerProcess.freePorts(2);
     try (Kubo kubo = Kubo.startWithGateway();
-        ServerProcess server = ServerProcess.start(plan, data, "--ipfs=" + kubo.api(), "--set=replication.min=1", "--set=replication.max=1", "--set=gateway.listen=127.0.0.1:" + ports[0])) {
+        ServerProcess server =
+            ServerProcess.start(
+                plan,
+                data,
+                "--ipfs=" + kubo.api(),
+                "--set=replication.min=1",
+                "--set=replication.max=1",
+                "--set=gateway.listen=127.0.0.1:" + ports[0])) {
       int direct = kubo.gateway().getPort();
-      Path config = Files.writeString(data.resolve("nginx.conf"), NGINX.formatted(direct, ports[1])).toAbsolutePath();
-      Process nginx = new ProcessBuilder("nginx", "-e", "stderr", "-p", data.toAbsolutePath().toString(), "-c", config.toString()).inheritIO().start();
+      Path config =
+          Files.writeString(data.resolve("nginx.conf"), NGINX.formatted(direct, ports[1]))
+              .toAbsolutePath();
+      Process nginx =
+          new ProcessBuilder(
+                  "nginx",
+                  "-e",
+                  "stderr",
+                  "-p",
+                  data.toAbsolutePath().toString(),
+                  "-c",
+                  config.toString())
+              .inheritIO()
+              .start();
       try {
         GatewayPart part = new GatewayPart(plan, report);
         server.await(ports[0], "/ipfs/bafkqaaa");
         part.pinFiles(kubo, server, Files.createDirectories(data.resolve("files")));
         server.await(ports[0], "/ipfs/" + part.small.getLast());
-        part.measure(server, List.of(new Route("Kubo", direct, null, false), new Route("nginx", ports[1], nginx.toHandle(), false),
-            new Route("gateway", ports[0], server.handle(), false), new Route("gateway, cached", ports[0], server.handle(), true)));
+        part.measure(
+            server,
+            List.of(
+                new Route("Kubo", direct, null, false),
+                new Route("nginx", ports[1], nginx.toHandle(), false),
+                new Route("gateway", ports[0], server.handle(), false),
+                new Route("gateway, cached", ports[0], server.handle(), true)));
       } finally {
         nginx.destroy();
         nginx.waitFor();
@@ -134,7 +160,9 @@ final class GatewayPart {
         cluster.ask("POST", "/pins/" + cid, "", "").orThrow();
       }
       for (String cid : small) {
-        POLL.until("the file is pinned", () -> cluster.ask("GET", "/pins/" + cid, "", "").body().contains("\"pinned\""));
+        POLL.until(
+            "the file is pinned",
+            () -> cluster.ask("GET", "/pins/" + cid, "", "").body().contains("\"pinned\""));
       }
     }
     large = small.removeLast();
@@ -146,12 +174,17 @@ final class GatewayPart {
       rate(routes.get(3), 2);
       throughput(routes.get(2));
     }
-    List<Double> rates = compare("4 KiB files", "requests/s", routes, route -> rate(route, plan.quick() ? 1 : 2));
+    List<Double> rates =
+        compare("4 KiB files", "requests/s", routes, route -> rate(route, plan.quick() ? 1 : 2));
     goal("4 KiB files, gateway / nginx", rates.get(2) / rates.get(1), "times", Goal.atLeast(0.8));
     goal("4 KiB files, cached / Kubo", rates.get(3) / rates.get(0), "times", Goal.atLeast(1));
 
     List<Double> latencies = compare("median latency", "ms", routes, this::latency);
-    goal("median latency, gateway - Kubo", latencies.get(2) - latencies.get(0), "ms", Goal.atMost(2));
+    goal(
+        "median latency, gateway - Kubo",
+        latencies.get(2) - latencies.get(0),
+        "ms",
+        Goal.atMost(2));
 
     String file = (largeBytes >> 20) + " MiB file";
     List<Double> speeds = compare(file, "MB/s", routes.subList(0, 3), this::throughput);
@@ -162,29 +195,42 @@ final class GatewayPart {
       stalled.out().write(request("/ipfs/" + large));
       stalled.out().flush();
       throughput(routes.get(2));
-      goal("resident memory added by a fast and a stalled reader", Math.max(0, server.memoryBytes("VmRSS") - before) / 1e6, "MB", Goal.atMost(32));
+      goal(
+          "resident memory added by a fast and a stalled reader",
+          Math.max(0, server.memoryBytes("VmRSS") - before) / 1e6,
+          "MB",
+          Goal.atMost(32));
     }
   }
 
-  private List<Double> compare(String work, String unit, List<Route> routes, Workload workload) throws Exception {
+  private List<Double> compare(String work, String unit, List<Route> routes, Workload workload)
+      throws Exception {
     Map<Route, Long> cpu = new HashMap<>();
     Map<Route, Long> counts = new HashMap<>();
     List<InTurn.Way> ways = new ArrayList<>();
     for (Route route : routes) {
-      ways.add(() -> {
-        long nanos = route.cpuNanos();
-        long first = requests.get();
-        double figure = workload.run(route);
-        cpu.merge(route, route.cpuNanos() - nanos, Long::sum);
-        counts.merge(route, requests.get() - first, Long::sum);
-        return figure;
-      });
+      ways.add(
+          () -> {
+            long nanos = route.cpuNanos();
+            long first = requests.get();
+            double figure = workload.run(route);
+            cpu.merge(route, route.cpuNanos() - nanos, Long::sum);
+            counts.merge(route, requests.get() - first, Long::sum);
+            return figure;
+          });
     }
     report.begin();
     List<Double> medians = InTurn.medians(plan.quick() ? 3 : 5, ways);
     for (Route route : routes) {
       long micros = cpu.getOrDefault(route, 0L) / 1_000 / counts.getOrDefault(route, 1L);
-      report.figure(Part.GATEWAY, work + ", " + route.name(), FILES, medians.get(routes.indexOf(route)), unit, null, route.proxy() == null ? "" : micros + " µs of proxy CPU per request");
+      report.figure(
+          Part.GATEWAY,
+          work + ", " + route.name(),
+          FILES,
+          medians.get(routes.indexOf(route)),
+          unit,
+          null,
+          route.proxy() == null ? "" : micros + " µs of proxy CPU per request");
     }
     return medians;
   }
@@ -196,14 +242,15 @@ final class GatewayPart {
   private double rate(Route route, int seconds) throws Exception {
     long first = requests.get();
     long start = System.nanoTime();
-    Callable<Boolean> client = () -> {
-      try (RawHttp http = new RawHttp(route.port())) {
-        while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(seconds)) {
-          read(http, route, small, SMALL_BYTES);
-        }
-      }
-      return true;
-    };
+    Callable<Boolean> client =
+        () -> {
+          try (RawHttp http = new RawHttp(route.port())) {
+            while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(seconds)) {
+              read(http, route, small, SMALL_BYTES);
+            }
+          }
+          return true;
+        };
     try (ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS)) {
       for (Future<Boolean> done : threads.invokeAll(Collections.nCopies(CONNECTIONS, client))) {
         done.get();
@@ -230,19 +277,26 @@ final class GatewayPart {
   }
 
   /// Kubo redirects requests for the host name `localhost`.
-  private static byte[] request(String path) { return ("GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n").getBytes(StandardCharsets.US_ASCII); }
+  private static byte[] request(String path) {
+    return ("GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n")
+        .getBytes(StandardCharsets.US_ASCII);
+  }
 
   /// Reads the next of some files, checks its length, and returns the time in nanoseconds.
   private long read(RawHttp http, Route route, List<String> cids, long bytes) throws IOException {
     long number = requests.incrementAndGet();
-    String path = "/ipfs/" + cids.get((int) (number % cids.size())) + (route.repeated() ? "" : "?n=" + number);
+    String path =
+        "/ipfs/"
+            + cids.get((int) (number % cids.size()))
+            + (route.repeated() ? "" : "?n=" + number);
     long[] received = {0};
     long start = System.nanoTime();
     http.out().write(request(path));
     http.out().flush();
     int status = http.answer((_, _, length) -> received[0] += length);
     if (status != 200 || received[0] != bytes) {
-      throw new IOException(route.name() + " returned status " + status + " and " + received[0] + " bytes");
+      throw new IOException(
+          route.name() + " returned status " + status + " and " + received[0] + " bytes");
     }
     return System.nanoTime() - start;
   }

@@ -98,7 +98,7 @@ public final class ServedBenchmark {
       case FLEET -> FleetPart.run(plan, sets, report);
       case DRAIN -> DrainPart.run(plan, sets, report);
       case GATEWAY -> GatewayPart.run(plan, sets, report);
-case WAKING -> {
+      case WAKING -> {
         for (int peers : List.of(20, 200)) {
           new WakingPart(plan, report).run(sets.empty("waking"), peers);
         }
