@@ -1,5 +1,6 @@
 package dev.pinfold.gateway;
 
+import java.util.Locale;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,16 +28,16 @@ import org.jspecify.annotations.Nullable;
 
 /// An HTTP/1.1 connection to a daemon's gateway. Unlike `HttpEndpoint`, it reads into the direct
 /// buffer that is then written to the reader, and starts no timer per read.
+/// Jetty's parser would take a fifth of the Java CPU time of a small request.
 ///
 /// One thread uses it at a time. Any thread may call [#closeIfStalled].
-final class HolderConnection implements HttpParser.ResponseHandler, AutoCloseable {
+final class HolderConnection implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(HolderConnection.class.getName());
   private static final int HEAD_BYTES_MAX = 32 << 10;
 
   private final URI url;
   private final SocketChannel channel;
-  private final HttpParser parser = new HttpParser(this, HEAD_BYTES_MAX);
   private ReadableByteChannel in;
   private WritableByteChannel out;
   private ByteBuffer buffer = BufferUtil.EMPTY_BUFFER;
@@ -46,22 +47,20 @@ final class HolderConnection implements HttpParser.ResponseHandler, AutoCloseabl
   private volatile boolean waiting;
   private volatile boolean timedOut;
 
-  private int status;
-  private HttpFields.Mutable fields = HttpFields.build();
-  private long length;
+  private final byte[] scratch = new byte[128];
+  private int headBytes;
   private boolean persistent;
-  private boolean headComplete;
-  private boolean complete;
-  private @Nullable ByteBuffer content;
-  private @Nullable String failure;
+  private boolean chunked;
+  private boolean inChunk;
+
+  /// The unread bytes of the body or of the current chunk.
+  private long left;
 
   HolderConnection(URI url) throws IOException {
     this.url = url;
     this.channel = SocketChannel.open();
     this.in = channel;
     this.out = channel;
-    parser.setHeaderCacheSize(0);
-    parser.setHeaderCacheCaseSensitive(true);
   }
 
   URI url() {
@@ -91,12 +90,7 @@ final class HolderConnection implements HttpParser.ResponseHandler, AutoCloseabl
   /// @param space the buffer to use until the response has been read
   ResponseHead send(String request, ByteBuffer space) throws IOException {
     buffer = space;
-    parser.reset();
-    parser.setHeadResponse(request.startsWith("HEAD "));
-    fields = HttpFields.build();
-    length = -1;
-    headComplete = false;
-    complete = false;
+    persistent = false;
     beginWait();
     byte[] bytes = request.getBytes(StandardCharsets.ISO_8859_1);
     // Writing a heap buffer would allocate a temporary direct one.
@@ -108,38 +102,109 @@ final class HolderConnection implements HttpParser.ResponseHandler, AutoCloseabl
       out.write(head);
     }
     fill();
-    while (!headComplete) {
-      advance();
-    }
+    ResponseHead response = readHead(request.startsWith("HEAD "));
     waiting = false;
+    return response;
+  }
+
+  private ResponseHead readHead(boolean bodiless) throws IOException {
+    headBytes = 0;
+    String first = line();
+    long status = first.startsWith("HTTP/1.1 ") && first.length() >= 12 ? number(first.substring(9, 12), 10) : 0;
     if (status < 200 || status > 599) {
-      throw new IOException("unexpected status " + status);
+      throw new IOException("the response has an unexpected status line");
     }
-    return new ResponseHead(status, fields, length);
+    HttpFields.Mutable fields = HttpFields.build();
+    long length = -1;
+    boolean chunks = false;
+    boolean closes = false;
+    for (String line = line(); !line.isEmpty(); line = line()) {
+      if (line.startsWith("Access-Control-")) {
+        continue;
+      }
+      int colon = line.indexOf(':');
+      String name = line.substring(0, Math.max(0, colon)).toLowerCase(Locale.ROOT);
+      String value = line.substring(colon + 1).trim();
+      switch (name) {
+        case "content-length" -> length = number(value, 10);
+        case "transfer-encoding" -> chunks = value.equalsIgnoreCase("chunked");
+        case "connection" -> closes = value.equalsIgnoreCase("close");
+        default -> ResponseHead.addIfPassed(fields, name, value);
+      }
+    }
+    boolean empty = bodiless || status == 204 || status == 304;
+    if (!empty && chunks == (length >= 0)) {
+      throw new IOException("the response must have either a length or chunks");
+    }
+    chunked = chunks && !empty;
+    inChunk = false;
+    left = empty || chunks ? 0 : length;
+    persistent = !closes;
+    return new ResponseHead((int) status, fields, length);
   }
 
   /// Returns the next part of the body, which is valid until the next call, or null at its end.
   @Nullable ByteBuffer read() throws IOException {
-    content = null;
     beginWait();
-    while (content == null && !complete) {
-      advance();
+    if (left == 0 && chunked) {
+      nextChunk();
     }
-    waiting = false;
-    return content;
-  }
-
-  private void advance() throws IOException {
-    boolean paused = parser.parseNext(buffer);
-    if (failure != null) {
-      throw new IOException(failure);
-    }
-    if (!paused && !buffer.hasRemaining()) {
+    while (left > 0 && !buffer.hasRemaining()) {
       fill();
     }
+    waiting = false;
+    int count = (int) Math.min(left, buffer.remaining());
+    int start = buffer.position();
+    left -= count;
+    return count == 0 ? null : buffer.position(start + count).slice(start, count);
   }
 
-  /// A body that only the end of the connection delimits counts as truncated.
+  private void nextChunk() throws IOException {
+    headBytes = 0;
+    if (inChunk && !line().isEmpty()) {
+      throw new IOException("a chunk is longer than declared");
+    }
+    inChunk = true;
+    left = number(line().split(";", 2)[0], 16);
+    while (left == 0 && chunked) {
+      // Trailers are skipped.
+      chunked = !line().isEmpty();
+    }
+  }
+
+  private static long number(String text, int radix) throws IOException {
+    try {
+      long number = Long.parseLong(text, radix);
+      if (number < 0) {
+        throw new IOException("the response has a negative number");
+      }
+      return number;
+    } catch (NumberFormatException e) {
+      throw new IOException("the response has an invalid number", e);
+    }
+  }
+
+  private String line() throws IOException {
+    String line = "";
+    while (headBytes < HEAD_BYTES_MAX) {
+      if (!buffer.hasRemaining()) {
+        fill();
+      }
+      int count = Math.min(scratch.length, buffer.remaining());
+      buffer.get(buffer.position(), scratch, 0, count);
+      String piece = new String(scratch, 0, count, StandardCharsets.ISO_8859_1);
+      int end = piece.indexOf('\n');
+      int used = end < 0 ? count : end + 1;
+      buffer.position(buffer.position() + used);
+      headBytes += used;
+      if (end >= 0) {
+        return (line + piece.substring(0, end)).trim();
+      }
+      line += piece;
+    }
+    throw new IOException("the response headers are too long");
+  }
+
   private void fill() throws IOException {
     if (in.read(buffer.clear()) < 0) {
       throw new EOFException("the daemon closed the connection");
@@ -154,9 +219,8 @@ final class HolderConnection implements HttpParser.ResponseHandler, AutoCloseabl
 
   /// Detaches the buffer, and returns whether the connection can send another request.
   boolean finish() {
-    boolean reusable = complete && persistent && !buffer.hasRemaining() && channel.isOpen();
+    boolean reusable = left == 0 && !chunked && persistent && !buffer.hasRemaining() && channel.isOpen();
     buffer = BufferUtil.EMPTY_BUFFER;
-    content = null;
     return reusable;
   }
 
@@ -184,53 +248,4 @@ final class HolderConnection implements HttpParser.ResponseHandler, AutoCloseabl
     }
   }
 
-  @Override
-  public void startResponse(HttpVersion version, int code, String reason) {
-    status = code;
-    persistent = version == HttpVersion.HTTP_1_1;
-  }
-
-  @Override
-  public void parsedHeader(HttpField field) {
-    if (field.getHeader() == HttpHeader.CONTENT_LENGTH) {
-      length = field.getLongValue();
-    } else if (field.getHeader() == HttpHeader.CONNECTION) {
-      persistent &= !field.contains("close");
-    } else if (ResponseHead.passes(field)) {
-      fields.add(field);
-    }
-  }
-
-  @Override
-  public boolean headerComplete() {
-    headComplete = true;
-    return true;
-  }
-
-  @Override
-  public boolean content(ByteBuffer part) {
-    content = part;
-    return true;
-  }
-
-  @Override
-  public boolean contentComplete() {
-    return false;
-  }
-
-  @Override
-  public boolean messageComplete() {
-    complete = true;
-    return true;
-  }
-
-  @Override
-  public void earlyEOF() {
-    failure = "the response is truncated or malformed";
-  }
-
-  @Override
-  public void badMessage(HttpException cause) {
-    failure = "the response is malformed: " + cause.getReason();
-  }
 }

@@ -116,7 +116,7 @@ final class Reply {
     if (progress != null) {
       progress.written(count);
     }
-    if (writes % WRITES_PER_YIELD == 0) {
+    if (writes % WRITES_PER_YIELD == 0 && Thread.currentThread().isVirtual()) {
       LockSupport.parkNanos(1);
     }
   }

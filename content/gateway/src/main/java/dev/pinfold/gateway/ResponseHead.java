@@ -1,5 +1,9 @@
 package dev.pinfold.gateway;
 
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import java.util.ArrayList;
@@ -17,7 +21,7 @@ import org.eclipse.jetty.util.Index;
 record ResponseHead(int status, HttpFields fields, long length) {
 
   /// Other headers, such as `Set-Cookie` or `Alt-Svc`, could affect more than one response.
-  private static final Index<Boolean> PASSED =
+  private static final Map<String, HttpField> PASSED =
       index(
           "Accept-Ranges",
           "Cache-Control",
@@ -32,16 +36,21 @@ record ResponseHead(int status, HttpFields fields, long length) {
           "X-Ipfs-Path",
           "X-Ipfs-Roots");
 
-  private static Index<Boolean> index(String... names) {
-    Index.Builder<Boolean> index = new Index.Builder<Boolean>().caseSensitive(false);
-    for (String name : names) {
-      index.with(name, true);
-    }
-    return index.build();
+  private static Map<String, HttpField> index(String... names) {
+    return Stream.of(names).collect(Collectors.toUnmodifiableMap(name -> name.toLowerCase(Locale.ROOT), name -> new HttpField(name, "")));
   }
 
-  static boolean passes(HttpField field) {
-    return PASSED.get(field.getName()) != null;
+  /// Adds a daemon's header, given by its lower-case name, if it may reach a reader.
+  static void addIfPassed(HttpFields.Mutable fields, String name, String value) {
+    HttpField known = PASSED.get(name);
+    if (known != null) {
+      // Kubo copies file names into headers, and HTTP/2 rejects control characters.
+      char[] chars = value.toCharArray();
+      for (int i = 0; i < chars.length; i++) {
+        chars[i] = chars[i] < ' ' || chars[i] == 0x7f ? ' ' : chars[i];
+      }
+      fields.add(new HttpField(known.getHeader(), known.getName(), new String(chars)));
+    }
   }
 
   /// Returns the value of a header, or an empty string.

@@ -159,7 +159,8 @@ final class Retrieval implements AutoCloseable {
   private @Nullable ResponseHead ask(HolderRequest asked) throws IOException {
     Holder daemon = Objects.requireNonNull(holder);
     Target target = asked.target();
-    if (!daemon.noFetch() && !sources.hasWhole(daemon) && !asked.readsRootOnly()) {
+    boolean whole = sources.hasWhole(daemon);
+if (!daemon.noFetch() && !whole && !asked.readsRootOnly()) {
       failure =
           Rejection.unavailable(
               "no confirmed replica is available; without one, a daemon serves only raw blocks"
@@ -167,7 +168,8 @@ final class Retrieval implements AutoCloseable {
       return null;
     }
     // With a path, the header would turn a 404 into a 412. With HEAD, it would drop the headers.
-    boolean guarded = !asked.head() && target.segments().isEmpty();
+    // It costs Kubo a lookup, which is not worthwhile if both other protections apply.
+boolean guarded = !asked.head() && target.segments().isEmpty() && !(daemon.noFetch() && whole);
     if (!guarded && !daemon.noFetch() && !has(target.root(), true)) {
       return null;
     }

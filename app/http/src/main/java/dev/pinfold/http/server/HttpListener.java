@@ -1,5 +1,8 @@
 package dev.pinfold.http.server;
 
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -47,6 +50,8 @@ public final class HttpListener implements AutoCloseable {
   /// Threads for accepting, selecting and Jetty's own work. Requests do not use them.
   private static final int SERVER_THREADS_MAX = 8;
 
+  private static final int CONTENT_THREADS_MAX = 64;
+
   private static final int BUFFER_BYTES = 32 * 1024;
 
   /// The number of concurrent requests on one HTTP/2 connection.
@@ -64,14 +69,13 @@ public final class HttpListener implements AutoCloseable {
   private final OpenConnections connections;
   private final Draining draining = new Draining();
 
-  private HttpListener(ListenerConfig config, boolean http2) {
+  private HttpListener(ListenerConfig config, boolean content) {
     this.config = config;
     QueuedThreadPool threads = new QueuedThreadPool(SERVER_THREADS_MAX, 1);
     threads.setName(config.name());
     threads.setReservedThreads(0);
-    threads.setVirtualThreadsExecutor(
-        Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name(config.name() + "-request-", 0).factory()));
+    Executor virtual = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name(config.name() + "-request-", 0).factory());
+threads.setVirtualThreadsExecutor(content ? platformThreadsBefore(virtual, config.name()) : virtual);
     server = new Server(threads);
     HttpConnectionFactory http = httpFactory();
     if (config.tls() == null) {
@@ -84,7 +88,7 @@ public final class HttpListener implements AutoCloseable {
               server,
               1,
               1,
-              new SslConnectionFactory(certificate.factory(), http2 ? "alpn" : http.getProtocol()),
+              new SslConnectionFactory(certificate.factory(), content ? "alpn" : http.getProtocol()),
               http);
     }
     connector.setHost(config.host());
@@ -98,10 +102,16 @@ public final class HttpListener implements AutoCloseable {
             config.timeouts().head(),
             connector::setAccepting);
     connector.addBean(connections);
-    if (http2 && certificate != null) {
+    if (content && certificate != null) {
       addHttp2(http);
     }
     server.setStopTimeout(0);
+  }
+
+  /// A platform thread blocks on a socket more cheaply, and occupies no carrier thread of the APIs.
+  /// Requests beyond their number run on virtual threads.
+  private static Executor platformThreadsBefore(Executor virtual, String name) {
+    return new ThreadPoolExecutor(0, CONTENT_THREADS_MAX, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), Thread.ofPlatform().daemon().name(name + "-worker-", 0).factory(), (task, _) -> virtual.execute(task));
   }
 
   private void addHttp2(HttpConnectionFactory http) {
