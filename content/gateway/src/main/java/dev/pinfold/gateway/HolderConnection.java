@@ -1,6 +1,5 @@
 package dev.pinfold.gateway;
 
-import java.util.Locale;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,15 +13,11 @@ import java.nio.channels.SocketChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Locale;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
-import org.eclipse.jetty.http.HttpException;
-import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
-import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.http.HttpParser;
-import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.util.BufferUtil;
 import org.jspecify.annotations.Nullable;
 
@@ -110,7 +105,10 @@ final class HolderConnection implements AutoCloseable {
   private ResponseHead readHead(boolean bodiless) throws IOException {
     headBytes = 0;
     String first = line();
-    long status = first.startsWith("HTTP/1.1 ") && first.length() >= 12 ? number(first.substring(9, 12), 10) : 0;
+    long status =
+        first.startsWith("HTTP/1.1 ") && first.length() >= 12
+            ? number(first.substring(9, 12), 10)
+            : 0;
     if (status < 200 || status > 599) {
       throw new IOException("the response has an unexpected status line");
     }
@@ -219,7 +217,8 @@ final class HolderConnection implements AutoCloseable {
 
   /// Detaches the buffer, and returns whether the connection can send another request.
   boolean finish() {
-    boolean reusable = left == 0 && !chunked && persistent && !buffer.hasRemaining() && channel.isOpen();
+    boolean reusable =
+        left == 0 && !chunked && persistent && !buffer.hasRemaining() && channel.isOpen();
     buffer = BufferUtil.EMPTY_BUFFER;
     return reusable;
   }
@@ -247,5 +246,4 @@ final class HolderConnection implements AutoCloseable {
       LOG.log(System.Logger.Level.DEBUG, "cannot close the connection to " + url, e);
     }
   }
-
 }

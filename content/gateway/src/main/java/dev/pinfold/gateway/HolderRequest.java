@@ -40,6 +40,10 @@ record HolderRequest(
     return target.segments().isEmpty() && (target.root().codec() == Cid.RAW || isRaw());
   }
 
+  boolean mayBeCar() {
+    return accept.contains(CarCheck.TYPE) || "car".equals(Target.parameter(query, "format"));
+  }
+
   boolean isRaw() {
     String format = Target.parameter(query, "format");
     return format == null ? accept.startsWith(RAW) : format.equals("raw");

@@ -3,6 +3,7 @@ package dev.pinfold.gateway;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
@@ -16,6 +17,7 @@ final class ResponseCache {
 
   private static final int BODY_BYTES_MAX = 256 << 10;
   private static final int ENTRY_BYTES = 1_024;
+  private static final int MISS_BUCKETS = 16_381;
   private static final int ITEM_BYTES = 128;
 
   /// Limits the time for which a response from a damaged replica is repeated.
@@ -25,6 +27,10 @@ final class ResponseCache {
   record Entry(Resolved response, byte[] body) {}
 
   private final Cache<HolderRequest, Entry> entries;
+
+  /// The hashes of recent misses.
+  private final AtomicLongArray missed = new AtomicLongArray(MISS_BUCKETS);
+
   private final boolean enabled;
   private final LongAdder hits = new LongAdder();
 
@@ -70,7 +76,17 @@ final class ResponseCache {
         && head.status() == 200
         && head.length() >= 0
         && head.length() <= BODY_BYTES_MAX
-        && head.get(HttpHeader.CACHE_CONTROL).contains("immutable");
+        && head.get(HttpHeader.CACHE_CONTROL).contains("immutable")
+        && isRepeated(request);
+  }
+
+  /// Most content is read once, and is not worth a copy. Two requests can share a bucket.
+  private boolean isRepeated(HolderRequest request) {
+    int hash = request.hashCode();
+    long last =
+        missed.getAndUpdate(
+            Math.floorMod(hash, MISS_BUCKETS), pair -> pair << 32 | Integer.toUnsignedLong(hash));
+    return (int) last == hash || (int) (last >>> 32) == hash;
   }
 
   void put(HolderRequest request, Entry entry) {

@@ -1,18 +1,17 @@
 package dev.pinfold.gateway;
 
-import java.util.Locale;
-import java.util.Map;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.util.Index;
 
 /// The status and headers of a daemon's response.
 ///
@@ -37,7 +36,10 @@ record ResponseHead(int status, HttpFields fields, long length) {
           "X-Ipfs-Roots");
 
   private static Map<String, HttpField> index(String... names) {
-    return Stream.of(names).collect(Collectors.toUnmodifiableMap(name -> name.toLowerCase(Locale.ROOT), name -> new HttpField(name, "")));
+    return Stream.of(names)
+        .collect(
+            Collectors.toUnmodifiableMap(
+                name -> name.toLowerCase(Locale.ROOT), name -> new HttpField(name, "")));
   }
 
   /// Adds a daemon's header, given by its lower-case name, if it may reach a reader.

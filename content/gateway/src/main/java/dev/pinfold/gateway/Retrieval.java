@@ -160,7 +160,7 @@ final class Retrieval implements AutoCloseable {
     Holder daemon = Objects.requireNonNull(holder);
     Target target = asked.target();
     boolean whole = sources.hasWhole(daemon);
-if (!daemon.noFetch() && !whole && !asked.readsRootOnly()) {
+    if (!daemon.noFetch() && !whole && !asked.readsRootOnly()) {
       failure =
           Rejection.unavailable(
               "no confirmed replica is available; without one, a daemon serves only raw blocks"
@@ -168,13 +168,16 @@ if (!daemon.noFetch() && !whole && !asked.readsRootOnly()) {
       return null;
     }
     // With a path, the header would turn a 404 into a 412. With HEAD, it would drop the headers.
-    // It costs Kubo a lookup, which is not worthwhile if both other protections apply.
-boolean guarded = !asked.head() && target.segments().isEmpty() && !(daemon.noFetch() && whole);
+    // It costs Kubo a lookup, which a plain read of a complete replica with NoFetch can omit.
+    boolean guarded =
+        !asked.head()
+            && target.segments().isEmpty()
+            && !(daemon.noFetch() && whole && !asked.mayBeCar());
     if (!guarded && !daemon.noFetch() && !has(target.root(), true)) {
       return null;
     }
     ResponseHead response = send(asked.encode(guarded));
-    if (!guarded
+    if (!target.segments().isEmpty()
         && daemon.noFetch()
         && response.isGenerated(CarCheck.TYPE)
         && response.roots().size() == 1) {

@@ -1,8 +1,5 @@
 package dev.pinfold.http.server;
 
-import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.SynchronousQueue;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -11,7 +8,10 @@ import dev.pinfold.http.error.Failure;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
 import org.eclipse.jetty.http.HttpHeader;
@@ -74,8 +74,11 @@ public final class HttpListener implements AutoCloseable {
     QueuedThreadPool threads = new QueuedThreadPool(SERVER_THREADS_MAX, 1);
     threads.setName(config.name());
     threads.setReservedThreads(0);
-    Executor virtual = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name(config.name() + "-request-", 0).factory());
-threads.setVirtualThreadsExecutor(content ? platformThreadsBefore(virtual, config.name()) : virtual);
+    Executor virtual =
+        Executors.newThreadPerTaskExecutor(
+            Thread.ofVirtual().name(config.name() + "-request-", 0).factory());
+    threads.setVirtualThreadsExecutor(
+        content ? platformThreadsBefore(virtual, config.name()) : virtual);
     server = new Server(threads);
     HttpConnectionFactory http = httpFactory();
     if (config.tls() == null) {
@@ -88,7 +91,8 @@ threads.setVirtualThreadsExecutor(content ? platformThreadsBefore(virtual, confi
               server,
               1,
               1,
-              new SslConnectionFactory(certificate.factory(), content ? "alpn" : http.getProtocol()),
+              new SslConnectionFactory(
+                  certificate.factory(), content ? "alpn" : http.getProtocol()),
               http);
     }
     connector.setHost(config.host());
@@ -111,7 +115,14 @@ threads.setVirtualThreadsExecutor(content ? platformThreadsBefore(virtual, confi
   /// A platform thread blocks on a socket more cheaply, and occupies no carrier thread of the APIs.
   /// Requests beyond their number run on virtual threads.
   private static Executor platformThreadsBefore(Executor virtual, String name) {
-    return new ThreadPoolExecutor(0, CONTENT_THREADS_MAX, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), Thread.ofPlatform().daemon().name(name + "-worker-", 0).factory(), (task, _) -> virtual.execute(task));
+    return new ThreadPoolExecutor(
+        0,
+        CONTENT_THREADS_MAX,
+        30,
+        TimeUnit.SECONDS,
+        new SynchronousQueue<>(),
+        Thread.ofPlatform().daemon().name(name + "-worker-", 0).factory(),
+        (task, _) -> virtual.execute(task));
   }
 
   private void addHttp2(HttpConnectionFactory http) {

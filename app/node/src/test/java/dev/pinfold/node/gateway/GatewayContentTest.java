@@ -114,6 +114,7 @@ class GatewayContentTest {
     assertEquals(404, status(resolve(root + "/a.txt")));
 
     assertEquals(200, status(root + "/a.txt"));
+    assertEquals(200, status(root + "/a.txt"));
     long hits = gateway.metric("cache_hits_total");
     assertEquals("versions", gateway.get(root + "/a.txt").getContentAsString());
     assertEquals(hits + 1, gateway.metric("cache_hits_total"));
@@ -168,6 +169,8 @@ class GatewayContentTest {
     List<String> paths =
         List.of("/file", "/site/", "/site?go-get=1", "/dir/x", "?format=car", "/file?format=raw");
     for (String path : paths) {
+      // The second response is cached.
+      assertEquals(200, status(root + path), path);
       assertEquals(200, status(root + path), path);
     }
     gateway.deny(resolve(root + "/file"));

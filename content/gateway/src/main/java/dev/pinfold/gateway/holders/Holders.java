@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,7 +96,7 @@ public final class Holders implements AutoCloseable {
               (peer, placement) ->
                   add(choices, current.get(peer), placement.status() == PlacementStatus.PINNED));
     }
-    return order(choices).limit(CHOICES_MAX).toList();
+    return order(choices, CHOICES_MAX);
   }
 
   /// Returns gateways for content that needs no stored block, such as an identity CID.
@@ -131,7 +132,7 @@ public final class Holders implements AutoCloseable {
   private Stream<Holder> all() {
     List<Choice> choices = new ArrayList<>();
     hosts.values().forEach(host -> add(choices, host, true));
-    return order(choices);
+    return order(choices, choices.size()).stream();
   }
 
   private static void add(List<Choice> choices, @Nullable Host host, boolean pinned) {
@@ -142,13 +143,25 @@ public final class Holders implements AutoCloseable {
     }
   }
 
-  private static Stream<Holder> order(List<Choice> choices) {
+  private static List<Holder> order(List<Choice> choices, int limit) {
     Collections.shuffle(choices, ThreadLocalRandom.current());
     choices.sort(Comparator.comparing(Choice::rank));
-    if (choices.stream().noneMatch(choice -> choice.holder().isVerified())) {
+    List<Holder> usable = verified(choices, limit);
+    if (usable.isEmpty()) {
       awaitFirstProbes(choices);
+      return verified(choices, limit);
     }
-    return choices.stream().map(Choice::holder).filter(Holder::isVerified).distinct();
+    return usable;
+  }
+
+  private static List<Holder> verified(List<Choice> choices, int limit) {
+    Set<Holder> usable = new LinkedHashSet<>();
+    for (Choice choice : choices) {
+      if (usable.size() < limit && choice.holder().isVerified()) {
+        usable.add(choice.holder());
+      }
+    }
+    return List.copyOf(usable);
   }
 
   /// Keeps a server that has just started from rejecting requests.
