@@ -201,7 +201,7 @@ class GatewayContentTest {
     for (Map.Entry<String, byte[]> expected : intact.entrySet()) {
       long failures = gateway.metric("holder_failures_total");
       POLL.until(
-          "a read starts on the damaged replica",
+          "a read starts on the damaged replica: " + expected.getKey(),
           () -> {
             assertArrayEquals(expected.getValue(), gateway.get(expected.getKey()).getContent());
             return gateway.metric("holder_failures_total") > failures;

@@ -81,7 +81,7 @@ class GatewayFaultsTest {
     reader = HttpClient.newBuilder().sslContext(PemContext.of(null, null, trusted)).build();
     POLL.until("both peers have joined", () -> gateway.server.peers().all().size() == 2);
     PeerGateways addresses = new PeerGateways(gateway.server.services().registry());
-    URI url = URI.create("http://127.0.0.1:" + holder.getAddress().getPort());
+    String url = "http://127.0.0.1:" + holder.getAddress().getPort();
     gateway.server.peers().all().forEach(peer -> addresses.set(peer.id(), url, false));
     gateway.awaitHolders();
   }
