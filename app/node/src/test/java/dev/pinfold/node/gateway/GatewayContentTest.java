@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Reads from two Kubo daemons that have `NoFetch` off, as by default.
+/// Reads from two Kubo daemons. The first has `NoFetch` off, as by default.
 @Tag("daemons")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GatewayContentTest {
@@ -47,7 +47,7 @@ class GatewayContentTest {
     for (int i = 0; i < 2; i++) {
       Kubo daemon = Kubo.startWithGateway();
       daemons.add(daemon);
-      daemon.run("config", "--json", "Gateway.NoFetch", "false");
+      daemon.run("config", "--json", "Gateway.NoFetch", Boolean.toString(i > 0));
       daemon.run("config", "--json", "Datastore.HashOnRead", "true");
       daemon.restart();
       gateway.server.startAgent("peer" + i, daemon.api(), null);
@@ -197,7 +197,8 @@ class GatewayContentTest {
       intact.put(file + query, gateway.get(file + query).getContent());
     }
 
-    damage(daemons.getFirst(), chunks.get(35));
+    // The first daemon would fetch the block from the other.
+    damage(daemons.getLast(), chunks.get(35));
     for (Map.Entry<String, byte[]> expected : intact.entrySet()) {
       long failures = gateway.metric("holder_failures_total");
       POLL.until(
@@ -208,7 +209,7 @@ class GatewayContentTest {
           });
     }
 
-    damage(daemons.getLast(), chunks.get(35));
+    damage(daemons.getFirst(), chunks.get(35));
     for (String path : intact.keySet()) {
       assertThrows(ExecutionException.class, () -> gateway.get(path), path);
     }

@@ -20,8 +20,8 @@ import dev.pinfold.pins.hosts.PeerGateways;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -58,7 +58,7 @@ class GatewayFaultsTest {
 
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
-    holder = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    holder = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     holder.setExecutor(threads);
     holder.createContext("/", exchange -> respond(exchange, 200, ProbeBlock.INLINE.bytes()));
     holder.start();

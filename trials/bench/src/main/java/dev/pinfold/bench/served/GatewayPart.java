@@ -41,8 +41,8 @@ final class GatewayPart {
   private static final Poll POLL = Poll.every(100, Duration.ofMinutes(2));
 
   /// A tuned proxy: persistent connections, a large buffer, and no log or temporary files.
-  private static final String NGINX =
-      """
+  private static String nginxConfig(int daemonPort, int port) {
+    return """
       daemon off; worker_processes auto; pid nginx.pid;
       events {}
       http {
@@ -59,7 +59,9 @@ final class GatewayPart {
           }
         }
       }
-      """;
+      """
+        .formatted(daemonPort, port);
+  }
 
   /// A way to the content.
   ///
@@ -106,7 +108,7 @@ final class GatewayPart {
                 "--set=gateway.listen=127.0.0.1:" + ports[0])) {
       int direct = kubo.gateway().getPort();
       Path config =
-          Files.writeString(data.resolve("nginx.conf"), NGINX.formatted(direct, ports[1]))
+          Files.writeString(data.resolve("nginx.conf"), nginxConfig(direct, ports[1]))
               .toAbsolutePath();
       Process nginx =
           new ProcessBuilder(
