@@ -39,7 +39,7 @@ final class Retrieval implements AutoCloseable {
   private static final int ATTEMPTS_MAX = 16;
   private static final int ERROR_BYTES_MAX = 64 << 10;
 
-  /// After this much progress, holders that failed earlier are tried again.
+  /// After this much progress, holders that failed earlier are retried.
   private static final long PROGRESS_BYTES = 1 << 20;
 
   private static final Pattern RANGE = Pattern.compile("bytes (\\d{1,18})-.*");
