@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -84,11 +85,17 @@ public abstract class RegistryContract {
             .mapToObj(
                 owner -> new EgressBatch.Charge(owner, today.toEpochDay(), new Egress(1L << 40, 1)))
             .toList();
-    Stream.of("a", "a", "b")
-        .parallel()
-        .forEach(
-            meter ->
-                new EgressBatch(meter, 1, charges, List.of()).applyTo(store, registry, today, now));
+    // Not a parallel stream: a replicated store needs the common pool during an election.
+    try (ExecutorService servers = Executors.newCachedThreadPool()) {
+      Stream.of("a", "a", "b")
+          .map(meter -> new EgressBatch(meter, 1, charges, List.of()))
+          .map(
+              batch ->
+                  CompletableFuture.runAsync(
+                      () -> batch.applyTo(store, registry, today, now), servers))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
     EgressLedger ledger = new EgressLedger(reopen());
     charges.forEach(charge -> assertEquals(2L << 40, ledger.monthBytes(charge.owner(), now)));
   }
