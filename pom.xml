@@ -52,6 +52,7 @@
     <module>pins/cql</module>
     <module>content/core</module>
     <module>content/gateway</module>
+    <module>content/backup</module>
     <module>feeds/core</module>
     <module>feeds/search</module>
     <module>feeds/analytics</module>
@@ -346,6 +347,11 @@
       <dependency>
         <groupId>dev.pinfold</groupId>
         <artifactId>pinfold-gateway</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-content-backup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

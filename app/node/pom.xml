@@ -49,6 +49,10 @@
     </dependency>
     <dependency>
       <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-content-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-store-cql</artifactId>
     </dependency>
     <dependency>

@@ -1,0 +1,41 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.pinfold</groupId>
+    <artifactId>pinfold-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>pinfold-content-backup</artifactId>
+  <name>Pinfold content backup</name>
+  <description>The backup of pinned content as CAR files in a directory or object store.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-pins-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-content</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-pins</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-systems</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>
