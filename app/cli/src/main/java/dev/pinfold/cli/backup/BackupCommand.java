@@ -21,6 +21,7 @@ public final class BackupCommand {
             .with("ls", ListCommand::new)
             .with("verify", VerifyCommand::new)
             .with("prune", PruneCommand::new)
+            .withGroup(ContentCommand.NAME, ContentCommand::commandLine)
             .with("allow-timeline", AllowTimelineCommand::new)
             .with("release-unpins", ReleaseCommand::new)
             .with("declare-replacement", DeclareReplacementCommand::new)

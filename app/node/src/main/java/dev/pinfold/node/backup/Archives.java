@@ -7,10 +7,12 @@ import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.backup.targets.S3Target;
 import dev.pinfold.backup.targets.Target;
 import dev.pinfold.node.config.BackupConfig;
+import dev.pinfold.node.config.ContentBackupConfig;
 import dev.pinfold.volumes.keys.KeyBytes;
 import dev.pinfold.volumes.keys.KeyReader;
 import dev.pinfold.volumes.spec.KeySource;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /// Opens the configured backup archive.
 public final class Archives {
@@ -20,22 +22,35 @@ public final class Archives {
   /// Reads the encryption key and credentials, without contacting the destination.
   /// @throws ProblemException if the key or credentials are invalid
   public static Archive open(BackupConfig config) {
-    KeySource source = config.key();
-    byte[] key = null;
-    if (source != null) {
-      try (KeyBytes read = KeyReader.read(source)) {
-        key = read.copy();
-      }
-    }
+    byte[] key = key(config.key());
     return new Archive(target(config), key);
   }
 
-  private static Target target(BackupConfig config) {
-    Bucket bucket = config.bucket();
-    if (bucket == null) {
-      return new DirectoryTarget(Path.of(config.to()));
+  /// Reads an encryption key. Returns null if there is no source.
+  /// @throws ProblemException if the key is invalid
+  public static byte @Nullable [] key(@Nullable KeySource source) {
+    if (source == null) {
+      return null;
     }
-    return config.defaultCredentials()
+    try (KeyBytes read = KeyReader.read(source)) {
+      return read.copy();
+    }
+  }
+
+  /// Returns the destination of the content backup, without contacting it.
+  public static Target target(ContentBackupConfig config) {
+    return target(config.to(), config.bucket(), config.defaultCredentials());
+  }
+
+  private static Target target(BackupConfig config) {
+    return target(config.to(), config.bucket(), config.defaultCredentials());
+  }
+
+  private static Target target(String to, @Nullable Bucket bucket, boolean defaultCredentials) {
+    if (bucket == null) {
+      return new DirectoryTarget(Path.of(to));
+    }
+    return defaultCredentials
         ? new S3Target(bucket, AwsCredentialSource.defaultChain())
         : new S3Target(bucket);
   }

@@ -3,6 +3,7 @@ package dev.pinfold.node.config;
 import dev.pinfold.node.config.value.Setting;
 import dev.pinfold.node.config.value.SettingGroup;
 import dev.pinfold.node.config.value.UnsuitableValueException;
+import dev.pinfold.node.config.value.ValueType;
 import dev.pinfold.node.config.value.ValueTypes;
 import dev.pinfold.volumes.spec.Grid;
 import java.net.URI;
@@ -40,14 +41,15 @@ final class BackupSettings {
     return directory == null ? null : directory.toAbsolutePath().normalize().toString();
   }
 
+  private static final ValueType<@Nullable String> DESTINATION =
+      ValueTypes.protecting(
+          ValueTypes.scalar(
+              "a backup destination", "a directory, s3://BUCKET/PREFIX", BackupSettings::place));
+
   static final Setting<@Nullable String> TO =
       KEYS.define(
           "to",
-          ValueTypes.protecting(
-              ValueTypes.scalar(
-                  "a backup destination",
-                  "a directory, s3://BUCKET/PREFIX",
-                  BackupSettings::place)),
+          DESTINATION,
           "null",
           "Backup destination for pins and documents: a directory on another disk, or a location in an S3-compatible"
               + " object store. Only the servers of one cluster or keyspace may share it. null"
@@ -169,6 +171,51 @@ final class BackupSettings {
           "null",
           "PEM file with the CA certificates for verifying the object store. null uses the"
               + " JVM's trust store.");
+
+  static final Setting<@Nullable String> CONTENT_TO =
+      KEYS.define(
+          "content.to",
+          DESTINATION,
+          "null",
+          "Destination for the content of pins, as CAR files: a directory on another disk, or a"
+              + " location in an S3-compatible object store. It works with or without backup.to, and"
+              + " uses the keys under backup.s3. null disables the content backup.");
+  static final Setting<@Nullable Duration> CONTENT_KEEP =
+      KEYS.define(
+          "content.keep",
+          ValueTypes.optional(ValueTypes.duration(Duration.ofSeconds(1), YEAR.multipliedBy(10))),
+          "null",
+          "Retention period of unpinned content. null uses backup.keep-moments.");
+  static final Setting<@Nullable Boolean> CONTENT_ENCRYPT =
+      KEYS.define(
+          "content.encrypt",
+          ValueTypes.optional(ValueTypes.flag()),
+          "null",
+          "Encrypt the content with the key in backup.key-file or backup.key-command. Kubo can"
+              + " import encrypted files only after they are decrypted. null encrypts if a key is"
+              + " set.");
+  static final Setting<Long> CONTENT_BACKFILL_RATE =
+      KEYS.define(
+          "content.backfill-rate",
+          ValueTypes.size(1 << 10, 1L << 40),
+          "32MiB",
+          "Maximum bytes per second at which existing pins are exported. New pins are not limited.");
+  static final Setting<Long> CONTENT_VERIFY_RATE =
+      KEYS.define(
+          "content.verify-rate",
+          ValueTypes.size(0, 1L << 40),
+          "256KiB",
+          "Maximum bytes per second that are read back from the destination to detect damage. 0"
+              + " disables these reads.");
+  static final Setting<List<String>> CONTENT_EXCLUDE_CLASSES =
+      KEYS.define(
+          "content.exclude-classes",
+          ValueTypes.list(
+              ValueTypes.matching(
+                  Pattern.compile(".+"), "a class name", "the name of a storage class")),
+          "[]",
+          "Storage classes whose content is not backed up. A CID is still backed up if one of its"
+              + " requests is outside these classes.");
 
   static final List<Setting<?>> ALL = List.copyOf(KEYS.all());
 }

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// @param retry the backoff for failed pin attempts
 /// @param changesKept the number of changes retained for change feeds
 /// @param backup null if backups are not configured
+/// @param contentBackup null if the content backup is not configured
 /// @param replicated null unless the store is replicated
 /// @param shards null unless documents are sharded
 /// @param cql the ScyllaDB or Cassandra settings
@@ -72,6 +73,7 @@ public record NodeConfig(
     RepairLimits repair,
     LogConfig log,
     @Nullable BackupConfig backup,
+    @Nullable ContentBackupConfig contentBackup,
     @Nullable ReplicatedConfig replicated,
     @Nullable ShardsConfig shards,
     CqlStoreConfig cql,
@@ -171,6 +173,7 @@ public record NodeConfig(
     Path data = reader.get(Settings.DATA);
     StoreKind store = reader.get(Settings.STORE);
     ReplicatedConfig replicated = ReplicatedConfig.read(reader, store);
+    BackupAccess access = BackupAccess.read(reader);
     NodeConfig config =
         new NodeConfig(
             data,
@@ -194,7 +197,8 @@ public record NodeConfig(
             reader.get(Settings.COUNT_HEALTH),
             BehaviourConfig.repair(reader),
             LogConfig.read(reader),
-            BackupConfig.read(reader, data, store == StoreKind.CQL),
+            BackupConfig.read(reader, access, data, store == StoreKind.CQL),
+            ContentBackupConfig.read(reader, access, data),
             replicated,
             store == StoreKind.REPLICATED
                 ? ShardsConfig.ofMember(reader, replicated)

@@ -597,6 +597,7 @@ final class Settings {
     sections.put("http-cache", "A caching proxy or CDN in front of the APIs.");
     sections.put("backup", "Continuous backup of the embedded store, with point-in-time restore.");
     sections.put("backup.s3", "");
+    sections.put("backup.content", "Backup of the pinned content, with automatic restore.");
     sections.put("replicated", "Raft cluster membership, for the replicated store.");
     sections.put("shards", "Sharding of the document database across nodes.");
     sections.put("cql", "ScyllaDB or Cassandra, for the cql store.");
