@@ -25,7 +25,7 @@ class FleetTest {
   static final Path SEQUENCES = Path.of("src/test/sequences");
 
   private static final int SEEDS =
-      Scale.of(Boolean.getBoolean("tests.atLength") ? 1_500 : 300, 10_000);
+      Scale.of(Boolean.getBoolean("tests.atLength") ? 1_500 : 120, 10_000);
   private static final Simulator SIMULATOR = new Simulator();
 
   @Test

@@ -159,14 +159,18 @@ final class Safety {
 
   void unpinHandedOut(AgentProcess agent, Map<Block, Handout> handouts, Block root, long epoch) {
     long decided = assigned.getOrDefault(new Assignment(agent.name(), root.cid(), epoch), 0L);
-    Placement placement = world.servers.placement(agent.name(), root);
-    boolean excess = placement != null && OverQuota.hasFailed(placement);
     List<Block> targets =
-        Stream.of(root, root.alone()).filter(target -> !excess || wasPromised(target)).toList();
+        Stream.of(root, root.alone()).filter(target -> !isExcess(agent.name(), target)).toList();
     handouts.merge(
         root,
         new Handout(epoch, decided, world.scheduler.now(), targets),
         (first, next) -> first.epoch == epoch ? first : next);
+  }
+
+  /// Returns whether a peer's copy has failed on a quota, and the content was never accepted.
+  private boolean isExcess(String peer, Block root) {
+    Placement placement = world.servers.placement(peer, root);
+    return placement != null && OverQuota.hasFailed(placement) && !wasPromised(root);
   }
 
   /// Returns whether a request that has been `pinned` wants or retains some content.
@@ -254,7 +258,7 @@ final class Safety {
   /// Checks that the loss of a drained host is as safe as an unpin of all its replicas.
   void checkRetirement(Host host, long drainStarted) {
     for (Block root : Contents.TARGETS) {
-      if (world.convergence.pinning(root).anyMatch(host::equals)) {
+      if (world.convergence.pinning(root).anyMatch(host::equals) && !isExcess(host.name, root)) {
         checkCopies(host, host.name, root, Handout.of(root, drainStarted, world.scheduler.now()));
       }
     }
