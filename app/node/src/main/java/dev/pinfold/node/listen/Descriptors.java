@@ -17,7 +17,7 @@ final class Descriptors {
   /// process's free descriptors.
   /// @param wanted the configured limit
   /// @param warn whether to log a lowered limit
-static int connections(int wanted, int listeners, boolean warn) {
+  static int connections(int wanted, int listeners, boolean warn) {
     if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix)) {
       return wanted;
     }

@@ -76,9 +76,11 @@ public final class SocketListener implements Listener {
   /// Returns the connection limit of each listener. The gateway has a second share for its
   /// connections to daemons.
   public static int connections(NodeConfig config) {
-    return connections(config, false);}
+    return connections(config, false);
+  }
 
-private static int connections(NodeConfig config, boolean warn) { int shares = LISTENERS_MAX + (config.gateway().endpoint().enabled() ? 2 : 0);
+  private static int connections(NodeConfig config, boolean warn) {
+    int shares = LISTENERS_MAX + (config.gateway().endpoint().enabled() ? 2 : 0);
     return Descriptors.connections(config.limits().connections(), shares, warn);
   }
 

@@ -84,7 +84,9 @@ class GatewayConformanceTest {
     /// The fixtures stay unpinned, because one of them is incomplete on purpose.
     private static void importFixtures(Kubo kubo) throws IOException {
       try (Stream<Path> files = Files.walk(Path.of(System.getenv(HOME), "fixtures"))) {
-        for (Path car : files.filter(file -> file.toString().endsWith(".car")).toList()) { kubo.run("dag", "import", "--pin-roots=false", car.toString()); }
+        for (Path car : files.filter(file -> file.toString().endsWith(".car")).toList()) {
+          kubo.run("dag", "import", "--pin-roots=false", car.toString());
+        }
       }
     }
 
