@@ -115,6 +115,10 @@ public final class Archive implements AutoCloseable {
     }
   }
 
+  void reassign(String identity) {
+    put(DATABASE, identity.getBytes(UTF_8));
+  }
+
   /// Lists the base backups and journal segments.
   public Timeline timeline() {
     // List base backups first, because the segments that follow one are written before it. List

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// objects per key: a century at one segment per second.
 ///
 /// Safe for use by many threads.
-final class Seal {
+public final class Seal {
 
   private static final int FORMAT = 1;
   private static final int HEAD = 2;
@@ -42,14 +42,16 @@ final class Seal {
   private final @Nullable SecretKeySpec key;
   private final SecureRandom random = new SecureRandom();
 
-  Seal(byte @Nullable [] key) {
+  /// @param key 32 bytes, or null for no encryption
+  public Seal(byte @Nullable [] key) {
     if (key != null && key.length != KEY_BYTES) {
       throw new IllegalArgumentException("a backup key must have " + KEY_BYTES + " bytes");
     }
     this.key = key == null ? null : new SecretKeySpec(key, "AES");
   }
 
-  byte[] close(String name, byte[] content) {
+  /// Returns the object for a name and its content.
+  public byte[] close(String name, byte[] content) {
     int more = key == null ? 0 : NONCE + TAG;
     byte[] object = new byte[HEAD + more + content.length + Integer.BYTES];
     close(name, ByteBuffer.wrap(content), object);
@@ -78,7 +80,7 @@ final class Seal {
   /// Verifies and decrypts an object, and returns its content.
   ///
   /// @throws ProblemException `backup_damaged`, `backup_newer`, `backup_key`
-  byte[] open(String name, byte[] object) {
+  public byte[] open(String name, byte[] object) {
     int end = object.length - Integer.BYTES;
     if (end < HEAD || ByteBuffer.wrap(object).getInt(end) != checksum(name, object, end)) {
       throw Archive.damaged(name + " has a checksum mismatch");

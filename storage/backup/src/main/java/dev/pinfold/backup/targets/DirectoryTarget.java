@@ -4,6 +4,8 @@ import dev.pinfold.base.Disk;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -96,6 +98,16 @@ public final class DirectoryTarget implements Target {
         throw new IOException(name + " is too large to be a backup object");
       }
       return Files.readAllBytes(file);
+    } catch (NoSuchFileException _) {
+      requireParent();
+      return null;
+    }
+  }
+
+  @Override
+  public byte @Nullable [] get(String name, int offset, int length) throws IOException {
+    try (SeekableByteChannel file = Files.newByteChannel(root.resolve(name))) {
+      return Channels.newInputStream(file.position(offset)).readNBytes(length);
     } catch (NoSuchFileException _) {
       requireParent();
       return null;

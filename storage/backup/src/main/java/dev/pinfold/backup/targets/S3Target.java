@@ -45,6 +45,7 @@ public final class S3Target implements Target {
 
   private static final int DELETED_AT_ONCE = 1_000;
   private static final int PRECONDITION_FAILED = 412;
+  private static final int RANGE_NOT_SATISFIABLE = 416;
   private static final int CONFLICT = 409;
   private static final int BAD_REQUEST = 400;
   private static final int NOT_IMPLEMENTED = 501;
@@ -157,10 +158,19 @@ public final class S3Target implements Target {
 
   @Override
   public byte @Nullable [] get(String name) throws IOException {
+    return download(name, null);
+  }
+
+  @Override
+  public byte @Nullable [] get(String name, int offset, int length) throws IOException {
+    return download(name, "bytes=" + offset + "-" + (offset + length - 1));
+  }
+
+  private byte @Nullable [] download(String name, @Nullable String range) throws IOException {
     try {
       // Read the body inside the call, so that a truncated response is retried.
       return client.getObject(
-          get -> get.bucket(bucket.name()).key(bucket.prefix() + name),
+          get -> get.bucket(bucket.name()).key(bucket.prefix() + name).range(range),
           (answer, body) -> {
             if (answer.contentLength() > BYTES_MAX) {
               throw new IOException(name + " is too large to be a backup object");
@@ -176,6 +186,9 @@ public final class S3Target implements Target {
     } catch (NoSuchKeyException _) {
       return null;
     } catch (SdkException e) {
+      if (e instanceof S3Exception refusal && refusal.statusCode() == RANGE_NOT_SATISFIABLE) {
+        return new byte[0];
+      }
       throw failed(e);
     }
   }

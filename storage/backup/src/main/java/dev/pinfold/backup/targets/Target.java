@@ -34,6 +34,18 @@ public interface Target extends AutoCloseable {
   /// Returns an object, or null if it does not exist.
   byte @Nullable [] get(String name) throws IOException;
 
+  /// Returns a range of an object, or null if the object does not exist. The result is shorter if
+  /// the object ends early.
+  ///
+  /// @param length at least 1
+  default byte @Nullable [] get(String name, int offset, int length) throws IOException {
+    byte[] all = get(name);
+    return all == null
+        ? null
+        : Arrays.copyOfRange(
+            all, Math.min(offset, all.length), Math.min(offset + length, all.length));
+  }
+
   /// Returns the sizes of the objects in a folder, by full name.
   SortedMap<String, Long> list(String folder) throws IOException;
 
