@@ -30,7 +30,7 @@ final class BlockHashes {
     return digest != null && !Arrays.equals(hash.digest(), digest);
   }
 
-  private static byte @Nullable [] digest(Multihash hash, byte[] data) {
+  static byte @Nullable [] digest(Multihash hash, byte[] data) {
     int length = hash.digestLength();
     byte[] full =
         switch (hash.name()) {

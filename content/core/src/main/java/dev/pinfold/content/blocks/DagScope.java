@@ -1,11 +1,8 @@
 package dev.pinfold.content.blocks;
 
-import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import java.io.IOException;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -15,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 /// The part of a DAG that the gateway parameters `dag-scope` and `entity-bytes` select.
 public final class DagScope {
 
-  private static final long DAG_JSON = 0x0129;
-  private static final Pattern JSON_LINK = Pattern.compile("\\{\"/\":\"(\\w+)\"}");
   private static final Pattern RANGE = Pattern.compile("([-+]?\\d{1,18}):(?:([-+]?\\d{1,18})|.*)");
 
   /// The protobuf tags of `PBNode.Data` and `PBLink.Name`, and of the fields of UnixFS.
@@ -61,24 +56,8 @@ public final class DagScope {
   }
 
   private static List<Cid> all(long codec, byte[] block) throws IOException {
-    try {
-      if (codec == DAG_JSON) {
-        return JSON_LINK
-            .matcher(new String(block, StandardCharsets.ISO_8859_1))
-            .results()
-            .map(link -> Cid.parse(link.group(1)))
-            .toList();
-      }
-      if (codec == Cid.DAG_CBOR) {
-        return BlockLinks.ofDagCbor(block);
-      }
-      return codec == Cid.DAG_PB ? BlockLinks.ofDagPb(block) : List.of();
-    } catch (ProblemException
-        | BufferUnderflowException
-        | IllegalArgumentException
-        | ArithmeticException e) {
-      throw new IOException("the block is malformed", e);
-    }
+    List<Cid> links = BlockDecoder.links(codec, block);
+    return links == null ? List.of() : links;
   }
 
   private List<Link> entity(long offset, byte[] block) throws IOException {

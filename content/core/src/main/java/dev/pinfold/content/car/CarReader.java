@@ -14,6 +14,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reads a CAR file of version 1 or 2 as a stream, and copies it as version 1, which is the only
 /// version that Kubo's RPC API accepts. The daemon verifies the hashes of the blocks.
@@ -53,6 +54,41 @@ public final class CarReader {
   /// @throws ProblemException `invalid_car`
   public static void copy(InputStream in, OutputStream out, Listener listener) throws IOException {
     new CarReader(in).copyTo(out, listener);
+  }
+
+  /// The start of a block's section.
+  ///
+  /// @param bytes the length of the block's data
+  public record Section(Cid cid, long bytes) {}
+
+  /// Reads the header of a file of version 1, for a caller that continues with [#next].
+  ///
+  /// @throws ProblemException `invalid_car`
+  public static CarReader open(InputStream in) throws IOException {
+    CarReader reader = new CarReader(in);
+    if (CarHeader.roots(ByteBuffer.wrap(reader.header())) == null) {
+      throw reader.invalid("invalid header");
+    }
+    return reader;
+  }
+
+  /// Returns the next section, or null at the end. Read all of its [#data] before the next call.
+  ///
+  /// @throws ProblemException `invalid_car`
+  public @Nullable Section next() throws IOException {
+    return hasMore() ? section(OutputStream.nullOutputStream()) : null;
+  }
+
+  /// Reads data of the current section.
+  ///
+  /// @throws ProblemException `invalid_car`
+  public byte[] data(int length) throws IOException {
+    byte[] data = new byte[length];
+    if (in.readNBytes(data, 0, length) < length) {
+      throw invalid("the file is truncated");
+    }
+    position += length;
+    return data;
   }
 
   private void copyTo(OutputStream out, Listener listener) throws IOException {
@@ -96,6 +132,13 @@ public final class CarReader {
   }
 
   private void copyBlock(OutputStream out, Listener listener) throws IOException {
+    Section section = section(out);
+    listener.block(section.cid(), section.bytes());
+    flush(out);
+    transfer(section.bytes(), out);
+  }
+
+  private Section section(OutputStream out) throws IOException {
     long length = varint();
     flush(out);
     // A version 0 CID is a bare multihash. Version 1 continues with a codec and a hash function.
@@ -108,10 +151,7 @@ public final class CarReader {
       throw invalid("a block has an invalid CID");
     }
     read((int) digest, "the file is truncated");
-    long data = length - parsed.size();
-    listener.block(parsedCid(), data);
-    flush(out);
-    transfer(data, out);
+    return new Section(parsedCid(), length - parsed.size());
   }
 
   private Cid parsedCid() {
