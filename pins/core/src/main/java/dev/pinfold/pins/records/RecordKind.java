@@ -76,6 +76,25 @@ public enum RecordKind {
   USAGE("usage", Transfer.EXPORTED, "EgressLedger", "LedgerRecords"),
   PIN_ACCESS("pin-access", Transfer.EXPORTED, "AccessCounts"),
 
+  CONTENT_ARCHIVE(
+      "content-archive",
+      Transfer.omitted(
+          "The new store reads the content backup again, and restarts its retention periods."),
+      "ArchiveState",
+      "MaintenanceLease",
+      "Orphans"),
+  CONTENT_INDEX(
+      "content-index",
+      Transfer.omitted("It is rebuilt from the manifests of the content backup."),
+      "IndexRecord"),
+  CONTENT_MANIFESTS(
+      "content-manifests",
+      Transfer.omitted("They are read again from the content backup."),
+      "ContentIndex"),
+  CONTENT_PACKS(
+      "content-packs",
+      Transfer.omitted("They are listed again from the content backup."),
+      "ContentIndex"),
   DAEMON_LINKS(
       "daemon-links",
       Transfer.omitted("Each heartbeat reports the connections again."),

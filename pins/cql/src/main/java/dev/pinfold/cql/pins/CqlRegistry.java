@@ -40,6 +40,8 @@ public final class CqlRegistry implements Registry {
           RecordKind.OWNER_NUMBERS.storedName(),
           RecordKind.TOKENS.storedName(),
           RecordKind.OWNER_GATEWAYS.storedName(),
+          RecordKind.CONTENT_INDEX.storedName(),
+          RecordKind.CONTENT_MANIFESTS.storedName(),
           RecordKind.EGRESS.storedName(),
           RecordKind.PIN_ACCESS.storedName(),
           RecordKind.USAGE.storedName());

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class DocumentRegistry implements Registry {
 
   /// Kinds of which there can be many. Their records have their ids in a member, which is indexed.
-  private static final Set<String> ORDERED = Set.of(RecordKind.AUDIT.storedName());
+  private static final Set<String> ORDERED =
+      Set.of(RecordKind.AUDIT.storedName(), RecordKind.CONTENT_PACKS.storedName());
 
   private static final String BY_ID = "by-id";
 
@@ -30,9 +31,11 @@ public final class DocumentRegistry implements Registry {
 
   public DocumentRegistry(Database database) {
     this.database = database;
-    for (String kind : ORDERED) {
-      PinIndexes.ensure(database.collection(kind), BY_ID, IndexOptions.DEFAULT, "id");
-    }
+    ensureIndex(RecordKind.AUDIT.storedName());
+  }
+
+  private void ensureIndex(String kind) {
+    PinIndexes.ensure(database.collection(kind), BY_ID, IndexOptions.DEFAULT, "id");
   }
 
   @Override
@@ -115,6 +118,8 @@ public final class DocumentRegistry implements Registry {
   }
 
   private SortedMap<String, byte[]> ordered(String kind, String after, int max) {
+    // The collection of an optional part is created by its first use.
+    ensureIndex(kind);
     TreeMap<String, byte[]> records = new TreeMap<>();
     List<String> ids = new ArrayList<>();
     try (ReadView view = database.readView();

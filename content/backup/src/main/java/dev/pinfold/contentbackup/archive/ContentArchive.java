@@ -1,0 +1,178 @@
+package dev.pinfold.contentbackup.archive;
+
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.targets.Target;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.contentbackup.archive.ArchiveState.WorkList;
+import dev.pinfold.model.Cid;
+import dev.pinfold.pins.service.Services;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/// The backup of pinned content on a [Target], with its index in the pin store. Every server of the
+/// store has one, and calls [#step]. It starts no threads.
+///
+/// Thread-safe, except that only one thread may call [#step] and [#close].
+public final class ContentArchive implements AutoCloseable {
+
+  /// The shared state as the last step read it.
+  private record Snapshot(boolean ready, long generation, Totals totals, int damagedPacks) {}
+
+  private final ArchiveParts parts;
+  private final MaintenanceLease lease;
+  private final LongAdder verifiedBytes = new LongAdder();
+  private final AtomicLong reviewRequests = new AtomicLong();
+  private long storedReviewRequests;
+  private @Nullable Maintenance maintenance;
+  private volatile Snapshot snapshot = new Snapshot(false, 0, Totals.NONE, 0);
+
+  /// Creates the archive without accessing the target or the store.
+  ///
+  /// @param target remains the caller's to close
+  /// @param key 32 bytes for encryption, or null for plain CAR files
+  public ContentArchive(
+      Target target, byte @Nullable [] key, Services services, ArchiveOptions options) {
+    this.parts = ArchiveParts.of(target, key, services, options);
+    this.lease =
+        new MaintenanceLease(
+            parts.state(),
+            services.clock(),
+            parts.publisher().newId(),
+            services.settings().operationsKept());
+  }
+
+  /// Checks that a target can be read with a key. It writes nothing.
+  ///
+  /// @throws ProblemException `backup_unreachable`, `backup_key`, `backup_damaged`
+  public static void check(Target target, byte @Nullable [] key) {
+    new Archive(target, key).within(PackStore.ROOT).database();
+  }
+
+  /// Checks the ownership and continues the maintenance. Call it about once a second.
+  ///
+  /// @return whether more work is due at once
+  /// @throws ProblemException if the target or the store fails; the next step resumes the work
+  public boolean step() {
+    long requests = reviewRequests.get();
+    if (requests != storedReviewRequests) {
+      parts.state().changeProgress(progress -> progress.reviewRequested = true);
+      storedReviewRequests = requests;
+    }
+    MaintenanceLease.Tenancy tenancy = lease.acquire();
+    if (tenancy != MaintenanceLease.Tenancy.KEPT) {
+      maintenance = null;
+    }
+    if (tenancy != MaintenanceLease.Tenancy.NONE && maintenance == null) {
+      maintenance = new Maintenance(parts, lease, verifiedBytes);
+    }
+    try {
+      parts.ownership().refresh(maintenance != null);
+      return maintenance != null && maintenance.step();
+    } finally {
+      readSnapshot();
+    }
+  }
+
+  private void readSnapshot() {
+    ArchiveState state = parts.state();
+    ArchiveState.Progress progress = state.progress();
+    boolean ready =
+        progress.ready
+            && progress.location.equals(parts.store().location())
+            && progress.restore.equals(parts.ownership().restoreId());
+    snapshot =
+        new Snapshot(
+            ready, progress.generation, state.totals(), state.items(WorkList.DAMAGED).size());
+  }
+
+  /// Returns whether the index has caught up with the manifests.
+  public boolean isReady() {
+    return snapshot.ready();
+  }
+
+  /// Returns whether this server may add content.
+  public boolean isWritable() {
+    return parts.ownership().obstacle() == null;
+  }
+
+  /// Returns a number that changes when copies have appeared without an export, or when more have
+  /// been lost than [#damaged] lists.
+  public long generation() {
+    return snapshot.generation();
+  }
+
+  /// Returns the best copy of a CID in either version, or null.
+  public @Nullable ArchivedPin lookup(Cid cid) {
+    return parts.index().get(cid).best();
+  }
+
+  /// Opens a writer. Several writers may store the same CID, and a review removes the duplicates.
+  ///
+  /// @throws ProblemException `backup_not_ready`
+  public PackWriter writer() {
+    String obstacle = parts.ownership().obstacle();
+    if (obstacle != null) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.UNAVAILABLE,
+                  ErrorCodes.BACKUP_NOT_READY,
+                  "this server cannot write to the content backup")
+              .with("reason", obstacle));
+    }
+    return new PackWriter(parts.store(), parts.publisher(), parts.options());
+  }
+
+  /// Returns one segment of a pin as a CAR file with no other pin's blocks. Of a damaged segment,
+  /// it returns the intact blocks. The caller reserves memory for three segments.
+  ///
+  /// @param segment counted from 0
+  /// @return null after the last segment, and for unknown or denied content
+  public byte @Nullable [] read(Cid cid, int segment) {
+    return parts.services().pins().isDenied(cid) ? null : parts.reader().read(cid, segment);
+  }
+
+  /// Returns wanted pins that need a new export, because their copy is damaged or gone.
+  public List<Cid> damaged(int max) {
+    return parts.index().requestedExports().stream().limit(max).toList();
+  }
+
+  /// Requests a review of all packs, which removes denied content without a request. It does not
+  /// block.
+  public void review() {
+    reviewRequests.incrementAndGet();
+  }
+
+  /// Makes this store the owner. The retention period of all content that it has not pinned starts
+  /// then.
+  ///
+  /// @throws ProblemException `backup_of_another_timeline` if the store is a restored copy
+  public void takeOver() {
+    parts.ownership().takeOver();
+  }
+
+  /// Returns the state after the last step, without blocking.
+  public ArchiveStatus status() {
+    Snapshot last = snapshot;
+    String obstacle = parts.ownership().obstacle();
+    return new ArchiveStatus(
+        parts.store().location(),
+        last.ready(),
+        obstacle == null,
+        Ownership.UNCHECKED.equals(obstacle) ? null : obstacle,
+        last.totals().pins(),
+        last.totals().bytes(),
+        last.totals().objects(),
+        last.damagedPacks(),
+        verifiedBytes.sum());
+  }
+
+  /// Releases the archive's lease.
+  @Override
+  public void close() {
+    parts.ownership().release();
+  }
+}

@@ -1,0 +1,182 @@
+package dev.pinfold.contentbackup.archive;
+
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.ArchiveOwner;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Sha256;
+import dev.pinfold.pins.service.RestoreMark;
+import dev.pinfold.pins.service.Services;
+import java.nio.ByteBuffer;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/// Decides what this server may do to the archive. Any server may read. The servers of the owning
+/// store may add packs. Only the holder of the archive's lease may delete, and not while unpins are
+/// held.
+///
+/// Thread-safe.
+final class Ownership {
+
+  /// The obstacle before the first check.
+  static final String UNCHECKED = "the content backup has not been opened yet";
+
+  private static final Duration LEASE = Duration.ofMinutes(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+  private static final String COPY =
+      "this store is a restored copy, so it only reads the content backup";
+  private static final String FOREIGN =
+      "the content backup belongs to another cluster, or to another copy of this one. If this cluster replaces it, run: pinfold backup content take-over";
+
+  private final Archive archive;
+  private final ArchiveState state;
+  private final RestoreMark mark;
+  private final ArchiveOptions options;
+  private final Clock clock;
+  private final ArchiveOwner owner;
+
+  /// The time of the last check that reached the target, and the role for which it ran.
+  private Instant checked = Instant.EPOCH;
+  private boolean checkedAsCopy;
+  private boolean checkedAsMaintainer;
+
+  private volatile @Nullable String obstacle = UNCHECKED;
+  private volatile boolean leased;
+
+  Ownership(Archive archive, ArchiveState state, Services services, ArchiveOptions options) {
+    this.archive = archive;
+    this.state = state;
+    this.mark = services.work().restoreMark();
+    this.options = options;
+    this.clock = services.clock();
+    long timeline = ByteBuffer.wrap(Sha256.of(options.identity() + restoreId())).getLong();
+    this.owner =
+        new ArchiveOwner(archive, options.identity(), timeline, options.server(), LEASE, clock);
+  }
+
+  /// Returns the id of the store's last restore, or an empty string.
+  String restoreId() {
+    RestoreMark.Restore last = mark.last();
+    return last == null ? "" : last.id();
+  }
+
+  /// Returns the reason why this server may not add packs, or null if it may.
+  @Nullable String obstacle() {
+    return mark.isCopy() ? COPY : obstacle;
+  }
+
+  /// Returns whether the last check allowed deletions.
+  boolean mayDelete() {
+    return leased && obstacle() == null && !mark.holdsUnpins();
+  }
+
+  /// Checks the target again, immediately before a deletion.
+  ///
+  /// @throws ProblemException `backup_in_use`
+  void requireDeletion() {
+    check(true);
+    if (!mayDelete()) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.BUSY,
+              ErrorCodes.BACKUP_IN_USE,
+              "this server has lost the lease of the content backup"));
+    }
+  }
+
+  /// Repeats the check if it is due.
+  ///
+  /// @param maintainer whether this server needs the archive's lease
+  void refresh(boolean maintainer) {
+    if (isDue(maintainer)) {
+      check(maintainer);
+    }
+  }
+
+  private synchronized boolean isDue(boolean maintainer) {
+    return maintainer != checkedAsMaintainer
+        || mark.isCopy() != checkedAsCopy
+        || Duration.between(checked, clock.instant()).abs().compareTo(CHECK_INTERVAL) >= 0;
+  }
+
+  private synchronized void check(boolean maintainer) {
+    boolean wasLeased = leased;
+    leased = false;
+    checked = Instant.EPOCH;
+    checkedAsMaintainer = maintainer;
+    checkedAsCopy = mark.isCopy();
+    try {
+      // This read also rejects a wrong key, with which the archive would look empty.
+      String database = archive.database();
+      if (checkedAsCopy || (database != null && !database.equals(options.identity()))) {
+        obstacle = checkedAsCopy ? COPY : FOREIGN;
+      } else {
+        if (database == null) {
+          // The target is new or was emptied, so the index may list content that is gone.
+          state.changeProgress(progress -> progress.location = "");
+          owner.claim();
+        }
+        updateLease(maintainer, wasLeased);
+        obstacle = null;
+      }
+    } catch (ProblemException e) {
+      obstacle = obstacleFrom(e);
+    }
+    checked = clock.instant();
+  }
+
+  private void updateLease(boolean maintainer, boolean wasLeased) {
+    if (maintainer) {
+      owner.acquire();
+      leased = true;
+      return;
+    }
+    owner.requireAllowed();
+    if (wasLeased) {
+      owner.release();
+    }
+  }
+
+  /// Interprets the failures after which the archive can still be read, and throws the others.
+  private @Nullable String obstacleFrom(ProblemException e) {
+    return switch (e.problem().code()) {
+      // Adding packs is safe while the lease of a failed server runs out.
+      case ErrorCodes.BACKUP_IN_USE -> null;
+      case ErrorCodes.BACKUP_OF_ANOTHER_DATABASE, ErrorCodes.BACKUP_OF_ANOTHER_TIMELINE -> FOREIGN;
+      case ErrorCodes.BACKUP_DAMAGED ->
+          e.problem().message() + ". To write it again, run: pinfold backup content take-over";
+      default -> {
+        obstacle = e.problem().message();
+        throw e;
+      }
+    };
+  }
+
+  /// See [ContentArchive#takeOver].
+  synchronized void takeOver() {
+    if (mark.isCopy()) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              ErrorCodes.BACKUP_OF_ANOTHER_TIMELINE,
+              "a restored copy cannot take over the content backup: declare it the replacement first"));
+    }
+    // The check throws for a wrong key, which must not overwrite the claim.
+    check(checkedAsMaintainer);
+    if (obstacle != null) {
+      state.changeProgress(progress -> progress.location = "");
+      owner.takeOver();
+      check(checkedAsMaintainer);
+    }
+  }
+
+  synchronized void release() {
+    if (leased) {
+      leased = false;
+      owner.release();
+    }
+  }
+}

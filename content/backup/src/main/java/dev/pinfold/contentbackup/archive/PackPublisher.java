@@ -1,0 +1,56 @@
+package dev.pinfold.contentbackup.archive;
+
+import java.time.Clock;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/// Adds packs to the archive in the order that survives a crash: objects, manifest, index.
+///
+/// Thread-safe.
+final class PackPublisher {
+
+  private final PackStore store;
+  private final ContentIndex index;
+  private final Clock clock;
+  private final RandomGenerator random;
+
+  PackPublisher(PackStore store, ContentIndex index, Clock clock, RandomGenerator random) {
+    this.store = store;
+    this.index = index;
+    this.clock = clock;
+    this.random = random;
+  }
+
+  /// Returns 128 random bits in hexadecimal.
+  synchronized String newId() {
+    return HexFormat.of().toHexDigits(random.nextLong())
+        + HexFormat.of().toHexDigits(random.nextLong());
+  }
+
+  /// Writes a pack of one file.
+  ///
+  /// @param sections starts with the sections of the entries, in order
+  Manifest publishShared(List<Manifest.Entry> entries, byte[] sections) {
+    Manifest manifest = manifest(newId(), entries);
+    store.putObject(
+        manifest.pack(), 0, CarFormat.file(manifest.header(), sections, 0, (int) manifest.bytes()));
+    publish(manifest);
+    return manifest;
+  }
+
+  /// Completes the pack of one pin, whose files are already stored.
+  void publishSplit(String pack, Manifest.Entry entry) {
+    publish(manifest(pack, List.of(entry)));
+  }
+
+  private Manifest manifest(String pack, List<Manifest.Entry> entries) {
+    return new Manifest(pack, Instant.ofEpochMilli(clock.millis()), entries);
+  }
+
+  private void publish(Manifest manifest) {
+    store.putManifest(manifest);
+    index.add(manifest);
+  }
+}

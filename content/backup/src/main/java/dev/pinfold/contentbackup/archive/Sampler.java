@@ -1,0 +1,89 @@
+package dev.pinfold.contentbackup.archive;
+
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the archive back at a limited rate, pack after pack. Pack ids are random, so any stretch
+/// of a round is a random sample.
+///
+/// Not thread-safe.
+final class Sampler {
+
+  /// The least that an object counts for the rate, because object stores also bill requests.
+  private static final int OBJECT_BYTES_MIN = 64 << 10;
+
+  private static final long SAVE_INTERVAL_MILLIS = 60_000;
+
+  private final ArchiveParts parts;
+  private final LongAdder verifiedBytes;
+  private String position;
+  private @Nullable Manifest current;
+  private int nextObject;
+  private boolean intact;
+
+  /// The bytes that may be read now. It is negative after a large object.
+  private double allowance;
+  private long refilled;
+  private long saved;
+
+  Sampler(ArchiveParts parts, LongAdder verifiedBytes) {
+    this.parts = parts;
+    this.verifiedBytes = verifiedBytes;
+    this.position = parts.state().progress().sampled;
+    this.refilled = parts.services().clock().millis();
+    this.saved = refilled;
+  }
+
+  /// Reads at most one object, and returns whether the rate allows another.
+  boolean step() {
+    long now = parts.services().clock().millis();
+    double rate = (double) parts.options().verifyRate();
+    allowance = Math.min(rate, allowance + rate * Math.max(0, now - refilled) / 1_000);
+    refilled = now;
+    if (allowance <= 0) {
+      return false;
+    }
+    Manifest manifest = current == null ? nextPack(now) : current;
+    if (manifest == null) {
+      return false;
+    }
+    parts.withMemory(() -> check(manifest));
+    return allowance > 0;
+  }
+
+  private @Nullable Manifest nextPack(long now) {
+    List<ContentIndex.Pack> next = parts.index().packs(position, 1);
+    position = next.isEmpty() ? "" : next.getFirst().id();
+    if (next.isEmpty() || !next.getFirst().indexed()) {
+      return null;
+    }
+    if (Math.abs(now - saved) >= SAVE_INTERVAL_MILLIS) {
+      parts.state().changeProgress(progress -> progress.sampled = position);
+      saved = now;
+    }
+    nextObject = 0;
+    intact = true;
+    return parts.index().manifest(position);
+  }
+
+  private void check(Manifest manifest) {
+    // The position advances first, so that an unreadable object does not stop the round.
+    int object = nextObject++;
+    current = nextObject < manifest.objects() ? manifest : null;
+    boolean intactBefore = intact;
+    intact = false;
+    byte[] file = parts.store().object(manifest.pack(), object);
+    allowance -= Math.max(OBJECT_BYTES_MIN, file.length);
+    verifiedBytes.add(file.length);
+    List<Manifest.Entry> damaged = manifest.damagedIn(object, file);
+    parts.index().markDamaged(manifest.pack(), damaged);
+    intact = intactBefore && damaged.isEmpty();
+    if (current == null && intact) {
+      if (parts.ownership().mayDelete() && parts.store().manifest(manifest.pack()) == null) {
+        parts.store().putManifest(manifest);
+      }
+      parts.index().markIntact(manifest);
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package dev.pinfold.contentbackup.archive;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+/// The size of one pack or of many.
+record Totals(long pins, long bytes, long objects) {
+
+  static final Totals NONE = new Totals(0, 0, 0);
+
+  static Totals of(Manifest manifest) {
+    return new Totals(manifest.entries().size(), manifest.bytes(), manifest.objects());
+  }
+
+  static Totals read(JsonNode json) {
+    return new Totals(
+        json.path("pins").asLong(), json.path("bytes").asLong(), json.path("objects").asLong());
+  }
+
+  ObjectNode write(ObjectNode json) {
+    return json.put("pins", pins).put("bytes", bytes).put("objects", objects);
+  }
+
+  Totals plus(Totals other) {
+    return new Totals(pins + other.pins, bytes + other.bytes, objects + other.objects);
+  }
+
+  Totals minus(Totals other) {
+    return new Totals(
+        Math.max(0, pins - other.pins),
+        Math.max(0, bytes - other.bytes),
+        Math.max(0, objects - other.objects));
+  }
+}
