@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.car.CarFormat;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinMode;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package dev.pinfold.contentbackup.archive;
 
+import dev.pinfold.content.car.CarFormat;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.HexFormat;

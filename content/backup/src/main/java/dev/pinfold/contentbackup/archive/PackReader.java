@@ -2,6 +2,7 @@ package dev.pinfold.contentbackup.archive;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.blocks.BlockDecoder;
+import dev.pinfold.content.car.CarFormat;
 import dev.pinfold.content.car.CarReader;
 import dev.pinfold.model.Cid;
 import java.io.ByteArrayInputStream;

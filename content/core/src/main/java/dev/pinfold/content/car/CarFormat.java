@@ -1,4 +1,4 @@
-package dev.pinfold.contentbackup.archive;
+package dev.pinfold.content.car;
 
 import dev.pinfold.model.Cid;
 import java.io.ByteArrayOutputStream;
@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /// Encodes the parts of a CAR file of version 1.
-final class CarFormat {
+public final class CarFormat {
 
   /// The CBOR of `{"roots":` and of `"version":1}`, and the tag of a link.
   private static final byte[] ROOTS = HexFormat.of().parseHex("a265726f6f7473");
@@ -19,7 +19,8 @@ final class CarFormat {
 
   private CarFormat() {}
 
-  static byte[] header(List<Cid> roots) {
+  /// Returns the header for at most 65,535 roots, with its length.
+  public static byte[] header(List<Cid> roots) {
     ByteArrayOutputStream cbor = new ByteArrayOutputStream();
     cbor.writeBytes(ROOTS);
     head(cbor, ARRAY, roots.size());
@@ -34,12 +35,12 @@ final class CarFormat {
   }
 
   /// Returns the bytes that precede a block's data.
-  static byte[] sectionStart(Cid cid, int dataBytes) {
+  public static byte[] sectionStart(Cid cid, int dataBytes) {
     return withLength(cid.bytes(), dataBytes);
   }
 
   /// Returns a file that consists of a header and a range of sections.
-  static byte[] file(byte[] header, byte[] sections, int from, int to) {
+  public static byte[] file(byte[] header, byte[] sections, int from, int to) {
     byte[] file = Arrays.copyOf(header, header.length + to - from);
     System.arraycopy(sections, from, file, header.length, to - from);
     return file;
