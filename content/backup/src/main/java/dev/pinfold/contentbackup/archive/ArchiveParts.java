@@ -28,7 +28,7 @@ record ArchiveParts(
         state,
         index,
         new PackPublisher(store, index, services.clock(), options.random()),
-        new PackReader(store, index, state),
+        new PackReader(store, index),
         new Ownership(new Archive(target, key).within(PackStore.ROOT), state, services, options));
   }
 

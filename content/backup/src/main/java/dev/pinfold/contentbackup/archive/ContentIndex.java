@@ -190,6 +190,10 @@ final class ContentIndex {
         });
   }
 
+  void requestSync() {
+    state.changeProgress(progress -> progress.syncRequested = true);
+  }
+
   void requestExports(List<Cid> cids) {
     state.add(WorkList.EXPORTS, unprotected(cids).stream().map(Cid::toString).toList());
   }

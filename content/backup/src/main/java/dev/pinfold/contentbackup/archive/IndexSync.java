@@ -100,6 +100,12 @@ final class IndexSync {
       index.withdraw(manifest);
       index.requestExports(manifest.cids());
       index.forget(id);
+    } else if (isHalfDeleted(pack, listing) && parts.ownership().mayDelete()) {
+      parts.ownership().requireDeletion();
+      index.withdraw(manifest);
+      index.requestExports(manifest.cids());
+      parts.store().delete(id, manifest.objects());
+      index.forget(id);
     } else {
       if (stored == null && parts.ownership().mayDelete()) {
         parts.store().putManifest(manifest);
@@ -116,6 +122,12 @@ final class IndexSync {
       }
       counted = counted.plus(Totals.of(manifest));
     }
+  }
+
+  /// Returns whether a deletion has withdrawn the pack and removed its manifest.
+  private static boolean isHalfDeleted(
+      ContentIndex.@Nullable Pack pack, PackStore.Listing listing) {
+    return pack != null && !pack.indexed() && !listing.hasManifest;
   }
 
   private void noteOrphan(String id, PackStore.Listing listing) {

@@ -60,7 +60,7 @@ final class Maintenance {
       sync = new IndexSync(parts, lease.retentionTime());
       syncs.start();
     }
-    // Nothing is deleted during a sync, because its listing would be outdated.
+    // No review runs during a sync, because its deletions would outdate the listing.
     if (sync != null) {
       if (sync.step()) {
         sync = null;

@@ -46,6 +46,13 @@ public final class OfflineArchive {
   ///
   /// @throws ProblemException `backup_missing`, `backup_key`, `backup_unreachable`
   public long decryptTo(Target destination) {
+    if (destination.location().equals(store.location())) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.INVALID,
+              ErrorCodes.BACKUP_TARGET_UNSUITABLE,
+              "the output directory is the backup itself: choose another one"));
+    }
     PackStore plain = new PackStore(destination, null);
     LongAdder files = new LongAdder();
     forEachPack(

@@ -1,5 +1,6 @@
 package dev.pinfold.contentbackup.archive;
 
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.car.CarFormat;
 import java.time.Clock;
 import java.time.Instant;
@@ -51,7 +52,13 @@ final class PackPublisher {
   }
 
   private void publish(Manifest manifest) {
-    store.putManifest(manifest);
-    index.add(manifest);
+    try {
+      store.putManifest(manifest);
+      index.add(manifest);
+    } catch (ProblemException e) {
+      // The pack may exist, and a takedown must be able to find it.
+      index.requestSync();
+      throw e;
+    }
   }
 }

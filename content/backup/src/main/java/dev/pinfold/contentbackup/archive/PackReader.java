@@ -24,7 +24,6 @@ final class PackReader {
 
   private final PackStore store;
   private final ContentIndex index;
-  private final ArchiveState state;
 
   /// The last shared file that was decrypted, by pack id. Encryption rules out range requests.
   private volatile SoftReference<Map<String, byte[]>> decrypted = new SoftReference<>(Map.of());
@@ -34,10 +33,9 @@ final class PackReader {
       "ArrayRecordComponent") // Segments are passed on without a copy, and never compared.
   private record Segment(byte[] car, boolean intact) {}
 
-  PackReader(PackStore store, ContentIndex index, ArchiveState state) {
+  PackReader(PackStore store, ContentIndex index) {
     this.store = store;
     this.index = index;
-    this.state = state;
   }
 
   /// See [ContentArchive#read].
@@ -100,7 +98,7 @@ final class PackReader {
     if (!copy.damaged()) {
       index.markDamaged(copy.pack(), List.of(entry));
       // If another store owns the archive, it may have moved the pin to a new pack.
-      state.changeProgress(progress -> progress.syncRequested = true);
+      index.requestSync();
     }
   }
 

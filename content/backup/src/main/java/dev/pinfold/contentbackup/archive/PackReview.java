@@ -49,7 +49,7 @@ final class PackReview {
   void run() {
     if (!index.isIndexed(manifest.pack())) {
       // A write is in progress, or was interrupted. The sync schedules any review that it needs.
-      parts.state().changeProgress(progress -> progress.syncRequested = true);
+      index.requestSync();
       return;
     }
     Set<Cid> wanted = wanted(manifest.cids());
