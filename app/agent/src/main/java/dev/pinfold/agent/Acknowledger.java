@@ -136,7 +136,8 @@ final class Acknowledger {
                       Priority.NORMAL,
                       WorkItem.UNLIMITED,
                       true,
-                      false));
+                      false,
+                      WorkItem.Backup.NONE));
         }
       }
     }

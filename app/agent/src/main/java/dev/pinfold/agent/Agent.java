@@ -1,6 +1,7 @@
 package dev.pinfold.agent;
 
 import dev.pinfold.agent.protocol.Coordinator;
+import dev.pinfold.agent.protocol.Export;
 import dev.pinfold.agent.protocol.GarbageCollection;
 import dev.pinfold.agent.protocol.Heartbeat;
 import dev.pinfold.agent.protocol.Placement;
@@ -99,6 +100,7 @@ public final class Agent implements AutoCloseable {
   private final Scrubber scrubber;
   private final ConfirmationState confirmation = new ConfirmationState();
   private final Confirmer confirmer;
+  private final Exporter exporter;
 
   /// Orders the updates of the table's open state.
   private final Object gate = new Object();
@@ -186,6 +188,7 @@ public final class Agent implements AutoCloseable {
             canaries,
             stopped,
             damage,
+            new Restorer(options.peer(), daemon.blocks(), coordinator, disk, damage),
             counters);
     this.supervisor = new Supervisor(times, daemon, table, outbox, dialer);
     this.swarm =
@@ -204,6 +207,8 @@ public final class Agent implements AutoCloseable {
             confirmation,
             server,
             backoff(random));
+    this.exporter =
+        new Exporter(options.peer(), daemon.blocks(), coordinator, verifier, heartbeats);
     this.confirmer =
         new Confirmer(
             options,
@@ -327,6 +332,7 @@ public final class Agent implements AutoCloseable {
     }
     closed = true;
     table.close();
+    exporter.close();
     producers.forEach(Thread::interrupt);
     if (started) {
       drain();
@@ -404,7 +410,8 @@ public final class Agent implements AutoCloseable {
         swarm.state(),
         confirmation.progress(),
         disk.details(),
-        gateway.state());
+        gateway.state(),
+        exporter.report());
   }
 
   private void instructed(Heartbeat sent, Heartbeat.Answer answer) {
@@ -413,6 +420,10 @@ public final class Agent implements AutoCloseable {
       confirmation.requested(Objects.requireNonNull(sent.confirmation()), request);
     }
     collector.ask(answer.collection());
+    Export export = answer.export();
+    if (export != null) {
+      exporter.start(export);
+    }
     Heartbeat.Neighbors neighbors = answer.neighbors();
     if (neighbors != null) {
       swarm.setNeighbors(neighbors);

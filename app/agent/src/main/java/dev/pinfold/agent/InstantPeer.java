@@ -163,6 +163,7 @@ public final class InstantPeer implements AutoCloseable {
         null,
         null,
         null,
+        null,
         null);
   }
 

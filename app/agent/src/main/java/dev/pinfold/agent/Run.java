@@ -16,6 +16,8 @@ final class Run implements DiskBudget.Fetch {
     PREEMPTED,
     /// It made no progress while other work was waiting. The attempt fails.
     STALLED,
+    /// It made no progress, and the content backup may have the blocks. A restore is queued.
+    DIVERTED,
     /// The disk has no space for the rest of the content. The attempt fails.
     NO_SPACE
   }
@@ -117,6 +119,7 @@ final class Run implements DiskBudget.Fetch {
       case SEARCH -> seconds < 1 ? "searching for a provider" : "no provider found for " + idle;
       case TRANSFER ->
           seconds < 2 ? fetched : fetched + "; no provider of the next block found for " + idle;
+      case RESTORE -> "restoring from the content backup; segments done: " + blocks;
       case UNPIN -> "removing the pin";
     };
   }

@@ -10,6 +10,8 @@ enum Stage {
   SEARCH,
   /// Fetches the remaining blocks and pins them.
   TRANSFER,
+  /// Copies blocks from the content backup. The item then starts again at [#LOCAL].
+  RESTORE,
   UNPIN;
 
   static Stage first(WorkItem item) {

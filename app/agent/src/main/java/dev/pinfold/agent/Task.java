@@ -1,6 +1,7 @@
 package dev.pinfold.agent;
 
 import dev.pinfold.agent.protocol.WorkItem;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// The agent's work on one CID. Guarded by the lock of the [WorkTable].
@@ -28,6 +29,12 @@ final class Task {
 
   /// Whether to hash all blocks before a pin is acknowledged. It is read without the lock.
   volatile boolean check;
+
+  /// How often the item has entered [Stage#RESTORE]. It is used without the lock.
+  final AtomicInteger restores = new AtomicInteger();
+
+  /// Whether the content backup could not be read. It is used without the lock.
+  volatile boolean restoreFailed;
 
   Task(WorkItem item, long sequence) {
     this.item = item;

@@ -34,6 +34,13 @@ final class WorkTable {
   /// A search costs the daemon little, and may last minutes.
   private static final int SEARCHES_PER_TRANSFER = 12;
 
+  /// Each restore keeps a segment of the backup in memory.
+  private static final int RESTORE_SLOTS = 4;
+
+  /// The most restores in one attempt. Each waits twice as long for the network as the previous
+  /// one.
+  private static final int RESTORES_MAX = 3;
+
   private static final int DOUBLINGS_MAX = 10;
   private static final Duration LULL_POLL = Duration.ofMillis(5);
 
@@ -47,6 +54,7 @@ final class WorkTable {
   private final Lane local = new Lane(LOCAL_SLOTS);
   private final Lane searches;
   private final Lane transfers;
+  private final Lane restores = new Lane(RESTORE_SLOTS);
   private final Lane unpins;
   private final List<Lane> lanes;
   private final Map<String, Task> tasks = new HashMap<>();
@@ -68,7 +76,7 @@ final class WorkTable {
     this.searches = new Lane(SEARCHES_PER_TRANSFER * limits.pins());
     this.transfers = new Lane(limits.pins());
     this.unpins = new Lane(limits.unpins());
-    this.lanes = List.of(local, searches, transfers, unpins);
+    this.lanes = List.of(local, searches, transfers, restores, unpins);
   }
 
   private Lane lane(Stage stage) {
@@ -76,6 +84,7 @@ final class WorkTable {
       case LOCAL -> local;
       case SEARCH -> searches;
       case TRANSFER -> transfers;
+      case RESTORE -> restores;
       case UNPIN -> unpins;
     };
   }
@@ -213,7 +222,9 @@ final class WorkTable {
   }
 
   private @Nullable Task next(Lane lane) {
-    return open && !closed && !(transfersPaused && lane == transfers) ? lane.next() : null;
+    return open && !closed && !(transfersPaused && (lane == transfers || lane == restores))
+        ? lane.next()
+        : null;
   }
 
   private void stop(Run run, Run.Stop reason) {
@@ -238,6 +249,7 @@ final class WorkTable {
     task.run = null;
     if (task.next != null) {
       task.item = task.next;
+      task.restores.set(0);
       task.next = null;
       task.stage = Stage.first(task.item);
       lane(task.stage).enqueue(task);
@@ -261,10 +273,23 @@ final class WorkTable {
   ///     with each failed attempt, so content that is slow to find is found eventually.
   synchronized void rebalance(Duration slice) {
     for (Lane lane : List.of(searches, transfers)) {
+      divertStalled(lane, slice.dividedBy(2));
       // Runs that start below are not candidates, which bounds the loop.
       List<Run> candidates = new ArrayList<>(lane.running());
       for (Task waiter;
           (waiter = next(lane)) != null && evictOne(lane, waiter.item, candidates, slice); ) {
+        dispatch();
+      }
+    }
+  }
+
+  private void divertStalled(Lane lane, Duration patience) {
+    for (Run run : List.copyOf(lane.running())) {
+      int done = run.task.restores.get();
+      if (run.task.item.backup() != WorkItem.Backup.NONE
+          && done < RESTORES_MAX
+          && run.idle().compareTo(patience.multipliedBy(1L << done)) >= 0) {
+        stop(run, Run.Stop.DIVERTED);
         dispatch();
       }
     }
@@ -342,10 +367,10 @@ final class WorkTable {
   synchronized boolean pauseTransfers(Duration timeout) throws InterruptedException {
     transfersPaused = true;
     Deadline deadline = Deadline.in(timeout);
-    while (transfers.size() > 0 && !deadline.passed()) {
+    while (transfers.size() + restores.size() > 0 && !deadline.passed()) {
       TimeUnit.NANOSECONDS.timedWait(this, deadline.remainingNanos());
     }
-    return transfers.size() == 0;
+    return transfers.size() + restores.size() == 0;
   }
 
   synchronized void resumeTransfers() {

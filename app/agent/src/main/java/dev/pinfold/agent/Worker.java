@@ -61,6 +61,7 @@ final class Worker {
   private final StoppedFetches stopped;
   private final DamageLedger damage;
   private final ReplicaRepairer repairer;
+  private final Restorer restorer;
   private final Counter.Board counters;
   private final FetchBudget budget = new FetchBudget();
   private final Seldom throttle = new Seldom();
@@ -77,6 +78,7 @@ final class Worker {
       Canaries canaries,
       StoppedFetches stopped,
       DamageLedger damage,
+      Restorer restorer,
       Counter.Board counters) {
     this.mayUnpin = mayUnpin;
     this.daemon = daemon;
@@ -92,6 +94,7 @@ final class Worker {
     this.stopped = stopped;
     this.damage = damage;
     this.repairer = new ReplicaRepairer(daemon.blocks(), damage);
+    this.restorer = restorer;
     this.counters = counters;
   }
 
@@ -136,10 +139,14 @@ final class Worker {
     return switch (run.stage) {
       case LOCAL ->
           switch (localPins.pin(item.cid(), item.recursive())) {
-            case PINNED -> repairer.isIntact(run) ? null : Stage.TRANSFER;
-            case ROOT_MISSING -> Stage.SEARCH;
-            case INCOMPLETE -> Stage.TRANSFER;
+            case PINNED -> repairer.isIntact(run) ? null : restoreOr(Stage.TRANSFER, run);
+            case ROOT_MISSING -> restoreOr(Stage.SEARCH, run);
+            case INCOMPLETE -> restoreOr(Stage.TRANSFER, run);
           };
+      case RESTORE -> {
+        restoreWithinLimit(run);
+        yield Stage.LOCAL;
+      }
       case SEARCH -> {
         dialer.begin(run);
         try (DiskBudget.Claim _ = disk.claimBlock(run)) {
@@ -178,6 +185,38 @@ final class Worker {
     };
   }
 
+  private static Stage restoreOr(Stage fetch, Run run) {
+    return run.item.backup() == WorkItem.Backup.FIRST && run.task.restores.get() == 0
+        ? Stage.RESTORE
+        : fetch;
+  }
+
+  private void restoreWithinLimit(Run run) {
+    run.task.restores.incrementAndGet();
+    budget.begin(run.item);
+    try {
+      restorer.restore(
+          run,
+          bytes -> {
+            // As after a fetch, the server has to order the unpin of content that is pinned.
+            if (!daemon.holds(run.item.cid(), run.item.recursive())) {
+              checkLimit(run, bytes);
+            }
+          });
+    } finally {
+      budget.end(run.item.cid());
+    }
+  }
+
+  private void checkLimit(Run run, long bytes) {
+    // The limit rises if an owner with more quota requests the CID meanwhile.
+    WorkItem latest = table.current(run);
+    if (bytes > run.item.bytesMax() && bytes > latest.bytesMax()) {
+      throw new TooLargeException(bytes);
+    }
+    budget.progress(latest, bytes);
+  }
+
   private void fetchWithinLimit(Run run) {
     budget.begin(run.item);
     try (DiskBudget.Claim claim =
@@ -212,13 +251,7 @@ final class Worker {
           run::progress,
           bytes -> {
             claim.progress(bytes);
-
-            // The limit rises if an owner with more quota requests the CID meanwhile.
-            WorkItem latest = table.current(run);
-            if (bytes > item.bytesMax() && bytes > latest.bytesMax()) {
-              throw new TooLargeException(bytes);
-            }
-            budget.progress(latest, bytes);
+            checkLimit(run, bytes);
           },
           run::blocked);
     }
@@ -257,6 +290,9 @@ final class Worker {
     if (stop == Run.Stop.PREEMPTED) {
       return run.stage;
     }
+    if (stop == Run.Stop.DIVERTED) {
+      return Stage.RESTORE;
+    }
     if (stop == Run.Stop.NO_SPACE) {
       failed(run, DiskBudget.NO_SPACE + "the fetch would use the disk's reserve");
       return null;
@@ -282,6 +318,9 @@ final class Worker {
         stop == Run.Stop.STALLED
             || (fetching && DaemonProblem.is(failure, ErrorCodes.DAEMON_TIMEOUT));
     String reason = stalled ? run.describe() : DaemonProblem.text(failure);
+    if (stalled && run.task.restoreFailed) {
+      reason += "; the content backup could not be read";
+    }
     failed(run, fetching && damage.has(run.item.cid()) ? DAMAGED + reason : reason);
     return null;
   }

@@ -83,7 +83,8 @@ final class AgentFaultsTest extends AgentFixture {
         Priority.NORMAL,
         WorkItem.UNLIMITED,
         false,
-        true);
+        true,
+        WorkItem.Backup.NONE);
   }
 
   @Test

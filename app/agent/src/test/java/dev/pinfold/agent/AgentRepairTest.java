@@ -64,7 +64,8 @@ final class AgentRepairTest extends AgentFixture {
             Priority.NORMAL,
             WorkItem.UNLIMITED,
             true,
-            false));
+            false,
+            WorkItem.Backup.NONE));
     return cid;
   }
 

@@ -67,7 +67,8 @@ final class AgentSchedulingTest extends AgentFixture {
             Priority.NORMAL,
             WorkItem.UNLIMITED,
             true,
-            false));
+            false,
+            WorkItem.Backup.NONE));
     await(checked, Status.PINNED);
   }
 

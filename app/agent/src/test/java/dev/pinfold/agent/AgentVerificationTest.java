@@ -80,7 +80,8 @@ final class AgentVerificationTest extends AgentFixture {
             Priority.NORMAL,
             1,
             false,
-            false));
+            false,
+            WorkItem.Backup.NONE));
     await(cid, Status.FAILED);
 
     provide(leaf);

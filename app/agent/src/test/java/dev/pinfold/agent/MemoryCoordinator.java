@@ -213,7 +213,14 @@ final class MemoryCoordinator implements Coordinator {
               now.swarm() == null || now.swarm().version().equals(neighbors.version());
           Heartbeat.Answer answer =
               new Heartbeat.Answer(
-                  INTERVAL, collection, restore, current ? null : neighbors, verify, checks, null);
+                  INTERVAL,
+                  collection,
+                  restore,
+                  current ? null : neighbors,
+                  verify,
+                  checks,
+                  null,
+                  null);
           checks = Map.of();
           verify = false;
           return answer;

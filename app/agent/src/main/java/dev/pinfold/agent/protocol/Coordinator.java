@@ -1,8 +1,10 @@
 package dev.pinfold.agent.protocol;
 
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The agent's view of the Pinfold server. Implementations are thread-safe.
@@ -47,6 +49,18 @@ public interface Coordinator {
   /// Reports differences between the daemon and the placements. Returns one response per
   /// difference, in order.
   List<Drift.Answer> drift(String peer, List<Drift> drift);
+
+  /// Sends the body of an [Export], and returns the reason for each rejected CID. Only a
+  /// coordinator that hands out exports has to implement this.
+  default Map<String, String> export(String peer, String id, InputStream body) {
+    throw new UnsupportedOperationException("this coordinator has no content backup");
+  }
+
+  /// Downloads a segment of a pin. Only a coordinator that sets [WorkItem#backup] has to implement
+  /// this.
+  default BackupSegment backupSegment(String peer, String cid, int number) {
+    throw new UnsupportedOperationException("this coordinator has no content backup");
+  }
 
   /// Returns the stored progress of the peer's scrub, or null if the server does not store any.
   ///

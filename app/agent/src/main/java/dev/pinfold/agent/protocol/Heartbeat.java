@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param confirmation null for a peer that uses protocol version 1 or 2
 /// @param disk null until the disk has been measured
 /// @param gateway null for a peer without a daemon
+/// @param export null for a peer without a daemon
 public record Heartbeat(
     String peer,
     String name,
@@ -28,7 +29,8 @@ public record Heartbeat(
     @Nullable Swarm swarm,
     @Nullable Confirmation confirmation,
     @Nullable Disk disk,
-    @Nullable Gateway gateway) {
+    @Nullable Gateway gateway,
+    Export.@Nullable Report export) {
 
   public Heartbeat {
     tags = Map.copyOf(tags);
@@ -81,6 +83,7 @@ public record Heartbeat(
   /// @param verify whether to verify all pins now
   /// @param checks pins to check at the daemon now, and whether each must be recursive
   /// @param confirmation null if the server does not support confirmations
+  /// @param export an export to start, or null
   public record Answer(
       Duration interval,
       @Nullable String collection,
@@ -88,10 +91,11 @@ public record Heartbeat(
       @Nullable Neighbors neighbors,
       boolean verify,
       Map<String, Boolean> checks,
-      @Nullable ConfirmationRequest confirmation) {
+      @Nullable ConfirmationRequest confirmation,
+      @Nullable Export export) {
 
     public Answer(Duration interval, @Nullable String collection, @Nullable String restore) {
-      this(interval, collection, restore, null, false, Map.of(), null);
+      this(interval, collection, restore, null, false, Map.of(), null, null);
     }
   }
 

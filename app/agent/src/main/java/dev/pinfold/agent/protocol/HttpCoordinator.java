@@ -16,6 +16,7 @@ import dev.pinfold.content.http.Request;
 import dev.pinfold.content.http.Response;
 import dev.pinfold.model.PinDigests;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -27,8 +28,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
@@ -45,9 +48,13 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   private static final int LINE_BYTES_MAX = 1 << 16;
   private static final int HEARTBEAT_BYTES_MAX = 8 << 20;
   private static final int ERROR_BYTES_MAX = 4096;
+  private static final int SEGMENT_BYTES_MAX = 64 << 20;
+
+  /// The server reads no data while it writes to the backup's target.
+  private static final Duration EXPORT_IDLE = Duration.ofMinutes(5);
 
   private interface Reader<T> {
-    T read(InputStream body) throws IOException;
+    T read(Response body) throws IOException;
   }
 
   private interface LineReader<T> {
@@ -230,6 +237,58 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
     }
   }
 
+  @Override
+  public Map<String, String> export(String peer, String id, InputStream content) {
+    return send(
+        request("POST", peer, "/exports/" + PathSegment.of(id))
+            .with("Content-Type", "application/octet-stream")
+            .body(content, -1),
+        Deadline.idle(EXPORT_IDLE),
+        body -> {
+          Map<String, String> rejected = new HashMap<>();
+          JsonLines.object(body, HEARTBEAT_BYTES_MAX)
+              .path("rejected")
+              .properties()
+              .forEach(pin -> rejected.put(pin.getKey(), pin.getValue().asText()));
+          return rejected;
+        });
+  }
+
+  @Override
+  public BackupSegment backupSegment(String peer, String cid, int number) {
+    return send(
+        request("GET", peer, "/backup/" + PathSegment.of(cid) + "?segment=" + number),
+        Deadline.idle(timeout),
+        body ->
+            new BackupSegment(
+                segment(body),
+                (int) header(body, "X-Pinfold-Segments", Integer.MAX_VALUE),
+                header(body, "X-Pinfold-Pin-Bytes", Long.MAX_VALUE)));
+  }
+
+  /// Reading a body of unknown length, as a proxy may send it, takes twice the memory.
+  private static byte[] segment(Response body) throws IOException {
+    byte[] car;
+    if (body.header("Content-Length") == null) {
+      car = body.readNBytes(SEGMENT_BYTES_MAX);
+    } else {
+      car = new byte[(int) header(body, "Content-Length", SEGMENT_BYTES_MAX)];
+      new DataInputStream(body).readFully(car);
+    }
+    if (body.read() >= 0) {
+      throw new JsonLines.BadAnswerException("the segment is larger than 64 MiB");
+    }
+    return car;
+  }
+
+  private static long header(Response response, String name, long max) throws IOException {
+    String value = response.header(name);
+    if (value == null || !value.matches("[0-9]{1,18}") || Long.parseLong(value) > max) {
+      throw new JsonLines.BadAnswerException("the header " + name + " is invalid: " + value);
+    }
+    return Long.parseLong(value);
+  }
+
   private <T> Request post(String peer, String rest, List<T> items, Function<T, JsonNode> encode) {
     StringBuilder body = new StringBuilder();
     for (T item : items) {
@@ -268,7 +327,11 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   }
 
   private <T> T send(Request request, Duration time, Reader<T> reader) {
-    try (Response answer = servers.send(request, Deadline.in(time))) {
+    return send(request, Deadline.in(time), reader);
+  }
+
+  private <T> T send(Request request, Deadline deadline, Reader<T> reader) {
+    try (Response answer = servers.send(request, deadline)) {
       if (answer.status() != HttpStatus.OK && answer.status() != HttpStatus.NO_CONTENT) {
         throw failed(request, answer.status(), answer);
       }

@@ -61,6 +61,10 @@ final class Wire {
         listen.forEach(settings.put("no_fetch", gateway.noFetch()).putArray("listen")::add);
       }
     }
+    Export.Report export = heartbeat.export();
+    if (export != null) {
+      node.putObject("export").put("id", export.id()).put("error", export.error());
+    }
     Heartbeat.Swarm swarm = heartbeat.swarm();
     if (swarm != null) {
       ObjectNode links = node.putObject("swarm").put("version", swarm.version());
@@ -104,7 +108,16 @@ final class Wire {
         confirmation.isObject()
             ? new Heartbeat.ConfirmationRequest(
                 number(confirmation, "id"), number(confirmation, "time"))
-            : null);
+            : null,
+        node.hasNonNull("export") ? export(node.path("export")) : null);
+  }
+
+  private static Export export(JsonNode export) throws JsonLines.BadAnswerException {
+    List<Export.Root> pins = new ArrayList<>();
+    for (JsonNode pin : export.path("pins")) {
+      pins.add(new Export.Root(text(pin, "cid"), recursive(pin)));
+    }
+    return new Export(text(export, "id"), pins);
   }
 
   private static Heartbeat.Neighbors neighbors(JsonNode swarm) throws JsonLines.BadAnswerException {
@@ -137,7 +150,12 @@ final class Wire {
         Priority.of(node.path("priority").asText()).orElse(Priority.NORMAL),
         node.path("bytes_max").asLong(WorkItem.UNLIMITED),
         node.path("check").asBoolean(),
-        node.path("narrow").asBoolean());
+        node.path("narrow").asBoolean(),
+        switch (node.path("backup").asText()) {
+          case "first" -> WorkItem.Backup.FIRST;
+          case "fallback" -> WorkItem.Backup.FALLBACK;
+          default -> WorkItem.Backup.NONE;
+        });
   }
 
   static ObjectNode encode(Acknowledgement acknowledgement) {

@@ -28,7 +28,8 @@ public record WorkItem(
     Priority priority,
     long bytesMax,
     boolean check,
-    boolean narrow) {
+    boolean narrow,
+    Backup backup) {
 
   public static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -55,7 +56,8 @@ public record WorkItem(
         priority,
         UNLIMITED,
         false,
-        false);
+        false,
+        Backup.NONE);
   }
 
   /// An item of normal priority whose owner is unknown.
@@ -68,6 +70,14 @@ public record WorkItem(
       List<String> origins,
       @Nullable String updateFrom) {
     this(cid, action, recursive, epoch, attempts, origins, updateFrom, 0, Priority.NORMAL);
+  }
+
+  /// The role of the content backup in a fetch.
+  public enum Backup {
+    NONE,
+    /// The backup is used if the fetch stalls.
+    FALLBACK,
+    FIRST
   }
 
   /// The operation to perform.

@@ -188,6 +188,13 @@ public final class DiskBudget {
     return admit(fetch, SizeHint.BLOCK_BYTES_MAX, false);
   }
 
+  /// Admits a write of a known size.
+  ///
+  /// @throws ProblemException `disk_full`, `interrupted`
+  public Claim claimBytes(Fetch fetch, long bytes) {
+    return admit(fetch, bytes, true);
+  }
+
   /// Admits the fetch of a DAG.
   ///
   /// @throws ProblemException `disk_full`, `interrupted`, or a failure of the daemon

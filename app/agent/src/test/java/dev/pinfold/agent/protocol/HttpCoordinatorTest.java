@@ -77,6 +77,7 @@ final class HttpCoordinatorTest {
             null,
             new Heartbeat.Confirmation(2, 7, 9),
             null,
+            null,
             null);
     assertEquals(
         new Heartbeat.Answer(Duration.ofMillis(2500), "gc-7", null),

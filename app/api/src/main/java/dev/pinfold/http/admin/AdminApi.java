@@ -23,6 +23,7 @@ import dev.pinfold.http.admin.owners.OwnerGatewayResource;
 import dev.pinfold.http.admin.owners.OwnersResource;
 import dev.pinfold.http.admin.owners.TokensResource;
 import dev.pinfold.http.admin.owners.UsageResource;
+import dev.pinfold.http.admin.peers.AgentBackupResource;
 import dev.pinfold.http.admin.peers.AgentResource;
 import dev.pinfold.http.admin.peers.CapacityResource;
 import dev.pinfold.http.admin.peers.PeersResource;
@@ -131,6 +132,8 @@ public final class AdminApi {
           .add("GET /v1/peers/{peer}/placements", PEER_READ, RETRY, a -> a.agent::placements)
           .add("GET /v1/peers/{peer}/digests", PEER_READ, RETRY, a -> a.agent::digests)
           .add("POST /v1/peers/{peer}/drift", PEER_PIN, RETRY, REPORTS, a -> a.agent::drift)
+          .add("POST /v1/peers/{peer}/exports/{id}", PEER_PIN, ONCE, STREAM, a -> a.backup::receive)
+          .add("GET /v1/peers/{peer}/backup/{cid}", PEER_PIN, RETRY, a -> a.backup::read)
           .add("GET /v1/capacity", READ, RETRY, a -> a.capacity::get)
           .add("POST /v1/peers/{peer}/gc", ADMINISTER, ONCE, NONE, a -> a.capacity::collect)
           .add("GET /v1/peers/{peer}/scrub", PEER_READ, RETRY, a -> a.scrubs::get)
@@ -206,6 +209,7 @@ public final class AdminApi {
   private final RepairResource repair;
   private final RebalanceResource rebalance;
   private final AgentResource agent;
+  private final AgentBackupResource backup;
   private final ScrubResource scrubs;
   private final CapacityResource capacity;
   private final PinsResource pins;
@@ -271,6 +275,7 @@ public final class AdminApi {
             new PeerGateways(services.registry()),
             store,
             clock);
+    this.backup = new AgentBackupResource(services.work(), services.peers());
     this.capacity = new CapacityResource(services);
     this.repair = new RepairResource(services, audit);
     this.rebalance = new RebalanceResource(services.sweeps().reconciler().rebalancer(), audit);

@@ -79,6 +79,14 @@ public final class BlockReplacer {
     }
   }
 
+  /// Overwrites a block with bytes from another source, unless they do not match its hash.
+  public void overwrite(Cid block, byte[] data, Runnable progress) throws InterruptedException {
+    if (BlockHashes.matches(block.multihash(), data)) {
+      blocks.overwrite(
+          block.multihash(), data, () -> BlockChecker.check(blocks, block) == null, progress);
+    }
+  }
+
   private byte @Nullable [] fetch(Damage damage) {
     Cid block = damage.block();
     // Daemons do not exchange the empty block.

@@ -9,8 +9,13 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
@@ -18,9 +23,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Kubo's commands for single blocks. None of them removes a block. Thread-safe.
+/// Kubo's commands that read and write blocks. None of them removes a block. Thread-safe.
 public final class KuboBlocks {
 
   /// Daemons exchange blocks of up to 2 MiB, but can be forced to store larger ones.
@@ -122,6 +128,20 @@ public final class KuboBlocks {
         data);
   }
 
+  /// Returns a local DAG as a CAR file. If a block is missing, a read from the stream fails.
+  public InputStream exportCar(Cid root) throws IOException {
+    return rpc.stream(offline("dag/export").arg(root.toString()), Deadline.idle(timeouts.quick()));
+  }
+
+  /// Stores the blocks of a CAR file without a pin. The daemon verifies their hashes, and may skip
+  /// a block of which it has a damaged file.
+  public void importCar(byte[] car) {
+    upload(
+        RpcCall.once("dag/import").with("pin-roots", "false").with("allow-big-block", "true"),
+        car,
+        timeouts.call());
+  }
+
   /// Overwrites a block, after evicting its key from the daemon's cache if necessary.
   ///
   /// @param intact checks the stored block
@@ -188,18 +208,23 @@ public final class KuboBlocks {
   }
 
   private void upload(RpcCall call, byte[] data) {
+    upload(call, data, timeouts.quick());
+  }
+
+  private void upload(RpcCall call, byte[] data, Duration timeout) {
     String boundary = UUID.randomUUID().toString();
     String head = "--" + boundary + "\r\nContent-Disposition: form-data; name=\"data\"\r\n\r\n";
-    ByteArrayOutputStream body = new ByteArrayOutputStream();
-    body.writeBytes(head.getBytes(UTF_8));
-    body.writeBytes(data);
-    body.writeBytes(("\r\n--" + boundary + "--\r\n").getBytes(UTF_8));
+    String tail = "\r\n--" + boundary + "--\r\n";
+    List<ByteArrayInputStream> parts =
+        Stream.of(head.getBytes(UTF_8), data, tail.getBytes(UTF_8))
+            .map(ByteArrayInputStream::new)
+            .toList();
     rpc.lines(
         call,
         new KuboRpc.Upload(
             "multipart/form-data; boundary=" + boundary,
-            new ByteArrayInputStream(body.toByteArray())),
-        Deadline.in(timeouts.quick()),
+            new SequenceInputStream(Collections.enumeration(parts))),
+        Deadline.in(timeout),
         _ -> {});
   }
 }

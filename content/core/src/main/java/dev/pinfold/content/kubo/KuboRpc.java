@@ -97,6 +97,17 @@ final class KuboRpc implements AutoCloseable {
     return http.send(request(call), deadline);
   }
 
+  /// Runs a call whose response is binary and of any size. The caller must close the stream.
+  InputStream stream(RpcCall call, Deadline deadline) throws IOException {
+    Response answer = response(call, deadline);
+    if (answer.status() == HttpStatus.OK) {
+      return answer;
+    }
+    try (answer) {
+      throw failed(call, answer.status(), message(answer));
+    }
+  }
+
   private Request request(RpcCall call) {
     return new Request("POST", call.path())
         .with("Authorization", authorization)

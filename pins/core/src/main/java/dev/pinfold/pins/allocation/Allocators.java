@@ -7,6 +7,7 @@ import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.rules.PlacementRules;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,20 @@ public final class Allocators {
       public List<String> allocate(Demand demand, Constraints given) {
         Set<String> peers = new LinkedHashSet<>(demand.current());
         peers.add(holder);
+        return List.copyOf(peers);
+      }
+    };
+  }
+
+  /// Allocates as if the peers that are down had no placements, and keeps those placements too.
+  public static Allocator substituting(Allocator allocator) {
+    Confirmations confirmations = Objects.requireNonNull(allocator.confirmations());
+    return new Adapter(allocator) {
+      @Override
+      public List<String> allocate(Demand demand, Constraints given) {
+        List<String> live = demand.current().stream().filter(confirmations::isLive).toList();
+        Set<String> peers = new LinkedHashSet<>(allocator.allocate(demand.on(live), given));
+        peers.addAll(demand.current());
         return List.copyOf(peers);
       }
     };

@@ -12,6 +12,8 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.allocation.Allocators;
+import dev.pinfold.pins.allocation.BalancedAllocator;
+import dev.pinfold.pins.allocation.Candidates;
 import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.hosts.HostState;
 import dev.pinfold.pins.quotas.FetchLimits;
@@ -20,10 +22,12 @@ import dev.pinfold.pins.quotas.SizeDisputes;
 import dev.pinfold.pins.reconcile.Reconciler;
 import dev.pinfold.pins.rules.DirectRules;
 import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.rules.SurplusRule;
 import dev.pinfold.pins.space.FleetSpace;
 import dev.pinfold.pins.work.Arrivals;
+import dev.pinfold.pins.work.BackupTransfers;
 import dev.pinfold.pins.work.DeniedWork;
 import dev.pinfold.pins.work.FairQueue;
 import dev.pinfold.pins.work.Leases;
@@ -73,6 +77,7 @@ public final class PeerWork {
   private final Clock clock;
   private final Map<String, FairQueue> queues = new ConcurrentHashMap<>();
   private final FairQueue.ScanBudget scanBudget = new FairQueue.ScanBudget();
+  private volatile @Nullable BackupTransfers backup;
 
   /// Creates the service with a [RestoreMark] that it reads from the registry of `peers`.
   ///
@@ -130,6 +135,38 @@ public final class PeerWork {
   /// Returns the disk space of the fleet.
   public FleetSpace space() {
     return space;
+  }
+
+  /// Returns the content backup, or null if this server has none.
+  public @Nullable BackupTransfers backup() {
+    return backup;
+  }
+
+  /// Attaches the content backup, or detaches it with null.
+  public void setBackup(@Nullable BackupTransfers transfers) {
+    backup = transfers;
+  }
+
+  /// Asks a peer's agent for an early heartbeat, if it is connected to this server.
+  public void requestHeartbeat(String peer) {
+    arrivals.requestHeartbeat(peer);
+  }
+
+  /// Assigns pins to live peers in addition to their unavailable ones. A pin that has changed since
+  /// it was read is skipped.
+  public void substitute(List<Pin> pins) {
+    List<Submission> assignments = new ArrayList<>();
+    Candidates candidates = peers.candidates();
+    for (Pin pin : pins) {
+      Allocator trial =
+          Allocators.substituting(new BalancedAllocator(candidates, _ -> false, true));
+      if (!PlacementRules.preview(pin, trial).placements().equals(pin.placements())) {
+        Allocator allocator = Allocators.substituting(new BalancedAllocator(candidates));
+        assignments.add(
+            Submission.of(new Command.Assign(pin.cid(), allocator, null, pin.version())));
+      }
+    }
+    writer.apply(assignments);
   }
 
   /// Returns the marker that suspends unpins after a restore.

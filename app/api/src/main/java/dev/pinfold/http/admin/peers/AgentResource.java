@@ -34,6 +34,7 @@ import dev.pinfold.pins.service.PeerWork;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinChecks;
 import dev.pinfold.pins.service.RestoreMark;
+import dev.pinfold.pins.work.BackupTransfers;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.BitSet;
@@ -100,6 +101,9 @@ public final class AgentResource {
     if (gateway != null) {
       gateways.report(peer, gateway);
     }
+    BackupTransfers backup = work.backup();
+    BackupTransfers.Export export =
+        backup == null ? null : backup.heartbeat(peer, AgentBackupResource.report(body));
     String collection = collection(peer, heartbeat.collection());
     // Agents of protocol version 1 neither run checks nor connect their daemons.
     Heartbeat.Swarm swarm = heartbeat.swarm();
@@ -123,6 +127,9 @@ public final class AgentResource {
               }
               if (checks != null) {
                 checks(checks, json);
+              }
+              if (export != null) {
+                AgentBackupResource.write(export, json);
               }
               if (collection != null) {
                 json.text("gc", collection);
@@ -245,6 +252,12 @@ public final class AgentResource {
       }
       if (work.needsNarrowing(peer, pin)) {
         json.bool("narrow", true);
+      }
+      BackupTransfers backup = work.backup();
+      BackupTransfers.Source source =
+          backup == null ? BackupTransfers.Source.NONE : backup.source(peer, pin);
+      if (source != BackupTransfers.Source.NONE) {
+        json.text("backup", source.name().toLowerCase(Locale.ROOT));
       }
       Cid from = pin.spec().pinUpdate();
       if (from != null) {

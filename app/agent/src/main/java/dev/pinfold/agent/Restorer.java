@@ -1,0 +1,162 @@
+package dev.pinfold.agent;
+
+import dev.pinfold.agent.protocol.BackupSegment;
+import dev.pinfold.agent.protocol.Coordinator;
+import dev.pinfold.agent.space.DiskBudget;
+import dev.pinfold.agent.verify.DamageLedger;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Seldom;
+import dev.pinfold.content.blocks.BlockChecker;
+import dev.pinfold.content.blocks.BlockReplacer;
+import dev.pinfold.content.car.CarBlocks;
+import dev.pinfold.content.http.Deadline;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboBlocks;
+import dev.pinfold.model.Cid;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Copies the blocks of a work item from the content backup to the daemon. It pins nothing: the
+/// item then passes the ordinary stages, which also notice blocks that a garbage collection has
+/// removed meanwhile.
+///
+/// Thread-safe.
+final class Restorer {
+  private static final Logger LOG = System.getLogger(Restorer.class.getName());
+
+  private static final Duration SLOW = Duration.ofSeconds(1);
+
+  /// After a slow failure, items skip the backup for this long, so that they do not queue behind
+  /// it.
+  private static final Duration PAUSE = Duration.ofSeconds(15);
+
+  private final String peer;
+  private final KuboBlocks blocks;
+  private final Coordinator coordinator;
+  private final DiskBudget disk;
+  private final DamageLedger damage;
+  private final Seldom throttle = new Seldom();
+
+  /// To limit memory, only one restore downloads a segment while it imports the previous one.
+  private final Semaphore prefetch = new Semaphore(1);
+
+  private volatile Deadline paused = Deadline.in(Duration.ZERO);
+
+  Restorer(
+      String peer,
+      KuboBlocks blocks,
+      Coordinator coordinator,
+      DiskBudget disk,
+      DamageLedger damage) {
+    this.peer = peer;
+    this.blocks = blocks;
+    this.coordinator = coordinator;
+    this.disk = disk;
+    this.damage = damage;
+  }
+
+  /// Restores as much as the backup provides. A failure of the backup is recorded in the task and
+  /// not thrown, because the network may still have the content.
+  ///
+  /// @param admission receives the size of the content before any block is stored, and may throw
+  /// @throws ProblemException `disk_full`, `interrupted`, or a failure of the daemon
+  void restore(Run run, LongConsumer admission) {
+    BackupSegment segment = paused.passed() ? download(run, 0) : null;
+    if (segment == null) {
+      return;
+    }
+    admission.accept(segment.pinBytes());
+    int segments = segment.segments();
+    // A resumed restore or a repair needs less space than the whole content.
+    if (segments > 1 && !damage.has(run.item.cid()) && !blocks.has(run.item.cid())) {
+      disk.claimBytes(run, segment.pinBytes()).close();
+    }
+    try {
+      for (int next = 1; segment != null && next < segments; next++) {
+        segment = storeAndDownload(run, segment, next);
+        run.progress(next);
+      }
+      if (segment != null) {
+        store(run, segment);
+        run.task.restoreFailed = false;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ProblemException(
+          Problem.of(Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The fetch was cancelled."),
+          e);
+    }
+  }
+
+  private @Nullable BackupSegment storeAndDownload(Run run, BackupSegment segment, int next)
+      throws InterruptedException {
+    if (!prefetch.tryAcquire()) {
+      store(run, segment);
+      return download(run, next);
+    }
+    FutureTask<@Nullable BackupSegment> download = new FutureTask<>(() -> download(run, next));
+    try {
+      Thread.ofVirtual().name("pinfold-agent-download").start(download);
+      store(run, segment);
+      return download.get();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("the download of a segment failed", e);
+    } finally {
+      download.cancel(true);
+      prefetch.release();
+    }
+  }
+
+  /// Returns null if the download fails.
+  private @Nullable BackupSegment download(Run run, int number) {
+    Deadline slow = Deadline.in(SLOW);
+    try {
+      return coordinator.backupSegment(peer, run.item.cid(), number);
+    } catch (ProblemException e) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      if (slow.passed()) {
+        paused = Deadline.in(PAUSE);
+      }
+      if (e.problem().kind() != Problem.Kind.NOT_FOUND) {
+        String reason = DaemonProblem.text(e);
+        run.task.restoreFailed = true;
+        String line = "cannot read the content backup: cid=" + run.item.cid() + ": " + reason;
+        throttle.say("download", more -> LOG.log(Level.WARNING, line + more));
+      }
+      return null;
+    }
+  }
+
+  private void store(Run run, BackupSegment segment) throws InterruptedException {
+    byte[] car = segment.car();
+    boolean repair = damage.has(run.item.cid());
+    if (!repair) {
+      try (DiskBudget.Claim _ = disk.claimBytes(run, Math.min(car.length, segment.pinBytes()))) {
+        blocks.importCar(car);
+      }
+    }
+    if (repair || damage.suspectsAnyBlock()) {
+      Map<Cid, byte[]> damaged =
+          CarBlocks.select(
+              car,
+              block ->
+                  (repair || damage.suspects(block)) && BlockChecker.check(blocks, block) != null);
+      for (Map.Entry<Cid, byte[]> block : damaged.entrySet()) {
+        try (DiskBudget.Claim _ = disk.claimBytes(run, block.getValue().length)) {
+          new BlockReplacer(blocks).overwrite(block.getKey(), block.getValue(), run::touch);
+        }
+      }
+    }
+  }
+}
