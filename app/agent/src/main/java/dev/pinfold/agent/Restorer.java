@@ -67,27 +67,33 @@ final class Restorer {
   /// Restores as much as the backup provides. A failure of the backup is recorded in the task and
   /// not thrown, because the network may still have the content.
   ///
-  /// @param admission receives the size of the content before any block is stored, and may throw
+  /// @param admission receives the size of the content so far before each segment is stored, and
+  /// may throw
   /// @throws ProblemException `disk_full`, `interrupted`, or a failure of the daemon
   void restore(Run run, LongConsumer admission) {
     BackupSegment segment = paused.passed() ? download(run, 0) : null;
     if (segment == null) {
       return;
     }
-    admission.accept(segment.pinBytes());
+
     int segments = segment.segments();
     // A resumed restore or a repair needs less space than the whole content.
     if (segments > 1 && !damage.has(run.item.cid()) && !blocks.has(run.item.cid())) {
       disk.claimBytes(run, segment.pinBytes()).close();
     }
     try {
-      for (int next = 1; segment != null && next < segments; next++) {
-        segment = storeAndDownload(run, segment, next);
+      long total = 0;
+      for (int next = 1; segment != null; next++) {
+        long bytes = CarBlocks.size(segment.car());
+        total += bytes;
+        admission.accept(total);
+        if (next < segments && prefetch.tryAcquire()) {
+          segment = storeWhileDownloading(run, segment.car(), bytes, next);
+        } else {
+          store(run, segment.car(), bytes);
+          segment = next < segments ? download(run, next) : null;
+        }
         run.progress(next);
-      }
-      if (segment != null) {
-        store(run, segment);
-        run.task.restoreFailed = false;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -97,16 +103,13 @@ final class Restorer {
     }
   }
 
-  private @Nullable BackupSegment storeAndDownload(Run run, BackupSegment segment, int next)
+  /// Releases the [#prefetch] permit.
+  private @Nullable BackupSegment storeWhileDownloading(Run run, byte[] car, long bytes, int next)
       throws InterruptedException {
-    if (!prefetch.tryAcquire()) {
-      store(run, segment);
-      return download(run, next);
-    }
     FutureTask<@Nullable BackupSegment> download = new FutureTask<>(() -> download(run, next));
     try {
       Thread.ofVirtual().name("pinfold-agent-download").start(download);
-      store(run, segment);
+      store(run, car, bytes);
       return download.get();
     } catch (ExecutionException e) {
       throw new IllegalStateException("the download of a segment failed", e);
@@ -120,6 +123,7 @@ final class Restorer {
   private @Nullable BackupSegment download(Run run, int number) {
     Deadline slow = Deadline.in(SLOW);
     try {
+      run.task.restoreFailed = false;
       return coordinator.backupSegment(peer, run.item.cid(), number);
     } catch (ProblemException e) {
       if (Thread.currentThread().isInterrupted()) {
@@ -138,11 +142,11 @@ final class Restorer {
     }
   }
 
-  private void store(Run run, BackupSegment segment) throws InterruptedException {
-    byte[] car = segment.car();
+  private void store(Run run, byte[] car, long bytes) throws InterruptedException {
     boolean repair = damage.has(run.item.cid());
-    if (!repair) {
-      try (DiskBudget.Claim _ = disk.claimBytes(run, Math.min(car.length, segment.pinBytes()))) {
+    // A damaged segment may have no blocks left.
+    if (!repair && bytes > 0) {
+      try (DiskBudget.Claim _ = disk.claimBytes(run, bytes)) {
         blocks.importCar(car);
       }
     }

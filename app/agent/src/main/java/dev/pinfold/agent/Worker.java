@@ -195,14 +195,11 @@ final class Worker {
     run.task.restores.incrementAndGet();
     budget.begin(run.item);
     try {
-      restorer.restore(
-          run,
-          bytes -> {
-            // As after a fetch, the server has to order the unpin of content that is pinned.
-            if (!daemon.holds(run.item.cid(), run.item.recursive())) {
-              checkLimit(run, bytes);
-            }
-          });
+      // As after a fetch, the server has to order the unpin of content that is pinned.
+      boolean limited =
+          run.item.bytesMax() != WorkItem.UNLIMITED
+              && !daemon.holds(run.item.cid(), run.item.recursive());
+      restorer.restore(run, limited ? bytes -> checkLimit(run, bytes) : _ -> {});
     } finally {
       budget.end(run.item.cid());
     }

@@ -1205,6 +1205,18 @@ paths:
                   protocol:
                     type: integer
                     description: The agent protocol version, 2 or 3. Sent only if the heartbeat has `swarm`.
+                  export:
+                    type: object
+                    description: Pins to send to the content backup. Sent only if the heartbeat has `export`.
+                    properties:
+                      id: {type: string}
+                      pins:
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            cid: {type: string}
+                            mode: {enum: [recursive, direct]}
                   confirmation:
                     type: object
                     description: The confirmation to complete. Sent only if the heartbeat has `confirmation`.
@@ -1845,6 +1857,67 @@ paths:
                     description: |-
                       `queued` if work was scheduled to correct the difference, `settled` if the peer now
                       matches, and `ignored` if the server does not manage the pin.
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/peers/{peer}/exports/{id}:
+    parameters:
+      - $ref: "#/components/parameters/peer"
+      - name: id
+        in: path
+        required: true
+        description: The ID of the export in a heartbeat response.
+        schema: {type: string}
+    post:
+      operationId: sendExport
+      tags: [peers]
+      summary: Send the content of pins to the content backup
+      requestBody:
+        required: true
+        description: One CAR file for each pin of the export, in the frames of the agent protocol.
+        content:
+          application/octet-stream:
+            schema: {type: string, format: binary}
+      responses:
+        "200":
+          description: The export has ended.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [rejected]
+                properties:
+                  rejected:
+                    type: object
+                    description: The reason for each CID whose content was incomplete or corrupt.
+                    additionalProperties: {type: string}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/peers/{peer}/backup/{cid}:
+    parameters:
+      - $ref: "#/components/parameters/peer"
+      - $ref: "#/components/parameters/cid"
+    get:
+      operationId: readBackupSegment
+      tags: [peers]
+      summary: Read a pin that the peer has to fetch from the content backup
+      parameters:
+        - name: segment
+          in: query
+          description: The number of the segment.
+          schema: {type: integer, minimum: 0, default: 0}
+      responses:
+        "200":
+          description: One segment as a CAR file.
+          headers:
+            X-Pinfold-Segments:
+              description: The number of segments.
+              schema: {type: integer}
+            X-Pinfold-Pin-Bytes:
+              description: The approximate size of all segments.
+              schema: {type: integer}
+          content:
+            application/vnd.ipld.car:
+              schema: {type: string, format: binary}
         default:
           $ref: "#/components/responses/Problem"
   /v1/pins:
@@ -4598,6 +4671,12 @@ components:
         in_flight:
           type: object
           description: The work that the agent is processing. The server does not store it.
+        export:
+          type: object
+          description: The agent's most recent export to the content backup. Omitted if the agent cannot export.
+          properties:
+            id: {type: [string, "null"]}
+            error: {type: [string, "null"], description: The reason why its request failed.}
         confirmation:
           type: object
           description: The agent's progress in confirming its replicas, in protocol version 3.
@@ -4643,6 +4722,9 @@ components:
         bytes_max:
           type: integer
           description: The size above which the fetch must stop. Omitted if the size is known or no owner has a byte quota.
+        backup:
+          enum: [first, fallback]
+          description: Whether to read the content backup before the network, or only if the fetch stalls.
         narrow:
           type: boolean
           description: Whether to convert a recursive pin of the CID into a direct one.

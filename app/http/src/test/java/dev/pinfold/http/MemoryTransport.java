@@ -112,6 +112,10 @@ public final class MemoryTransport implements Transport {
     return sent.toString(StandardCharsets.UTF_8);
   }
 
+  public synchronized byte[] bytes() {
+    return sent.toByteArray();
+  }
+
   /// The trailer of a streamed answer that ended; null of any other.
   public synchronized @Nullable String trailer() {
     return trailer;

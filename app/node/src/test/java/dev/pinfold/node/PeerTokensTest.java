@@ -134,12 +134,14 @@ class PeerTokensTest {
 
     assertEquals(
         List.of(
+            "admin GET /v1/peers/{peer}/backup/{cid}",
             "admin GET /v1/peers/{peer}/digests",
             "admin GET /v1/peers/{peer}/placements",
             "admin GET /v1/peers/{peer}/scrub",
             "admin GET /v1/peers/{peer}/work",
             "admin POST /v1/peers/{peer}/acks",
             "admin POST /v1/peers/{peer}/drift",
+            "admin POST /v1/peers/{peer}/exports/{id}",
             "admin PUT /v1/peers/{peer}",
             "admin PUT /v1/peers/{peer}/scrub"),
         accepting(token, "alice"));

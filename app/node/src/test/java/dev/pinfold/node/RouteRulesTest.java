@@ -146,6 +146,7 @@ class RouteRulesTest {
         admin POST /v1/peers/{peer}/acks LINES 65536 1000
         admin POST /v1/peers/{peer}/drift LINES 65536 1000
         admin POST /v1/peers/{peer}/enrollment WHOLE 4096 0
+        admin POST /v1/peers/{peer}/exports/{id} STREAMED 0 0
         admin POST /v1/requests WHOLE 262144 0
         admin POST /v1/tokens WHOLE 16384 0
         admin POST /v1/uploads STREAMED 0 0

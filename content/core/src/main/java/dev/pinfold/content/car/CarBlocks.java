@@ -4,12 +4,11 @@ import dev.pinfold.model.Cid;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /// Converts between blocks and CAR files that are in memory.
@@ -18,34 +17,11 @@ public final class CarBlocks {
 
   /// Returns a file whose root is its only block.
   public static byte[] single(Cid root, byte[] data) {
-    byte[] cid = root.bytes();
-    ByteArrayOutputStream header = new ByteArrayOutputStream();
-    // {"roots": [tag 42 (0x00 + CID)], "version": 1}
-    header.writeBytes(HexFormat.of().parseHex("a265726f6f747381d82a"));
-    int length = cid.length + 1;
-    header.writeBytes(
-        length < 24
-            ? new byte[] {(byte) (0x40 + length)}
-            : length < 256
-                ? new byte[] {0x58, (byte) length}
-                : new byte[] {0x59, (byte) (length >> 8), (byte) length});
-    header.write(0);
-    header.writeBytes(cid);
-    header.writeBytes(HexFormat.of().parseHex("6776657273696f6e01"));
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    section(file, header.toByteArray(), new byte[0]);
-    section(file, cid, data);
+    file.writeBytes(CarFormat.header(List.of(root)));
+    file.writeBytes(CarFormat.sectionStart(root, data.length));
+    file.writeBytes(data);
     return file.toByteArray();
-  }
-
-  private static void section(ByteArrayOutputStream file, byte[] head, byte[] rest) {
-    int length = head.length + rest.length;
-    for (; length > 0x7f; length >>= 7) {
-      file.write(length | 0x80);
-    }
-    file.write(length);
-    file.writeBytes(head);
-    file.writeBytes(rest);
   }
 
   /// Returns copies of the selected blocks of a file, without verifying their hashes.
@@ -53,25 +29,33 @@ public final class CarBlocks {
   /// @throws dev.pinfold.base.ProblemException `invalid_car`
   public static Map<Cid, byte[]> select(byte[] file, Predicate<Cid> selected) {
     Map<Cid, byte[]> blocks = new LinkedHashMap<>();
-    ByteArrayInputStream in = new ByteArrayInputStream(file);
-    CarReader.Listener listener =
-        new CarReader.Listener() {
-          @Override
-          public void root(Cid cid) {}
-
-          @Override
-          public void block(Cid cid, long bytes) {
-            int start = file.length - in.available();
-            if (bytes <= in.available() && selected.test(cid)) {
-              blocks.put(cid, Arrays.copyOfRange(file, start, start + (int) bytes));
-            }
+    scan(
+        file,
+        (cid, data) -> {
+          if (selected.test(cid)) {
+            blocks.put(cid, data);
           }
-        };
+        });
+    return blocks;
+  }
+
+  /// Returns the total size of the blocks in a file.
+  ///
+  /// @throws dev.pinfold.base.ProblemException `invalid_car`
+  public static long size(byte[] file) {
+    long[] total = {0};
+    scan(file, (_, data) -> total[0] += data.length);
+    return total[0];
+  }
+
+  private static void scan(byte[] file, BiConsumer<Cid, byte[]> blocks) {
     try {
-      CarReader.copy(in, OutputStream.nullOutputStream(), listener);
+      CarReader reader = CarReader.open(new ByteArrayInputStream(file));
+      for (CarReader.Section section = reader.next(); section != null; section = reader.next()) {
+        blocks.accept(section.cid(), reader.data((int) Math.min(section.bytes(), file.length)));
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return blocks;
   }
 }

@@ -95,6 +95,14 @@ public enum RecordKind {
       "content-packs",
       Transfer.omitted("They are listed again from the content backup."),
       "ContentIndex"),
+  CONTENT_EXPORTS(
+      "content-exports",
+      Transfer.omitted("Agents register again, and an unfinished export is repeated."),
+      "ExportSlots"),
+  CONTENT_PLANNER(
+      "content-planner",
+      Transfer.omitted("It is a lease and a position in the change feed of this particular store."),
+      "PlannerLease"),
   DAEMON_LINKS(
       "daemon-links",
       Transfer.omitted("Each heartbeat reports the connections again."),

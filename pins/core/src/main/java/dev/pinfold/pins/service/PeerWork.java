@@ -154,7 +154,9 @@ public final class PeerWork {
 
   /// Assigns pins to live peers in addition to their unavailable ones. A pin that has changed since
   /// it was read is skipped.
-  public void substitute(List<Pin> pins) {
+  ///
+  /// @return the number of pins for which a peer was found
+  public int substitute(List<Pin> pins) {
     List<Submission> assignments = new ArrayList<>();
     Candidates candidates = peers.candidates();
     for (Pin pin : pins) {
@@ -167,6 +169,7 @@ public final class PeerWork {
       }
     }
     writer.apply(assignments);
+    return assignments.size();
   }
 
   /// Returns the marker that suspends unpins after a restore.

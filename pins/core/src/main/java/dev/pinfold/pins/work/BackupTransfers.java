@@ -31,7 +31,7 @@ public interface BackupTransfers {
   /// A part of a pin's content as a CAR file.
   ///
   /// @param segments the number of parts
-  /// @param pinBytes the size of the blocks in all parts
+  /// @param pinBytes the approximate size of all parts
   @SuppressWarnings("ArrayRecordComponent") // A copy would double the memory.
   record Segment(byte[] car, int segments, long pinBytes) {}
 

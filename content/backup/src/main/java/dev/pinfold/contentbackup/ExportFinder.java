@@ -1,0 +1,200 @@
+package dev.pinfold.contentbackup;
+
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.contentbackup.archive.ArchivedPin;
+import dev.pinfold.contentbackup.archive.ContentArchive;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.Requirement;
+import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.service.Services;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Fills the [ExportQueue] from the change feed, the archive's list of damaged pins, and passes
+/// over all pins. It compares each pin with the archive, so nothing else records what is backed up.
+///
+/// Not thread-safe.
+final class ExportFinder {
+  private static final int PAGE = 500;
+  private static final int DAMAGED_MAX = 1_000;
+  private static final long DAMAGED_MILLIS = 5_000;
+
+  /// A pass reads at most this many pages per call, and for at most [#PASS_MILLIS].
+  private static final int PASS_PAGES = 20;
+  private static final long PASS_MILLIS = 100;
+
+  /// A periodic pass finds the pins that no event announces, for example after a denylist has
+  /// shrunk.
+  private static final Duration PASS_INTERVAL = Duration.ofDays(1);
+
+  private static final Duration PASS_INTERVAL_AFTER_DROP = Duration.ofMinutes(10);
+
+  /// A changed pin with an older replica belongs to the backfill.
+  private static final Duration NEW = Duration.ofHours(1);
+
+  private static final Duration FEED_LAG = Duration.ofMinutes(1);
+
+  /// Limits a size that a host has reported, so that no sum overflows.
+  private static final long BYTES_MAX = 1L << 44;
+
+  private final Services services;
+  private final PinStore store;
+  private final ContentArchive archive;
+  private final Set<String> excludedClasses;
+  private final ExportQueue queue;
+  private final Instant created;
+  private long position;
+  private long generation;
+  private @Nullable Cid cursor;
+  private boolean passing = true;
+  private boolean passAgain;
+  private boolean behind;
+  private long passEndedAt;
+  private long damagedDueAt;
+
+  ExportFinder(
+      Services services,
+      ContentArchive archive,
+      Set<String> excludedClasses,
+      ExportQueue queue,
+      PlannerLease.Progress start) {
+    this.services = services;
+    this.store = services.store();
+    this.archive = archive;
+    this.excludedClasses = excludedClasses;
+    this.queue = queue;
+    this.created = services.clock().instant();
+    long last = store.lastChange();
+    this.position = start.position() < 0 ? last : Math.min(start.position(), last);
+    this.generation = archive.generation();
+    this.cursor = start.cursor();
+    this.passAgain = cursor != null;
+  }
+
+  PlannerLease.Progress progress() {
+    return new PlannerLease.Progress(Math.min(position, queue.position()), cursor);
+  }
+
+  boolean isScanning() {
+    return passing || passAgain || behind;
+  }
+
+  /// Reads a page of the change feed, and returns whether another one can be read at once.
+  boolean followFeed(long now) {
+    behind = !queue.hasRoom(false);
+    if (behind) {
+      return false;
+    }
+    PinStore.Feed feed;
+    try {
+      feed = store.changes(position, PAGE);
+    } catch (ProblemException e) {
+      if (!e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
+        throw e;
+      }
+      position = store.lastChange();
+      passAgain = true;
+      return false;
+    }
+    Instant recently = services.clock().instant().minus(NEW);
+    examine(
+        feed.changes().stream().map(PinStore.PinChange::cid).distinct().toList(),
+        pin -> hasReplicaBefore(pin, recently),
+        now);
+    // Commits without a pin also fill a page of the embedded store.
+    behind = feed.changes().size() >= PAGE || feed.last() - position == PAGE;
+    position = feed.last();
+    return behind;
+  }
+
+  /// Looks for damaged copies, and continues the pass.
+  void search(long now) {
+    if (now >= damagedDueAt) {
+      refresh(archive.damaged(DAMAGED_MAX), now);
+      damagedDueAt = now + DAMAGED_MILLIS;
+    }
+    long current = archive.generation();
+    passAgain |= current != generation;
+    generation = current;
+    Duration interval = queue.hasDropped() ? PASS_INTERVAL_AFTER_DROP : PASS_INTERVAL;
+    if (!passing && (passAgain || now - passEndedAt >= interval.toMillis())) {
+      passing = true;
+      passAgain = false;
+      queue.passStarted();
+    }
+    // The pass may reach a new pin before the change feed does.
+    Instant recently =
+        Collections.max(List.of(created, services.clock().instant().minus(FEED_LAG)));
+    long end = services.clock().millis() + PASS_MILLIS;
+    for (int i = 0;
+        i < PASS_PAGES && passing && queue.hasRoom(true) && services.clock().millis() < end;
+        i++) {
+      List<Pin> pins = PinBatches.page(store, cursor, PAGE);
+      pins.forEach(
+          pin -> examine(pin, !queue.hasRoom(false) || hasReplicaBefore(pin, recently), now));
+      passing = !pins.isEmpty();
+      cursor = passing ? pins.getLast().cid() : null;
+      passEndedAt = now;
+    }
+  }
+
+  private static boolean hasReplicaBefore(Pin pin, Instant time) {
+    return pin.placements().values().stream()
+        .anyMatch(
+            each -> each.status() == PlacementStatus.PINNED && each.observed().isBefore(time));
+  }
+
+  /// Reads pins again, and adds them to the queue or removes them.
+  void refresh(List<Cid> cids, long now) {
+    examine(cids, _ -> false, now);
+  }
+
+  private void examine(List<Cid> cids, Predicate<Pin> backfill, long now) {
+    List<@Nullable Pin> pins = PinBatches.abridged(store, cids);
+    for (int i = 0; i < cids.size(); i++) {
+      Pin pin = pins.get(i);
+      if (pin == null) {
+        queue.remove(cids.get(i));
+      } else if (backfill.test(pin) && !queue.hasRoom(true) && queue.get(pin.cid()) == null) {
+        passAgain = true;
+      } else {
+        examine(pin, backfill.test(pin), now);
+      }
+    }
+  }
+
+  private void examine(Pin pin, boolean backfill, long now) {
+    List<String> holders =
+        pin.placements().entrySet().stream()
+            .filter(each -> each.getValue().status() == PlacementStatus.PINNED)
+            .map(each -> each.getKey().intern())
+            .toList();
+    if (holders.isEmpty() || !needsExport(pin)) {
+      queue.remove(pin.cid());
+      return;
+    }
+    ExportQueue.Entry entry = queue.add(pin, backfill, position, services.clock().instant(), now);
+    entry.holders = holders;
+    entry.bytes = Math.min(pin.size(), BYTES_MAX);
+  }
+
+  private boolean needsExport(Pin pin) {
+    if (Requirement.of(pin).stream()
+            .map(Requirement::storageClass)
+            .allMatch(excludedClasses::contains)
+        || services.pins().isDenied(pin.cid())) {
+      return false;
+    }
+    ArchivedPin copy = archive.lookup(pin.cid());
+    return copy == null || copy.damaged() || !copy.covers(pin.mode());
+  }
+}

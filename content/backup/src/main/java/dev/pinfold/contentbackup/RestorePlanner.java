@@ -1,0 +1,150 @@
+package dev.pinfold.contentbackup;
+
+import dev.pinfold.contentbackup.archive.ContentArchive;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.Confirmations;
+import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.hosts.PeerMode;
+import dev.pinfold.pins.rules.NoSpace;
+import dev.pinfold.pins.rules.OverQuota;
+import dev.pinfold.pins.service.Peer;
+import dev.pinfold.pins.service.Services;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Gives a live peer work for each backed-up pin that has no live replica and that no peer would
+/// fetch otherwise. It reads one page of the unavailable or pending pins per second. Its commands
+/// are safe to repeat, so every server that counts health runs it.
+///
+/// Not thread-safe.
+final class RestorePlanner {
+  private static final int PAGE = 500;
+
+  /// A restart of a host should not start a restore of all its pins.
+  private static final Duration OUTAGE_MIN = Duration.ofMinutes(1);
+
+  private static final Duration RETRY = Duration.ofMinutes(5);
+  private static final Duration PAGE_INTERVAL = Duration.ofMillis(900);
+  private static final Duration PASS_INTERVAL = Duration.ofSeconds(5);
+
+  /// A pass starts no further restores once it has seen this many unfinished ones.
+  private static final int IN_FLIGHT_MAX = 5_000;
+
+  private final Services services;
+  private final ContentArchive archive;
+  private final RestoreSource source;
+  private final Map<PinHealth, Cid> cursors = new EnumMap<>(PinHealth.class);
+  private Instant visited = Instant.EPOCH;
+  private @Nullable Instant readySince;
+  private int inFlight;
+
+  RestorePlanner(Services services, ContentArchive archive, RestoreSource source) {
+    this.services = services;
+    this.archive = archive;
+    this.source = source;
+  }
+
+  void step() {
+    Instant now = services.clock().instant();
+    if (!archive.isReady()) {
+      readySince = null;
+      return;
+    }
+    Instant ready = readySince == null || readySince.isAfter(now) ? now : readySince;
+    readySince = ready;
+    if (hasElapsed(cursors.isEmpty() ? PASS_INTERVAL : PAGE_INTERVAL, visited, now)) {
+      visited = now;
+      inFlight = cursors.containsKey(PinHealth.UNAVAILABLE) ? inFlight : 0;
+      visit(nextPage(PinHealth.UNAVAILABLE), ready, now);
+      visit(nextPage(PinHealth.PENDING), ready, now);
+    }
+  }
+
+  private List<Cid> nextPage(PinHealth health) {
+    Cid after = cursors.remove(health);
+    if (services.health().counts().of(health) == 0) {
+      return List.of();
+    }
+    HealthMonitor.Page page = services.health().list(health, after, PAGE);
+    Cid next = page.next();
+    if (next != null) {
+      cursors.put(health, next);
+    }
+    return page.cids();
+  }
+
+  private void visit(List<Cid> cids, Instant ready, Instant now) {
+    List<Pin> stranded = new ArrayList<>();
+    Map<String, List<Cid>> failed = new TreeMap<>();
+    Confirmations peers = services.peers().confirmations();
+    for (Pin pin : PinBatches.abridged(services.store(), cids)) {
+      if (pin == null
+          || pin.isReleased()
+          || OverQuota.hasStopped(pin)
+          || source.hasLiveHolder(pin)
+          || source.copyOf(pin) == null) {
+        continue;
+      }
+      Map<String, Placement> assigned = new TreeMap<>(pin.placements());
+      assigned.values().removeIf(each -> each.status().intent() != PinIntent.HELD);
+      // A queued placement without a due time is outside the storage class, and fetches nothing.
+      assigned
+          .values()
+          .removeIf(each -> each.status() == PlacementStatus.QUEUED && each.due() == null);
+      if (assigned.keySet().stream().allMatch(peer -> isGone(peer, now))
+          && inFlight < IN_FLIGHT_MAX) {
+        stranded.add(pin);
+      }
+      assigned.keySet().removeIf(peer -> !peers.isLive(peer));
+      assigned.forEach(
+          (peer, placement) -> {
+            if (needsRetry(placement, ready, now)) {
+              failed.computeIfAbsent(peer, _ -> new ArrayList<>()).add(pin.cid());
+            }
+          });
+      if (assigned.values().stream().anyMatch(each -> each.attempts() == 0 && each.due() != null)) {
+        inFlight++;
+      }
+    }
+    failed.forEach((peer, pins) -> services.pins().recover(pins, peer));
+    if (!stranded.isEmpty()) {
+      inFlight += services.work().substitute(stranded);
+    }
+  }
+
+  private boolean isGone(String id, Instant now) {
+    Peer peer = services.peers().find(id);
+    if (peer == null) {
+      return !services.peers().candidates().isKept(id);
+    }
+    Instant down = Objects.requireNonNullElse(services.peers().downSince(peer), peer.seen());
+    return !services.peers().confirmations().isLive(id)
+        && hasElapsed(OUTAGE_MIN, down, now)
+        && services.peers().mode(id) != PeerMode.MAINTENANCE;
+  }
+
+  /// Returns whether a fetch failed before the backup was available, or has no attempts left.
+  private static boolean needsRetry(Placement placement, Instant ready, Instant now) {
+    return placement.status() == PlacementStatus.FAILED
+        && !NoSpace.hasFailed(placement)
+        && (placement.observed().isBefore(ready)
+            || (placement.due() == null && hasElapsed(RETRY, placement.observed(), now)));
+  }
+
+  private static boolean hasElapsed(Duration time, Instant since, Instant now) {
+    return Duration.between(since, now).abs().compareTo(time) >= 0;
+  }
+}
