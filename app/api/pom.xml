@@ -40,6 +40,10 @@
       <artifactId>pinfold-content</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-content-backup</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

@@ -2495,7 +2495,7 @@ paths:
                     description: The id of the server's database or keyspace, which its backup shares.
                   not_covered:
                     type: object
-                    description: The kinds of data that the continuous backup does not contain (`pins`, `documents`), each with advice.
+                    description: The kinds of data that the continuous backup does not contain (`pins`, `documents`, `content`), each with advice.
                     additionalProperties: {type: string}
                   backup:
                     $ref: "#/components/schemas/BackupStatus"
@@ -2509,6 +2509,62 @@ paths:
                       role: {type: string, enum: [replacement, copy, test_copy]}
                       unpins_held: {type: boolean}
                       unpins_waiting: {type: integer}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/backup/content:
+    get:
+      operationId: contentBackupStatus
+      tags: [backup]
+      summary: Get the status of the content backup
+      description: Returns `no_backup` unless `backup.content.to` is set.
+      responses:
+        "200":
+          description: The status.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ContentBackupStatus"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/backup/content/pins/{cid}:
+    parameters:
+      - $ref: "#/components/parameters/cid"
+    get:
+      operationId: lookUpContentBackup
+      tags: [backup]
+      summary: Check whether the content of a CID is backed up
+      description: The CID need not be pinned any more. Returns `backup_not_ready` until the server has read the manifests.
+      responses:
+        "200":
+          description: The optional fields are omitted in the state `absent`.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [cid, state]
+                properties:
+                  cid:
+                    $ref: "#/components/schemas/Cid"
+                  state: {type: string, enum: [stored, damaged, absent]}
+                  mode: {type: string, enum: [recursive, direct]}
+                  bytes: {type: integer}
+                  pack: {type: string, description: The start of the names of the manifest and the CAR files.}
+                  stored: {type: string, format: date-time}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/backup/content/take-over:
+    post:
+      operationId: takeOverContentBackup
+      tags: [backup]
+      summary: Make this pin store the owner of the content backup
+      description: Starts the retention period of all content that this store does not pin. A restored copy rejects this.
+      responses:
+        "200":
+          description: The store owns the content backup.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ContentBackupStatus"
         default:
           $ref: "#/components/responses/Problem"
   /v1/backup/verify:
@@ -4132,6 +4188,34 @@ components:
               error:
                 $ref: "#/components/schemas/LineError"
   schemas:
+    ContentBackupStatus:
+      type: object
+      required: [to, encrypted, keep_seconds, ready, writable, pins, bytes, objects, damaged_packs, backlog, alerts]
+      properties:
+        to: {type: string}
+        encrypted: {type: boolean}
+        keep_seconds: {type: integer, description: The retention period of unpinned content.}
+        ready: {type: boolean, description: Whether the server has read the manifests.}
+        writable: {type: boolean, description: Whether the server may add content.}
+        pins: {type: integer, description: The number of backed-up pins. All totals include retained content.}
+        bytes: {type: integer}
+        objects: {type: integer}
+        damaged_packs: {type: integer}
+        backlog:
+          type: object
+          required: [pins, bytes, age_seconds, scanning, without_exporter, unverifiable]
+          properties:
+            pins: {type: integer}
+            bytes: {type: integer}
+            age_seconds: {type: integer, description: The waiting time of the oldest pin.}
+            scanning: {type: boolean, description: Whether a scan of existing pins may still add to the backlog.}
+            without_exporter: {type: integer, description: The number of pins that no holder can export.}
+            unverifiable: {type: integer, description: The number of pins whose blocks cannot be verified.}
+            last_error: {type: [string, "null"]}
+        alerts:
+          type: object
+          description: The messages of the firing alerts, by name.
+          additionalProperties: {type: string}
     BackupStatus:
       type: object
       required: [to, encrypted, commit, lag_ms, verifications, alerts]

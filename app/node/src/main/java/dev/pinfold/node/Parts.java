@@ -4,6 +4,7 @@ import dev.pinfold.gateway.Gateway;
 import dev.pinfold.gateway.Takedowns;
 import dev.pinfold.http.admin.parts.Membership;
 import dev.pinfold.node.backup.BackupPart;
+import dev.pinfold.node.backup.ContentBackupPart;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.denylist.DenylistPart;
 import dev.pinfold.node.feeds.FeedsPart;
@@ -30,7 +31,8 @@ public final class Parts {
   private Parts() {}
 
   /// Returns the parts in start order. The volume must be mounted before anything touches the data
-  /// directory, and the backup must outlive the feeds to archive their last positions.
+  /// directory, and the backup must outlive the feeds to archive their last positions. The content
+  /// backup needs the loaded denylist before it restores anything.
   static List<Part> of(
       @Nullable Membership membership,
       @Nullable SearchIndex index,
@@ -42,6 +44,7 @@ public final class Parts {
         new BackupPart(),
         new FeedsPart(index),
         new DenylistPart(),
+        new ContentBackupPart(),
         new WebhooksPart(),
         new GatewayHostsPart(fleet),
         new ServerInfoPart());

@@ -12,6 +12,7 @@ import dev.pinfold.http.Router;
 import dev.pinfold.http.admin.parts.BackupResource;
 import dev.pinfold.http.admin.parts.Checkpoints;
 import dev.pinfold.http.admin.parts.ClusterResource;
+import dev.pinfold.http.admin.parts.ContentBackupResource;
 import dev.pinfold.http.admin.parts.DenylistResource;
 import dev.pinfold.http.admin.parts.FeedsResource;
 import dev.pinfold.http.admin.parts.ShardsResource;
@@ -135,9 +136,12 @@ final class TestServer implements AutoCloseable {
                 new BackupResource(
                     null, "", Map.of(), services.work().restoreMark(), services.store(), audit)))
         // The tests of app/node call these routes. Here they are only declared.
+        .and(ContentBackupResource.ROUTES.bind(new ContentBackupResource(null, audit)))
         .and(WebhooksResource.ROUTES.bind(new WebhooksResource(null, owners, audit)))
         .and(PeerGatewaysResource.ROUTES.bind(new PeerGatewaysResource(null, services, audit)))
-        .and(DenylistResource.ROUTES.bind(new DenylistResource(null, services, null, audit)))
+        .and(
+            DenylistResource.ROUTES.bind(
+                new DenylistResource(null, services, null, audit, () -> {})))
         .and(
             ServerResource.ROUTES.bind(
                 new ServerResource(null, () -> "embedded", Path.of(""), null)))

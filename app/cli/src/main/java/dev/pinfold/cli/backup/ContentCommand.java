@@ -15,7 +15,9 @@ final class ContentCommand {
   static CommandLine commandLine(List<String> arguments) {
     return CommandGroup.commandLine(
         NAME,
-        new Subcommands(),
+        new Subcommands()
+            .with("status", ContentStatusCommand::new)
+            .with("take-over", ContentTakeOverCommand::new),
         arguments,
         "Inspects and manages the backup of the pinned content.",
         "",

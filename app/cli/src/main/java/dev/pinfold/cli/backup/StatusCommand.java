@@ -1,6 +1,10 @@
 package dev.pinfold.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.CommonOptions;
@@ -15,7 +19,7 @@ import picocli.CommandLine.Mixin;
 /// `pinfold backup status`.
 @Command(
     name = "status",
-    description = "Shows the status of the server's continuous backup.",
+    description = "Shows the status of the server's continuous backup and content backup.",
     footer = {
       "",
       "Example:",
@@ -33,13 +37,19 @@ final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    JsonNode status = ask(server.admin());
+    ApiClient admin = server.admin();
+    JsonNode status = ask(admin);
+    JsonNode content = askContent(admin);
     JsonNode backup = status.path("backup");
     Output output = common.output();
     if (output.isJson()) {
-      output.json(status);
+      output.json(content.isObject() ? ((ObjectNode) status).set("content", content) : status);
     } else {
       printBackup(backup, status.path("documents"), output);
+      if (content.isObject()) {
+        output.line("content");
+        ContentStatusCommand.print(content, "  ", output);
+      }
       status
           .path("not_covered")
           .properties()
@@ -48,14 +58,27 @@ final class StatusCommand implements Callable<Integer> {
                   output.line(
                       "excluded  "
                           + data.getKey()
-                          + "; to back them up, "
+                          + "; for a backup, "
                           + data.getValue().asText()));
       printRestore(status.path("restored"), output);
     }
-    return (backup.isObject() && backup.path("alerts").isEmpty()
-            ? ExitCode.DONE
-            : ExitCode.NOT_FOUND)
-        .number();
+    boolean healthy =
+        (backup.isObject() || content.isObject())
+            && backup.path("alerts").isEmpty()
+            && content.path("alerts").isEmpty();
+    return (healthy ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
+  }
+
+  /// Returns a missing node if the content backup is off, or the server is too old to have one.
+  private static JsonNode askContent(ApiClient admin) {
+    try {
+      return ContentStatusCommand.ask(admin);
+    } catch (ProblemException e) {
+      if (e.problem().kind() != Problem.Kind.NOT_FOUND) {
+        throw e;
+      }
+      return MissingNode.getInstance();
+    }
   }
 
   private static void printBackup(JsonNode backup, JsonNode documents, Output output) {
@@ -73,6 +96,10 @@ final class StatusCommand implements Callable<Integer> {
       output.line("documents");
       printProgress(documents, "  ", output);
     }
+    printAlerts(backup, output);
+  }
+
+  static void printAlerts(JsonNode backup, Output output) {
     backup
         .path("alerts")
         .properties()

@@ -308,6 +308,9 @@ public final class InitCommand implements Callable<Integer> {
             : "Peers delete all unpinned blocks when they are "
                 + watermark
                 + "% full (gc.watermark).");
+    if (made.config().contentBackup() == null) {
+      lines.add("Content is not backed up. Set backup.content.to, and backup.to for the pins.");
+    }
     lines.add("");
     lines.add("Next, on this machine:");
     if (!made.profile().equals("default")) {

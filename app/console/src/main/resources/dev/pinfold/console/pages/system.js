@@ -30,6 +30,21 @@ const backupView = ({ backup, restored }) => html`
   ${restored?.role === 'copy' ? command`pinfold backup declare-replacement` : ''}
   ${restored?.unpins_held ? command`pinfold backup release-unpins` : ''}`
 
+const amount = ({ pins, bytes }) => `${number(pins)} (${size(bytes)})`
+
+const contentBackupView = ({ backlog, ...backup }) => [
+  facts([
+    [t('backup.to'), text(backup.to)],
+    [t('backup.encrypted'), backup.encrypted ? t('yes') : t('no')],
+    [t('content_backup.stored'), backup.ready ? amount(backup) : '–'],
+    [t('content_backup.backlog'), [amount(backlog), reason(backlog.last_error)]],
+    [t('content_backup.age'), backlog.pins > 0 && duration(backlog.age_seconds)],
+    [t('content_backup.scanned'), backlog.scanning ? t('no') : t('yes')],
+    [t('content_backup.keep'), duration(backup.keep_seconds)]
+  ]),
+  command`pinfold backup content status CID`
+]
+
 const membersView = ({ members }) => [
   table(members, [
     [t('name'), member => member.name],
@@ -103,6 +118,7 @@ const feedsView = ({ feeds }) => [
 /** The optional features. A feature is unused if its route responds with 404 or `isUsed` returns false. */
 const features = () => [
   { title: t('backup'), target: 'backup', view: backupView, isUsed: one => one.backup || one.restored, how: 'pinfold serve --set backup.to=DIRECTORY' },
+  { title: t('content_backup'), target: 'backup/content', view: contentBackupView, how: 'pinfold serve --set backup.content.to=DIRECTORY' },
   { title: t('members'), target: 'cluster', view: membersView, how: 'pinfold cluster --help' },
   { title: t('feeds'), target: 'feeds', view: feedsView, isUsed: one => one.feeds.length, how: 'pinfold feed --help' },
   { title: t('move'), target: 'move', view: moveView, how: 'pinfold migrate --to cql --dry-run' },

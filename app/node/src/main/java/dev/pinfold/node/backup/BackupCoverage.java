@@ -18,6 +18,9 @@ final class BackupCoverage {
         missing.put("documents", "set backup.to");
       }
     }
+    if (config.contentBackup() == null) {
+      missing.put("content", "set backup.content.to");
+    }
     return missing;
   }
 }

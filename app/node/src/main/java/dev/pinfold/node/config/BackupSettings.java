@@ -204,7 +204,7 @@ final class BackupSettings {
       KEYS.define(
           "content.verify-rate",
           ValueTypes.size(0, 1L << 40),
-          "256KiB",
+          "64KiB",
           "Maximum bytes per second that are read back from the destination to detect damage. 0"
               + " disables these reads.");
   static final Setting<List<String>> CONTENT_EXCLUDE_CLASSES =

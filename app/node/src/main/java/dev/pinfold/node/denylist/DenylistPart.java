@@ -37,14 +37,16 @@ public final class DenylistPart implements Part {
     return context -> {
       Services services = context.store().services();
       DenylistFiles denylist = install(config, services);
+      Runnable onTakedown = () -> context.takedownListeners().forEach(Runnable::run);
       if (!config.denylistFiles().isEmpty()) {
-        PeriodicTask reload = reloading(denylist, () -> {});
+        PeriodicTask reload = reloading(denylist, onTakedown);
         context.closing().add("denylist", reload::close);
         reload.startAfter(POLL);
       }
       return new Running(
           DenylistResource.ROUTES.bind(
-              new DenylistResource(denylist, services, context.uploads(), context.audit())),
+              new DenylistResource(
+                  denylist, services, context.uploads(), context.audit(), onTakedown)),
           () -> alerts(denylist),
           new DenylistMetrics(denylist));
     };

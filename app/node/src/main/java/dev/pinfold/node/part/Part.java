@@ -50,6 +50,8 @@ public interface Part extends PartCheck {
   /// @param documents null if the server has none
   /// @param uploads null if the server has no IPFS daemon
   /// @param scratch maps a name to a private directory on the database's file system
+  /// @param takedownListeners run after the denylist has changed or denied pins were removed. The
+  ///     list is thread-safe, and a listener must not block
   /// @param closing runs its steps after the last request and before the store closes
   record Context(
       Store store,
@@ -58,6 +60,7 @@ public interface Part extends PartCheck {
       Readiness readiness,
       Function<String, Path> scratch,
       Components components,
+      List<Runnable> takedownListeners,
       Closing closing) {
 
     /// Starts a component in the background, with retries. See [Components#start].

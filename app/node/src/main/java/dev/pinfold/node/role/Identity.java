@@ -27,7 +27,8 @@ public final class Identity {
 
   private Identity() {}
 
-  static ServerIdentity of(Registry registry, SecureRandom random) {
+  /// Returns the identity of a store, and creates it on the first call.
+  public static ServerIdentity of(Registry registry, SecureRandom random) {
     byte[] kept = RecordKind.SERVER.get(registry, ID);
     if (kept == null) {
       kept =

@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -100,7 +101,15 @@ public record Leader(
     List<Part.Running> running = new ArrayList<>();
     Components components = new Components();
     Part.Context context =
-        new Part.Context(store, documents, uploads, readiness, scratch, components, closing);
+        new Part.Context(
+            store,
+            documents,
+            uploads,
+            readiness,
+            scratch,
+            components,
+            new CopyOnWriteArrayList<>(),
+            closing);
     closing.add("metrics", metrics.offer(components));
     running.add(new Part.Running(Router.EMPTY, components::alerts));
     running.add(new Part.Running(Router.EMPTY, store.alerts()));

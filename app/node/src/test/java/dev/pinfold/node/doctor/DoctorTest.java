@@ -139,8 +139,24 @@ class DoctorTest {
   }
 
   @Test
+  void contentBackupWithAnUnmountedShareAndShortRetentionIsReported() {
+    List<Finding> findings =
+        examine(
+            Map.of(
+                "backup.to",
+                directory.resolve("archive").toString(),
+                "backup.content.to",
+                directory.resolve("share/content").toString(),
+                "backup.content.keep",
+                "1h"));
+    assertFound(Status.FAILED, "content_backup", "mount or create it", findings);
+    assertFound(Status.WARNING, "content_backup", "content has expired", findings);
+  }
+
+  @Test
   void warnsOfDataThatNoBackupCovers() {
     assertFound(Status.WARNING, "backup", "covers the pins", examine(Map.of()));
+    assertFound(Status.WARNING, "backup", "covers the content", examine(Map.of()));
     assertFound(
         Status.WARNING,
         "backup",
@@ -149,9 +165,14 @@ class DoctorTest {
     List<Finding> findings =
         examine(
             Map.of(
-                "backup.to", directory.resolve("archive").toString(),
-                "mongodb.enabled", "true",
-                "mongodb.listen", "127.0.0.1:0"));
+                "backup.content.to",
+                directory.resolve("content").toString(),
+                "backup.to",
+                directory.resolve("archive").toString(),
+                "mongodb.enabled",
+                "true",
+                "mongodb.listen",
+                "127.0.0.1:0"));
     assertTrue(findings.stream().noneMatch(f -> f.found().contains("no continuous backup")));
   }
 

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 class PeerCheckTest {
 
   private static final String NO_BACKUP = "WARNING backup: no continuous backup covers the pins";
+  private static final String NO_CONTENT_BACKUP =
+      "WARNING backup: no continuous backup covers the content";
 
   @TempDir Path directory;
 
@@ -90,6 +92,7 @@ class PeerCheckTest {
           List.of(
               "WARNING peers: no peers are registered, so nothing can be pinned",
               NO_BACKUP,
+              NO_CONTENT_BACKUP,
               "OK webhooks: no alert is firing"),
           lines(
               examine(
@@ -98,7 +101,8 @@ class PeerCheckTest {
       assertEquals(
           List.of(
               "WARNING peers: the running server rejected the token in admin.token-file",
-              NO_BACKUP),
+              NO_BACKUP,
+              NO_CONTENT_BACKUP),
           lines(
               examine(
                   config,
@@ -106,7 +110,8 @@ class PeerCheckTest {
       assertEquals(
           List.of(
               "WARNING peers: the running server requires a token, but admin.token-file is not set",
-              NO_BACKUP),
+              NO_BACKUP,
+              NO_CONTENT_BACKUP),
           lines(examine(config, new AdminConfig(endpoint, null, Duration.ofDays(1), null))));
     }
   }

@@ -42,8 +42,13 @@ import org.jspecify.annotations.Nullable;
 /// run lists a removed pin until all its peers have unpinned it.
 ///
 /// @param uploads null if the server has no daemon for uploads
+/// @param onRemoval runs after a request has removed pins
 public record DenylistResource(
-    Denylist denylist, Services services, @Nullable Uploads uploads, Audit audit) {
+    Denylist denylist,
+    Services services,
+    @Nullable Uploads uploads,
+    Audit audit,
+    Runnable onRemoval) {
 
   public static final Routes<DenylistResource> ROUTES =
       new Routes<DenylistResource>()
@@ -241,6 +246,9 @@ public record DenylistResource(
       if (pin != null) {
         retryUnpins(pin);
       }
+    }
+    if (!removed.isEmpty()) {
+      onRemoval.run();
     }
     exchange.json(
         Json.document(
