@@ -5,7 +5,7 @@ import { end, Tab } from './browser.js'
 import { judge } from './judge.js'
 import { NAMES, Server, TOKEN } from './server.js'
 
-const server = await Server.filled(['--set', 'backup.to=archive'])
+const server = await Server.filled(['--set', 'backup.to=archive', '--set', 'backup.content.to=content'])
 await server.ask('POST', 'jobs', { action: 'change', filter: 'owner=alice&tag=even', change: { add_tags: [NAMES[0]] } })
 await server.ask('POST', 'jobs', { action: 'change', filter: 'owner=bob', change: { replication_min: 9 } })
 await server.ask('POST', 'tokens', { label: 'grafana', right: 'read' })

@@ -191,7 +191,7 @@ class BackupInTroubleTest {
       Backup backup = new Backup(server);
       pin(server);
       Await.until("it is verified", () -> backup.status().has("verified"));
-      assertDashboardHasFigures(server);
+      assertDashboardHasFigures(server, "pinfold-backup.json");
       try (Stream<Path> chunks = Files.list(directory.resolve("archive/chunks"))) {
         for (Path chunk : chunks.toList()) {
           Files.writeString(chunk, "rotten");
@@ -203,9 +203,9 @@ class BackupInTroubleTest {
     }
   }
 
-  private static void assertDashboardHasFigures(ServerProcess server) throws Exception {
+  static void assertDashboardHasFigures(ServerProcess server, String file) throws Exception {
     String metrics = server.admin().get("/metrics").body();
-    String dashboard = Files.readString(Path.of("../../etc/grafana/pinfold-backup.json"));
+    String dashboard = Files.readString(Path.of("../../etc/grafana", file));
     List<String> shown =
         Pattern.compile("pinfold_\\w+")
             .matcher(dashboard)

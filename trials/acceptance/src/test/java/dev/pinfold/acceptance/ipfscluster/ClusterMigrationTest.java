@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.Folders;
+import dev.pinfold.acceptance.fixtures.Guide;
 import dev.pinfold.acceptance.fixtures.Http;
 import dev.pinfold.acceptance.fixtures.LoopbackNamespace;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
