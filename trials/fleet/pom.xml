@@ -21,6 +21,11 @@
   <dependencies>
     <dependency>
       <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-content-backup</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-http</artifactId>
       <scope>test</scope>
     </dependency>

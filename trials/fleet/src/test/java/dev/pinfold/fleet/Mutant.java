@@ -100,7 +100,13 @@ enum Mutant {
   /// A drain accepts no replica on another peer.
   ENDLESS_DRAIN(Patch.returning("pins.rules.SurplusRule", "suffice", false)),
   /// Collections are scheduled while unpins are held.
-  COLLECTION_AFTER_RESTORE(Patch.skip("pins.space.CollectionScheduler", "suspension"));
+  COLLECTION_AFTER_RESTORE(Patch.skip("pins.space.CollectionScheduler", "suspension")),
+  /// The content backup does not hash the blocks of an export.
+  UNVERIFIED_EXPORT(Patch.returning("content.blocks.BlockDecoder", "matches", true)),
+  /// The agent does not turn to the content backup when a fetch stalls.
+  NO_BACKUP_FALLBACK(Patch.skip("agent.WorkTable", "divertStalled")),
+  /// A backed-up pin waits for its dead holders.
+  RESTORE_AWAITS_HOLDERS(Patch.returning("contentbackup.RestorePlanner", "isGone", false));
 
   @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
   private final List<Patch> patches;

@@ -141,17 +141,21 @@ public final class Daemon {
     swarm.changes.awaitUntil(
         () -> disk.files.containsKey(hash) || swarm.find(this, hash).isPresent());
     if (!disk.files.containsKey(hash)) {
-      byte[] data = download(hash);
-      Block block = Contents.of(cid);
-      if (block == null) {
-        put(hash, data);
-      } else {
-        disk.write(hash, data);
-        swarm.changed();
-        onFetch.accept(block);
-      }
+      store(cid, download(hash));
     }
     return read(cid);
+  }
+
+  /// Writes a block that was fetched or restored.
+  void store(Cid cid, byte[] data) {
+    Block block = Contents.of(cid);
+    if (block == null) {
+      put(cid.multihash(), data);
+    } else {
+      disk.write(cid.multihash(), data);
+      swarm.changed();
+      onFetch.accept(block);
+    }
   }
 
   byte[] download(Multihash hash) throws InterruptedException {

@@ -3,6 +3,7 @@ package dev.pinfold.fleet.kubo;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.content.car.CarBlocks;
 import dev.pinfold.fleet.runtime.Scheduler;
 import dev.pinfold.fleet.runtime.WaitQueue;
 import dev.pinfold.model.Cid;
@@ -116,6 +117,8 @@ public final class RpcHandler {
       case "pin/ls" -> listPins();
       case "refs" -> roots().forEach(this::refs);
       case "dag/stat" -> measure();
+      case "dag/export" -> export();
+      case "dag/import" -> importCar(body);
       case "block/stat" -> json("{'Size':" + block().length + "}");
       case "block/get" -> {
         detect(cid().multihash());
@@ -282,10 +285,39 @@ public final class RpcHandler {
     }
   }
 
-  private void put(byte[] multipart) {
+  /// Sends the blocks in depth-first order. A block that is missing or corrupt ends the file.
+  private void export() {
+    Block root = Contents.of(cid());
+    for (Block block : root.dag()) {
+      if (!Arrays.equals(daemon.read(block.cid()), block.data())) {
+        throw new KuboError("hash mismatch");
+      }
+      byte[] car = CarBlocks.single(block.cid(), block.data());
+      chunk(Arrays.copyOfRange(car, block.equals(root) ? 0 : 1 + car[0], car.length));
+    }
+  }
+
+  /// Skips the blocks that have a file, as Kubo does if their keys are cached.
+  private void importCar(byte[] multipart) throws InterruptedException {
+    for (Map.Entry<Cid, byte[]> block : CarBlocks.select(part(multipart), _ -> true).entrySet()) {
+      Multihash hash = block.getKey().multihash();
+      if (!hash.equals(Block.hash(block.getValue(), 32))) {
+        throw new KuboError("mismatch in content integrity");
+      }
+      if (!daemon.disk.files.containsKey(hash)) {
+        daemon.pause();
+        daemon.store(block.getKey(), block.getValue());
+      }
+    }
+  }
+
+  private static byte[] part(byte[] multipart) {
     String text = new String(multipart, ISO_8859_1);
-    byte[] data =
-        Arrays.copyOfRange(multipart, text.indexOf("\r\n\r\n") + 4, text.lastIndexOf("\r\n--"));
+    return Arrays.copyOfRange(multipart, text.indexOf("\r\n\r\n") + 4, text.lastIndexOf("\r\n--"));
+  }
+
+  private void put(byte[] multipart) {
+    byte[] data = part(multipart);
     daemon.put(Block.hash(data, Integer.parseInt(options.getOrDefault("mhlen", "32"))), data);
     json("{'Size':" + data.length + "}");
   }

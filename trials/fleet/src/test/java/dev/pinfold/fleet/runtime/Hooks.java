@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -115,6 +117,12 @@ public final class Hooks {
   })
   public static Thread start(Thread.Builder builder, Runnable body) {
     return SimulatedProcess.current().start(body);
+  }
+
+  /// Allows the overload with an executor. Simulated code cannot create one with real threads.
+  @Replaces("CompletableFuture.runAsync")
+  public static CompletableFuture<Void> runAsync(Runnable task, Executor executor) {
+    return CompletableFuture.runAsync(task, executor);
   }
 
   @Replaces("Thread.sleep")

@@ -110,13 +110,32 @@ public final class Generator {
           "class alice eu|us; pin alice $c $factor; wait $time; class alice|alice,eu|alice,us",
           PIN + " eu|us");
 
+  /// The episodes of the seeds with a content backup.
+  private static final List<String> BACKUP_EPISODES =
+      List.of(
+          "wait 20; clear-origin; wipe|wipe-blocks|replace-disk all; start all",
+          "clear-origin; power-off all; join p7 local; wait 100; wait $time; start all",
+          "clear-origin; corrupt all $block; scrub $p",
+          "backup; unpin $c; clear-origin; wait 20; gc all; wait $time; restore",
+          "unpin $c; clear-origin; wait $time; daemon-gc all; "
+              + PIN
+              + "; wait 0.02|0.2; daemon-gc all",
+          "target-down; " + PIN + "; wait $time; target-up",
+          "damage-target $block",
+          "forge-exports p1; " + PIN);
+
+  /// One in this many seeds has a content backup.
+  private static final int BACKUP_EVERY = 8;
+
   private final SplittableRandom random;
+  private final boolean backedUp;
   private final boolean operated;
   private final List<String> hosts;
   private final List<Block> contents = new ArrayList<>(Contents.ROOTS);
 
   private Generator(long seed) {
     random = new SplittableRandom(seed);
+    backedUp = seed % BACKUP_EVERY == 0;
     operated = random.nextBoolean();
     hosts =
         IntStream.rangeClosed(1, pick(operated ? List.of(3, 4, 4, 5) : List.of(2, 3, 3, 4)))
@@ -139,6 +158,9 @@ public final class Generator {
     steps.addAll(expand("set upload-host 0|1; quota carol $quota"));
     if (operated) {
       steps.addAll(expand("set racks 0|1|1; set gc-watermark 0|50|80; set transfers 1|128"));
+    }
+    if (backedUp) {
+      steps.addAll(expand("set content-backup 60|86400"));
     }
     boolean small = operated && random.nextBoolean();
     for (String host : hosts) {
@@ -167,6 +189,7 @@ public final class Generator {
     Stream.generate(() -> pick(operated && random.nextBoolean() ? FLEET_EPISODES : EPISODES))
         .limit(random.nextInt(3, 12))
         .forEach(enabled::add);
+    Stream.generate(() -> pick(BACKUP_EPISODES)).limit(backedUp ? 5 : 0).forEach(enabled::add);
     List<String> steps = new ArrayList<>();
     List<List<String>> open = new ArrayList<>();
     for (int left = random.nextInt(5, 13); left > 0 || !open.isEmpty(); ) {

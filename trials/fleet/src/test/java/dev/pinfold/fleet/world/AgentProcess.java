@@ -124,6 +124,10 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
     }
     Servers.Server server = world.servers.running.get(serverChoice);
     String target = request.target();
+    if (target.contains("/exports/") || target.contains("/backup/")) {
+      transferContent(server, request, pipe);
+      return;
+    }
     String body = outgoing(target, new String(request.content(), UTF_8));
     pipe.serve(
         server.process(),
@@ -132,7 +136,7 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
             pipe.cancelOnDisconnect();
           }
           MemoryTransport response = server.handle(request.method(), target, body);
-          String answer = response.body();
+          String answer = incoming(response.body());
           world.scheduler.trace(
               () ->
                   String.join(
@@ -151,13 +155,40 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
         });
   }
 
+  private void transferContent(Servers.Server server, Request request, Pipe pipe)
+      throws IOException {
+    byte[] body =
+        request.stream() == null
+            ? request.content()
+            : world.contentBackups.outgoing(host, request.stream().readAllBytes());
+    pipe.serve(
+        server.process(),
+        () -> {
+          MemoryTransport response = server.handle(request.method(), request.target(), body);
+          world.scheduler.markActive();
+          world.scheduler.trace(() -> name() + " " + request.target() + " -> " + response.status());
+          if (!host.partitioned && !host.dropsResponses) {
+            StringBuilder head = new StringBuilder("HTTP/1.1 " + response.status() + " \r\n");
+            response.headers().forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
+            world.scheduler.delay();
+            pipe.write((head + "\r\n").getBytes(UTF_8));
+            pipe.write(response.bytes());
+          }
+        });
+  }
+
+  /// A released agent ignores the field `backup` of a work item.
+  private String incoming(String answer) {
+    return host.kind == Host.Kind.RELEASED ? answer.replace("\"backup\":", "\"ignored\":") : answer;
+  }
+
   private String outgoing(String target, String body) {
     if (target.endsWith("/acks")) {
       body.lines().map(AgentProcess::parse).forEach(this::observeReport);
       return world.lies.distort(host, body);
     }
     if (host.kind == Host.Kind.RELEASED && target.endsWith("/" + name())) {
-      return parse(body).without(List.of("confirmation", "disk")).toString();
+      return parse(body).without(List.of("confirmation", "disk", "export")).toString();
     }
     return body;
   }

@@ -83,6 +83,7 @@ final class Convergence {
       checkNothingUnwanted(target);
       checkPlaced(target);
       checkBill(target);
+      world.contentBackups.checkFinished(target);
     }
     world.takedowns.checkFinished();
     world.accounts.checkLedger();
@@ -138,7 +139,7 @@ final class Convergence {
     return recursive ? root : root.alone();
   }
 
-  private Stream<Clients.Accepted> active(Block root) {
+  Stream<Clients.Accepted> active(Block root) {
     return world.clients.requests(root).filter(request -> !world.clients.isOverQuota(request));
   }
 
@@ -187,7 +188,9 @@ final class Convergence {
   }
 
   private boolean canFetch(Host host, Block root) {
-    return world.swarm.provides(root) && canRepair(host, root) && !hasExceededQuota(host, root);
+    return ((world.swarm.provides(root) && canRepair(host, root))
+            || world.contentBackups.provides(root))
+        && !hasExceededQuota(host, root);
   }
 
   /// Returns whether some hosts can all fetch a root, and suffice for the minimum of each of its

@@ -43,6 +43,7 @@ import dev.pinfold.pins.testkit.MemoryPinStore;
 import dev.pinfold.pins.testkit.MemoryRegistry;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -64,6 +65,10 @@ final class Servers {
       SimulatedProcess process, Services services, Api api, UsageLedger ledger, Uploads uploads) {
     /// Serves a request on the current thread, which must belong to this server's process.
     MemoryTransport handle(String method, String target, String body) {
+      return handle(method, target, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    MemoryTransport handle(String method, String target, byte[] body) {
       MemoryTransport exchange = new MemoryTransport(method, target).send(body).finish();
       api.handle(exchange);
       if (exchange.status() == 500 || exchange.aborted()) {
@@ -173,6 +178,7 @@ final class Servers {
                 RepairLimits.DEFAULT.suspendPercent()));
     services.work().space().collections().setWatermark(settings.gcWatermark());
     services.housekeeping().start();
+    world.contentBackups.start(process, services);
     UsageLedger ledger = new UsageLedger(services);
     ledger.start();
     Uploads uploads = Uploader.service(services);

@@ -10,6 +10,7 @@ import java.util.Map;
 /// @param uploadHost the number of the host whose daemon receives uploads; 0 for a separate daemon
 /// @param racks whether replicas are spread over racks
 /// @param transfers the limit on repairs in flight to one peer
+/// @param contentKept the retention period of the content backup; zero if there is no such backup
 record Settings(
     Duration reallocateAfter,
     int servers,
@@ -17,7 +18,8 @@ record Settings(
     int uploadHost,
     boolean racks,
     int gcWatermark,
-    int transfers) {
+    int transfers,
+    Duration contentKept) {
   private static final int ENDLESS = 1_000;
 
   static Settings of(Scenario scenario) {
@@ -37,7 +39,9 @@ record Settings(
                 "gc-watermark",
                 0,
                 "transfers",
-                128));
+                128,
+                "content-backup",
+                0));
     for (String step : scenario.steps()) {
       String[] words = step.split(" ", -1);
       if (words[0].equals("set")
@@ -52,7 +56,8 @@ record Settings(
         values.get("upload-host"),
         values.get("racks") > 0,
         values.get("gc-watermark"),
-        values.get("transfers"));
+        values.get("transfers"),
+        Duration.ofSeconds(values.get("content-backup")));
   }
 
   boolean attemptsCanRunOut() {

@@ -111,6 +111,11 @@ final class Steps {
                 world.convergence.restored();
                 world.hosts.values().forEach(host -> host.space.restored());
               });
+      case "target-down" -> world.contentBackups.target.down = true;
+      case "target-up" -> world.contentBackups.target.down = false;
+      case "damage-target" -> world.contentBackups.damage(block());
+      case "forge-exports" -> onHost(host -> world.contentBackups.forgers.add(host.name));
+      case "await-restore" -> world.contentBackups.awaitRestore(block(), nanos());
       case "release-unpins" -> servers.releaseUnpins();
 
       case "gc" -> onHost(host -> servers.call(services -> services.collections().ask(host.name)));

@@ -56,6 +56,7 @@ public final class World {
   final StorageClasses classes = new StorageClasses(this);
   final Movement movement = new Movement(this);
   final Operator operator = new Operator(this);
+  final ContentBackups contentBackups = new ContentBackups(this);
   final Uploader uploader;
   final Map<String, Host> hosts = new TreeMap<>();
 
@@ -90,6 +91,7 @@ public final class World {
     safety.checkRequests();
     accounts.checkQuotas();
     takedowns.check();
+    contentBackups.check();
   }
 
   /// Runs a scenario, and returns its first failure.
@@ -118,6 +120,7 @@ public final class World {
   private void endFaults() {
     scheduler.trace(() -> "STEP (faults end)");
     lies.stop();
+    contentBackups.endFaults();
     servers.setClock(0);
     hosts.values().forEach(Host::heal);
     for (Host host : hosts.values()) {

@@ -1,0 +1,197 @@
+package dev.pinfold.fleet.world;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.pinfold.base.MemoryPool;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.contentbackup.ContentBackup;
+import dev.pinfold.contentbackup.archive.ArchiveOptions;
+import dev.pinfold.contentbackup.archive.ArchivedPin;
+import dev.pinfold.contentbackup.archive.ContentArchive;
+import dev.pinfold.fleet.kubo.Block;
+import dev.pinfold.fleet.kubo.Contents;
+import dev.pinfold.fleet.runtime.Scheduler;
+import dev.pinfold.fleet.runtime.SimulatedProcess;
+import dev.pinfold.fleet.scenario.Violation;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.service.Services;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/// Runs the content backup on each server, with the invariants `backup` and `backlog`.
+final class ContentBackups {
+  /// Splits most DAGs.
+  private static final int SEGMENT_BYTES = 512;
+
+  /// No run lasts this long.
+  private static final Duration ENDLESS = Duration.ofDays(1);
+
+  final MemoryTarget target;
+
+  /// The hosts that corrupt the raw blocks in their exports.
+  final Set<String> forgers = new HashSet<>();
+
+  private final World world;
+  private final SortedMap<String, ContentArchive> archives = new TreeMap<>();
+
+  /// The content that was reported as backed up, and must still be restorable.
+  private final Set<Block> promised = new LinkedHashSet<>();
+
+  /// The content whose objects a step may have damaged.
+  private final Set<Block> damaged = new HashSet<>();
+
+  ContentBackups(World world) {
+    this.world = world;
+    this.target = new MemoryTarget(world);
+  }
+
+  void start(SimulatedProcess process, Services services) {
+    if (world.settings.contentKept().isZero()) {
+      return;
+    }
+    ContentArchive archive =
+        new ContentArchive(
+            target,
+            null,
+            services,
+            new ArchiveOptions(
+                "cluster",
+                process.name(),
+                world.settings.contentKept(),
+                1 << 10,
+                SEGMENT_BYTES,
+                Path.of(System.getProperty("java.io.tmpdir")),
+                new MemoryPool(1 << 28),
+                Runnable::run,
+                world.scheduler.random()));
+    archives.put(process.name(), archive);
+    ContentBackup backup =
+        new ContentBackup(services, archive, new ContentBackup.Settings(100, Set.of()));
+    process.start(() -> repeat(archive::step));
+    process.start(() -> repeat(backup::step));
+  }
+
+  private void repeat(BooleanSupplier step) {
+    while (true) {
+      try {
+        if (step.getAsBoolean()) {
+          world.scheduler.delay();
+          continue;
+        }
+      } catch (ProblemException e) {
+        world.scheduler.trace(() -> "content backup failed: " + e.getMessage());
+      }
+      world.scheduler.sleep(2 * Scheduler.SECOND);
+    }
+  }
+
+  byte[] outgoing(Host host, byte[] export) {
+    String bytes = MemoryTarget.text(export);
+    for (Block block : Contents.BLOCKS) {
+      if (forgers.contains(host.name) && block.cid().codec() == Cid.RAW) {
+        bytes = MemoryTarget.corrupt(bytes, block);
+      }
+    }
+    return bytes.getBytes(ISO_8859_1);
+  }
+
+  void damage(Block block) {
+    target.corrupt(block);
+    Contents.TARGETS.stream().filter(root -> root.dag().contains(block)).forEach(damaged::add);
+  }
+
+  void review() {
+    archives.values().forEach(ContentArchive::review);
+  }
+
+  void endFaults() {
+    target.down = false;
+    forgers.clear();
+    if (!archives.isEmpty()) {
+      world.servers.call(services -> services.work().restoreMark().declareReplacement());
+    }
+  }
+
+  private boolean isReported(Block root) {
+    ContentArchive archive = archives.firstEntry().getValue();
+    ArchivedPin copy = archive.isReady() ? archive.lookup(root.cid()) : null;
+    return copy != null
+        && !copy.damaged()
+        && copy.covers(root.direct() ? PinMode.DIRECT : PinMode.RECURSIVE);
+  }
+
+  private boolean isWanted(Block root) {
+    return world.convergence.active(root).anyMatch(request -> request.root().equals(root));
+  }
+
+  private boolean isStored(Block root) {
+    return root.dag().stream().allMatch(target::has);
+  }
+
+  void check() {
+    if (archives.isEmpty()) {
+      return;
+    }
+    boolean expires = world.settings.contentKept().compareTo(ENDLESS) < 0;
+    for (Block root : Contents.TARGETS) {
+      if (world.takedowns.denies(root.cid())
+          || damaged.contains(root)
+          || (expires && !isWanted(root))) {
+        promised.remove(root);
+      } else if (isReported(root)) {
+        promised.add(root);
+      }
+      require(
+          !promised.contains(root) || isStored(root),
+          "backup",
+          root,
+          "was reported as backed up, but the target lacks a block");
+    }
+  }
+
+  /// Returns whether the backup counts as a source. A released agent cannot read it.
+  boolean provides(Block root) {
+    return promised.contains(root)
+        && world.hosts.values().stream().noneMatch(host -> host.kind == Host.Kind.RELEASED);
+  }
+
+  void checkFinished(Block root) {
+    if (!archives.isEmpty()
+        && isWanted(root)
+        && world.convergence.copies(root).stream().anyMatch(host -> canExport(host, root))) {
+      require(isReported(root) && isStored(root), "backlog", root, "is not backed up");
+    }
+  }
+
+  private boolean canExport(Host host, Block root) {
+    Placement placement = world.servers.placement(host.name, root);
+    return host.kind != Host.Kind.RELEASED
+        && placement != null
+        && placement.status() == PlacementStatus.PINNED;
+  }
+
+  /// Waits, and then requires a copy of backed-up content, without any help from the operator.
+  void awaitRestore(Block root, long nanos) {
+    world.scheduler.sleep(nanos);
+    require(
+        !provides(root) || !isWanted(root) || !world.convergence.copies(root).isEmpty(),
+        "backup",
+        root,
+        "was not restored in time");
+  }
+
+  private void require(boolean condition, String invariant, Block root, String problem) {
+    if (!condition) {
+      throw new Violation(invariant, root + " " + problem + ". " + world.describe(root));
+    }
+  }
+}
