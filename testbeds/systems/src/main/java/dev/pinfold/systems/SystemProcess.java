@@ -44,7 +44,7 @@ public final class SystemProcess implements Closeable {
     return new SystemProcess(fillable);
   }
 
-  Path home() {
+  public Path home() {
     return home;
   }
 

@@ -154,6 +154,29 @@ public final class Systems {
             SECRET));
   }
 
+  /// Starts MinIO with the bucket `pins`. Its home has the AWS credentials file `credentials`.
+  public static SystemProcess minio() throws IOException {
+    Path program = minioProgram();
+    SystemProcess system = new SystemProcess(false);
+    Files.createDirectories(system.data().resolve("pins"));
+    Files.writeString(
+        system.home().resolve("credentials"),
+        "[default]\naws_access_key_id = pinfold\naws_secret_access_key = " + SECRET + "\n");
+    return system.run(
+        "API:",
+        words(
+            "env",
+            "MINIO_ROOT_USER=pinfold",
+            "MINIO_ROOT_PASSWORD=" + SECRET,
+            "MINIO_UPDATE=off",
+            "MINIO_BROWSER=off",
+            program,
+            "server",
+            "--address=127.0.0.1:" + system.port(),
+            "--certs-dir=" + system.home().resolve("certs"),
+            system.data()));
+  }
+
   /// A stand-in: Algolia runs nowhere but at Algolia.
   public static SystemProcess algolia(boolean fillable) throws IOException {
     SystemProcess system = new SystemProcess(fillable);
