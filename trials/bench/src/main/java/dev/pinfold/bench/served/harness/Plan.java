@@ -51,7 +51,7 @@ public record Plan(
              post post-loaded waking verification followers health fleet
              growth lists export start disk memory backup cluster (needs etcd)
       shards console (needs chromedriver) search feeds sinks caches drivers queries pinning drain (the last six need micromamba)
-      gateway (needs Kubo and nginx)
+      gateway (needs Kubo and nginx) content-backup (needs Kubo, MinIO and 15 GB of disk)
       ipfs-cluster ipfs-cluster-writes ipfs-cluster-large (need IPFS Cluster and a network namespace).
       The default is all parts.
         --pins N       pins in the large data set (10,000,000; with --quick 50,000)
@@ -98,6 +98,7 @@ public record Plan(
     FLEET,
     DRAIN,
     GATEWAY,
+    CONTENT_BACKUP,
     GROWTH,
     PINNING,
     IPFS_CLUSTER,
@@ -219,5 +220,14 @@ public record Plan(
   /// How long one measurement of latencies takes.
   public Duration phase() {
     return Duration.ofSeconds(quick ? 3 : 15);
+  }
+
+  /// Returns this plan with a JVM option for its servers, which the user's options override.
+  public Plan withJvmOption(String option) {
+    List<String> options = new ArrayList<>(jvm);
+    options.addFirst(option);
+    return new Plan(
+        parts, sizes, peerPins, directory, keep, quick, json, loaded, plain, options, jfr, rate,
+        jar);
   }
 }
