@@ -17,6 +17,8 @@ final class ContentCommand {
         NAME,
         new Subcommands()
             .with("status", ContentStatusCommand::new)
+            .with("ls", ContentListCommand::new)
+            .with("decrypt", ContentDecryptCommand::new)
             .with("take-over", ContentTakeOverCommand::new),
         arguments,
         "Inspects and manages the backup of the pinned content.",

@@ -41,6 +41,8 @@ public final class PackWriter implements AutoCloseable {
     UNVERIFIABLE
   }
 
+  /// The verdict on one export, with its details.
+  ///
   /// @param reason empty for a stored pin
   /// @param bytes the stored size, or 0
   public record Result(Verdict verdict, String reason, long bytes) {}
