@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  pinfold backup content decrypt --config pinfold.yaml cars",
-      "  pinfold backup content decrypt --from /mnt/backup/content --key-file backup.key cars",
+      "  pinfold backup content decrypt --from /mnt/content --key-file key cars",
       "It also copies an unencrypted backup, and checks every file against its manifest."
     })
 final class ContentDecryptCommand implements Callable<Integer> {
