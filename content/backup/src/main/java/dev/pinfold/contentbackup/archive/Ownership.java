@@ -108,9 +108,11 @@ final class Ownership {
     checked = Instant.EPOCH;
     checkedAsMaintainer = maintainer;
     checkedAsCopy = mark.isCopy();
+    boolean readable = false;
     try {
       // This read also rejects a wrong key, with which the archive would look empty.
       String database = archive.database();
+      readable = database != null;
       if (checkedAsCopy || (database != null && !database.equals(options.identity()))) {
         obstacle = checkedAsCopy ? COPY : FOREIGN;
       } else {
@@ -123,7 +125,7 @@ final class Ownership {
         obstacle = null;
       }
     } catch (ProblemException e) {
-      obstacle = obstacleFrom(e);
+      obstacle = obstacleFrom(e, readable);
     }
     checked = clock.instant();
   }
@@ -141,7 +143,7 @@ final class Ownership {
   }
 
   /// Interprets the failures after which the archive can still be read, and throws the others.
-  private @Nullable String obstacleFrom(ProblemException e) {
+  private @Nullable String obstacleFrom(ProblemException e, boolean readable) {
     return switch (e.problem().code()) {
       // Adding packs is safe while the lease of a failed server runs out.
       case ErrorCodes.BACKUP_IN_USE -> null;
@@ -150,7 +152,10 @@ final class Ownership {
           e.problem().message() + ". To write it again, run: pinfold backup content take-over";
       default -> {
         obstacle = e.problem().message();
-        throw e;
+        if (!readable) {
+          throw e;
+        }
+        yield e.problem().message();
       }
     };
   }

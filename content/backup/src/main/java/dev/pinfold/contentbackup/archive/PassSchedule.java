@@ -3,7 +3,7 @@ package dev.pinfold.contentbackup.archive;
 import java.time.Clock;
 import java.time.Duration;
 
-/// Spaces out a pass over the whole archive. The first pass is due at once.
+/// Spaces out the full scans of the archive. The first pass is due at once.
 ///
 /// Not thread-safe.
 final class PassSchedule {

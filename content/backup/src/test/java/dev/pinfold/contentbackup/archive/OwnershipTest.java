@@ -101,6 +101,18 @@ class OwnershipTest extends SiteFixture {
   }
 
   @Test
+  void step_replacementWithFullTarget_stillRestores() throws IOException {
+    site.backUp(A);
+    site.archive.close();
+    try (Site next = new Site(directory, "next", "cluster", null)) {
+      next.target.full = true;
+      next.markRestored(RestoreMark.Role.REPLACEMENT);
+      assertFalse(next.archive.isWritable());
+      next.assertReadable(A);
+    }
+  }
+
+  @Test
   void takeOver_wrongKey_leavesTheClaim() {
     site.backUp(A);
     try (Site other = new Site(directory, "second", "other cluster", new byte[32])) {
