@@ -11,8 +11,7 @@ import java.util.List;
 
 /// Reads the settings of the daemon's gateway for the heartbeats. If there is a gateway, it also
 /// keeps the daemon's [ProbeBlock] stored. The block is not pinned, so that the daemon's pins
-/// remain
-/// exactly its placements.
+/// remain exactly its placements.
 public final class GatewayReporter {
   private static final Logger LOG = System.getLogger(GatewayReporter.class.getName());
 

@@ -24,8 +24,7 @@ record Frame(byte[] bytes) {
   static final byte BODY_END = 'Z';
 
   /// A batch of gateway counts, on a link of its own. The response is an empty [#END] once the
-  /// batch
-  /// is applied, or [#UNTOUCHED].
+  /// batch is applied, or [#UNTOUCHED].
   static final byte EGRESS = 'M';
 
   // In both directions.

@@ -12,7 +12,7 @@ public sealed interface AccessDecision {
   /// @param pins the abridged pins with the root's multihash; empty for any other block
   /// @param payer the owner's number, or 0 if nobody pays
   /// @param restricted whether the grant depends on credentials, so that no cache may store the
-  /// response
+  ///     response
   /// @param wholeDag whether the payer has pinned everything below the root
   /// @param bytesPerSecond the payer's rate limit; 0 for none
   record Grant(List<Pin> pins, int payer, boolean restricted, boolean wholeDag, long bytesPerSecond)

@@ -26,11 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// Decides whether a reader may have a root, and which owner pays.
 ///
 /// The candidates are the owners who keep the root; on an owner's host name, only that owner. If
-/// the
-/// reader has a candidate's token or link, that owner pays. Otherwise the first unrestricted
+/// the reader has a candidate's token or link, that owner pays. Otherwise the first unrestricted
 /// candidate within its limits pays. One owner's restriction or quota therefore never blocks
-/// content
-/// that another owner publishes.
+/// content that another owner publishes.
 ///
 /// Thread-safe. Calls may block.
 public final class GatewayAccess {
@@ -67,7 +65,7 @@ public final class GatewayAccess {
   }
 
   private static Caffeine<Object, Object> cache(Duration ttl) {
-    return Caffeine.newBuilder().expireAfterWrite(ttl);
+    return Caffeine.newBuilder().expireAfterWrite(ttl).executor(Runnable::run);
   }
 
   private static Cache<Cid, RootPins> rootCache(Duration ttl) {

@@ -23,10 +23,8 @@ import java.util.function.Consumer;
 ///
 /// An owner's recent days share one record with the [BatchMark]s, so a batch counts once even if
 /// its retry falls on another day. Closed days move to the monthly records of the usage ledger.
-/// Both
-/// have the field `"egress": [[day, bytes, requests]]`. The values are totals, and the recent
-/// record
-/// takes precedence.
+/// Both have the field `"egress": [[day, bytes, requests]]`. The values are totals, and the recent
+/// record takes precedence.
 ///
 /// Thread-safe.
 public final class EgressLedger {

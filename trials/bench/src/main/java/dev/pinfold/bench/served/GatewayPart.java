@@ -171,7 +171,8 @@ final class GatewayPart {
   }
 
   private void measure(ServerProcess server, List<Route> routes) throws Exception {
-    for (int round = 0; round < (plan.quick() ? 2 : 4); round++) {
+    // The JIT compiler is still busy after 80,000 requests.
+    for (int round = 0; round < (plan.quick() ? 2 : 8); round++) {
       rate(routes.get(2), 8);
       rate(routes.get(3), 2);
       throughput(routes.get(2));
