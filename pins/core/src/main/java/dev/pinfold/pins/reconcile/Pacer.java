@@ -3,8 +3,8 @@ package dev.pinfold.pins.reconcile;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/// Computes the rests between the steps of the [Reconciler]. Each copy causes several commits that
-/// compete with pin requests, so copies start more slowly while clients write.
+/// Computes the size of the [Reconciler]'s steps and the rests between them. Each copy causes
+/// several commits that compete with pin requests, so copies start more slowly while clients write.
 ///
 /// Thread-safe.
 final class Pacer {
@@ -19,6 +19,11 @@ final class Pacer {
   private static final int REPAIR_YIELD = 40;
 
   private static final int ROUTINE_YIELD = 80;
+
+  /// The peers of a step respond at the same time, which delays requests.
+  private static final int TARGETS_UNDER_LOAD = 6;
+
+  private static final double LOAD_MIN = 0.02;
 
   /// Guarantees progress under any load.
   private static final long YIELD_NANOS_MAX = Duration.ofMillis(300).toNanos();
@@ -42,6 +47,11 @@ final class Pacer {
   Pacer(LongSupplier requestNanos, long now) {
     this.requestNanos = requestNanos;
     this.sampledAt = now;
+  }
+
+  /// Returns the most peers that one step may assign copies to. Larger steps cost less per copy.
+  synchronized int targetsPerStep() {
+    return load < LOAD_MIN ? Integer.MAX_VALUE : TARGETS_UNDER_LOAD;
   }
 
   /// Records a step, and schedules the rest that follows it.

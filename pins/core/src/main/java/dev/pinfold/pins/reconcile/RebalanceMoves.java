@@ -171,7 +171,8 @@ final class RebalanceMoves implements MoveFinder.Sink {
 
   private boolean isBatchFull() {
     return batch.size() >= Sweep.COPIES_PER_STEP
-        || batch.stream().map(Assignment::to).distinct().count() >= Sweep.TARGETS_PER_STEP;
+        || batch.stream().map(Assignment::to).distinct().count()
+            >= context.pacer().targetsPerStep();
   }
 
   private void cancel(Cid cid, String to) {

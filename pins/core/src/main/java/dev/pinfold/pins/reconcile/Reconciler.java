@@ -91,10 +91,10 @@ public final class Reconciler {
     this.transfers = new Transfers(store, fleet);
     this.modes =
         new ModeChanges(store, new PendingUploads(store, registry), fleet, queue, this::wake);
-    this.context =
-        new Sweep.Context(store, health, writer, arrivals, fleet, queue, transfers, modes);
-    this.rebalancer = new Rebalancer(context, registry, this::wake);
     this.pacer = new Pacer(writer::requestNanos, System.nanoTime());
+    this.context =
+        new Sweep.Context(store, health, writer, arrivals, fleet, queue, transfers, modes, pacer);
+    this.rebalancer = new Rebalancer(context, registry, this::wake);
     this.lease = new ReconcilerLease(registry, this::discardMemory);
   }
 
@@ -275,9 +275,16 @@ public final class Reconciler {
   }
 
   /// A change of a pin can also remove its obstacle. The delay grows with the cost of a pass.
-  private static Duration retryDelay(SweepId id, SweepRecord.Pass result) {
+  private Duration retryDelay(SweepId id, SweepRecord.Pass result) {
     if (result.obstacles.containsKey(Obstacle.Reason.SLOW)) {
-      return Duration.ofSeconds(3).plusMillis(result.visited);
+      // Most of the pins that a drain has visited have left its peer since.
+      long pins =
+          id.isDrain()
+              ? context.store().placementCounts(id.target()).values().stream()
+                  .mapToLong(Long::longValue)
+                  .sum()
+              : result.visited;
+      return Duration.ofSeconds(3).plusMillis(pins);
     }
     return Duration.ofSeconds(id.isDrain() && !result.obstacles.isEmpty() ? 20 : 600)
         .plusMillis(10 * result.visited);

@@ -38,9 +38,6 @@ final class Sweep {
   /// Keeps the commits short, because requests wait behind them.
   static final int COPIES_PER_STEP = 64;
 
-  /// Each peer that receives work answers at once, so many in one step would delay other requests.
-  static final int TARGETS_PER_STEP = 6;
-
   /// Between reviews of the whole page, a step ends after this many pins that have to wait.
   private static final int MISSES_MAX = 32;
 
@@ -55,7 +52,8 @@ final class Sweep {
       Fleet fleet,
       SweepQueue queue,
       Transfers transfers,
-      ModeChanges modes) {}
+      ModeChanges modes,
+      Pacer pacer) {}
 
   private final SweepId id;
   private final SweepRecord record;
@@ -113,7 +111,7 @@ final class Sweep {
     for (int left = waiting.size();
         left > 0
             && copies < COPIES_PER_STEP
-            && targets.size() < TARGETS_PER_STEP
+            && targets.size() < context.pacer().targetsPerStep()
             && (review || misses < MISSES_MAX);
         left--) {
       int before = waiting.size();

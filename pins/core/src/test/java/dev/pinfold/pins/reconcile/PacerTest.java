@@ -38,6 +38,14 @@ class PacerTest {
     assertEquals(6, restMillis(Step.COPIED, false, 2, 0));
   }
 
+  @Test
+  void targetsPerStep_clientsWrite_isLimitedUntilTheyStop() {
+    restMillis(Step.COPIED, true, 2, 250);
+    assertEquals(6, pacer.targetsPerStep());
+    restMillis(Step.COPIED, true, 2, 5);
+    assertTrue(pacer.targetsPerStep() >= Sweep.COPIES_PER_STEP);
+  }
+
   /// Simulates one second that ends with a step.
   private long restMillis(Step step, boolean repairing, int stepMillis, int requestMillis) {
     now += SECONDS.toNanos(1);
