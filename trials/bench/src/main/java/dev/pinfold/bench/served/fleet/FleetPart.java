@@ -16,8 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
-import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /// Loses a peer, drains another, and then adds a tenth more capacity and rebalances. Clients create
@@ -27,12 +28,15 @@ public final class FleetPart {
   private static final Duration REALLOCATE_AFTER = Duration.ofSeconds(30);
 
   private static final Duration TIMEOUT = Duration.ofHours(3);
-  private static final Duration SLICE = Duration.ofSeconds(2);
+  private static final Duration POLL = Duration.ofSeconds(1);
   private static final int CONNECTIONS = 16;
   private static final double REQUESTS_PER_SECOND = 200;
 
-  /// Clients stop after this many phases, and the operation then finishes at its full rate.
-  private static final int LOADED_PHASES = 12;
+  /// The start of an operation is reported separately, because the JVM compiles its code then.
+  private static final int START_PHASES = 2;
+
+  /// Clients stop after this many further phases, and the operation finishes at its full rate.
+  private static final int LOADED_PHASES = 6;
 
   /// A balanced peer is within this fraction of the mean.
   private static final double TOLERANCE = 0.1;
@@ -112,9 +116,9 @@ public final class FleetPart {
     // A cold server cannot keep a fixed rate, so the warm-up waits for each response.
     new OpenLoop(server.clusterPort(), 1, 0, plan.phase().multipliedBy(3))
         .run(Posts.fresh(Posts.CLUSTER, ""));
-    post(plan.phase());
+    post(START_PHASES, () -> false);
     report.begin();
-    quietMillis = post(plan.phase().multipliedBy(2)).millis(99);
+    quietMillis = post(LOADED_PHASES, () -> false);
     figure("quiet fleet: p99 of POST /pins", quietMillis, "ms", null);
     lose();
     drain();
@@ -185,23 +189,35 @@ public final class FleetPart {
     report.begin();
     long start = System.nanoTime();
     long before = sum(SimulatedHost::receivedPins);
-    long window = plan.phase().multipliedBy(LOADED_PHASES).toSeconds();
-    Histogram nanos = postUntil(() -> finished.call() || secondsSince(start) >= (double) window);
-    figure(
-        name + ": ratio of p99 to the quiet fleet",
-        nanos.getValueAtPercentile(99) / 1e6 / quietMillis,
-        "",
-        Report.Goal.atMost(2));
-    copyRate(name + ": copies with clients", start, before);
-    if (!finished.call()) {
+    FutureTask<Boolean> end =
+        new FutureTask<>(
+            () -> {
+              await(POLL, finished);
+              return true;
+            });
+    Thread.ofVirtual().start(end);
+    try {
+      figure(
+          name + ": p99 ratio at the start",
+          post(START_PHASES, end::isDone) / quietMillis,
+          "",
+          null);
+      if (!end.isDone()) {
+        figure(
+            name + ": p99 ratio after the start",
+            post(LOADED_PHASES, end::isDone) / quietMillis,
+            "",
+            Report.Goal.atMost(2));
+      }
+      copyRate(name + ": copies with clients", start, before);
       long unloaded = System.nanoTime();
       long copied = sum(SimulatedHost::receivedPins);
-      await(
-          () -> {
-            Thread.sleep(SLICE);
-            return finished.call();
-          });
-      copyRate(name + ": copies without clients", unloaded, copied);
+      end.get();
+      if (sum(SimulatedHost::receivedPins) > copied) {
+        copyRate(name + ": copies without clients", unloaded, copied);
+      }
+    } finally {
+      end.cancel(true);
     }
   }
 
@@ -217,35 +233,31 @@ public final class FleetPart {
         "%,d copies".formatted(copies));
   }
 
-  private Histogram postUntil(Callable<Boolean> finished) throws Exception {
-    Histogram nanos = new Histogram(3);
-    await(
-        () -> {
-          nanos.add(post(SLICE).nanos());
-          return finished.call();
-        });
-    return nanos;
-  }
-
-  private OpenLoop.Result post(Duration time) throws IOException, InterruptedException {
+  /// Creates pins at a fixed rate, and returns the p99 in milliseconds.
+  private double post(int phases, BooleanSupplier stopped)
+      throws IOException, InterruptedException {
     double rate = Objects.requireNonNullElse(plan.rate(), REQUESTS_PER_SECOND);
     OpenLoop.Result result =
-        new OpenLoop(server.clusterPort(), CONNECTIONS, rate, time)
-            .run(Posts.fresh(Posts.CLUSTER, ""));
+        new OpenLoop(server.clusterPort(), CONNECTIONS, rate, plan.phase().multipliedBy(phases))
+            .runUntil(stopped, Posts.fresh(Posts.CLUSTER, ""));
     if (result.failed() > 0) {
       throw new IllegalStateException(result.failed() + " pin requests failed");
     }
-    return result;
+    return result.millis(99);
   }
 
   private void await(Callable<Boolean> condition) throws Exception {
+    await(Duration.ofMillis(20), condition);
+  }
+
+  private void await(Duration interval, Callable<Boolean> condition) throws Exception {
     long start = System.nanoTime();
     while (!condition.call()) {
       hosts.forEach(SimulatedHost::verifyRunning);
       if (System.nanoTime() - start > TIMEOUT.toNanos()) {
         throw new IllegalStateException("timed out: " + admin.get("/v1/repair"));
       }
-      Thread.sleep(20);
+      Thread.sleep(interval);
     }
   }
 

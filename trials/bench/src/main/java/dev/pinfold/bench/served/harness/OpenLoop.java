@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.HdrHistogram.Histogram;
 
@@ -41,6 +42,14 @@ public record OpenLoop(int port, int connections, double perSecond, Duration tim
   ///
   /// @param requests by number, from 0
   public Result run(LongFunction<byte[]> requests) throws IOException, InterruptedException {
+    return runUntil(() -> false, requests);
+  }
+
+  /// Runs the load until its time is over or a condition holds.
+  ///
+  /// @param stopped is called before each request, and must not block
+  public Result runUntil(BooleanSupplier stopped, LongFunction<byte[]> requests)
+      throws IOException, InterruptedException {
     Shared shared = new Shared();
     List<Histogram> histograms = new ArrayList<>();
     List<RawHttp> open = new ArrayList<>();
@@ -53,7 +62,13 @@ public record OpenLoop(int port, int connections, double perSecond, Duration tim
       Crew.run(
           connections,
           (member, crew) ->
-              work(open.get(member), requests, schedule, histograms.get(member), shared, crew));
+              work(
+                  open.get(member),
+                  requests,
+                  schedule,
+                  histograms.get(member),
+                  shared,
+                  () -> crew.hasFailed() || stopped.getAsBoolean()));
       double seconds = (System.nanoTime() - schedule.start()) / 1e9;
       Histogram all = new Histogram(NANOS_MAX, 3);
       histograms.forEach(all::add);
@@ -71,9 +86,9 @@ public record OpenLoop(int port, int connections, double perSecond, Duration tim
       Schedule schedule,
       Histogram histogram,
       Shared shared,
-      Crew crew)
+      BooleanSupplier stopped)
       throws IOException {
-    while (!crew.hasFailed()) {
+    while (!stopped.getAsBoolean()) {
       long number = shared.next.getAndIncrement();
       long due = schedule.due(number);
       if (schedule.isOverAt(due)) {
