@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe. It starts no thread, and one thread calls [#step].
 public final class ContentBackup implements AutoCloseable {
+  /// The configuration of the exports.
+  ///
   /// @param backfillBytesPerSecond the average rate for pins that were stored earlier; 0 for no
   /// limit
   /// @param excludedClasses a pin is skipped if all of its requests are in these storage classes

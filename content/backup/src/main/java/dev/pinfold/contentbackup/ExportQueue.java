@@ -118,7 +118,7 @@ final class ExportQueue {
     return (backfill ? backfillPins : newPins) < WINDOW;
   }
 
-  /// Returns the entry of a pin, which is created if there is none for its mode.
+  /// Returns the entry of a pin, and creates it if the pin or its mode is new.
   Entry add(Pin pin, boolean backfill, long feedPosition, Instant found, long now) {
     Entry entry = entries.get(pin.cid());
     if (entry == null || entry.mode != pin.mode()) {

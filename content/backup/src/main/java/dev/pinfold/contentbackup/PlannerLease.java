@@ -31,8 +31,8 @@ final class PlannerLease {
 
   /// Hints for the next holder, which makes a full pass in any case.
   ///
-  /// @param position in the change feed; -1 if there is none
-  /// @param cursor of the pass over all pins; null at its start
+  /// @param position in the change feed; -1 if unknown
+  /// @param cursor of the scan of all pins; null at its start
   record Progress(long position, @Nullable Cid cursor) {}
 
   private final Registry registry;

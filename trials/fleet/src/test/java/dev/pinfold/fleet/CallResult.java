@@ -60,7 +60,7 @@ record CallResult(String response, Set<Block> pins, Map<String, String> files) {
         // The earlier lines are progress reports, which the model omits.
         text = text.lines().reduce("", (_, last) -> last);
       }
-      return call.startsWith("block/get") || call.startsWith("cat")
+      return call.startsWith("block/get") || call.startsWith("dag/export") || call.startsWith("cat")
           ? summarize(body)
           : FIELDS.matcher(text).results().map(MatchResult::group).sorted().toList().toString();
     } catch (Response.StreamErrorException e) {

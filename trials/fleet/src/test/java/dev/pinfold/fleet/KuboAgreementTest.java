@@ -55,6 +55,7 @@ class KuboAgreementTest {
           "pin/ls",
           "refs",
           "dag/stat",
+          "dag/export",
           "block/get",
           "block/stat",
           "block/put",

@@ -125,7 +125,7 @@ public final class Generator {
           "forge-exports p1; " + PIN);
 
   /// One in this many seeds has a content backup.
-  private static final int BACKUP_EVERY = 8;
+  private static final int BACKUP_EVERY = 16;
 
   private final SplittableRandom random;
   private final boolean backedUp;

@@ -6,6 +6,7 @@ import dev.pinfold.backup.targets.Target;
 import dev.pinfold.fleet.kubo.Block;
 import java.io.IOException;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ final class MemoryTarget implements Target {
   private final World world;
 
   /// The bytes of each object as Latin-1 text, which can be searched.
-  private final SortedMap<String, String> objects = new TreeMap<>();
+  private final NavigableMap<String, String> objects = new TreeMap<>();
 
   MemoryTarget(World world) {
     this.world = world;

@@ -186,7 +186,12 @@ final class Servers {
       uploads.start();
     }
     DenylistResource denylist =
-        new DenylistResource(world.takedowns, services, uploads, new Audit(services.audit()));
+        new DenylistResource(
+            world.takedowns,
+            services,
+            uploads,
+            new Audit(services.audit()),
+            world.contentBackups::review);
     return new Server(
         process,
         services,

@@ -39,7 +39,6 @@ final class Takedowns implements Denylist, ContentFilter {
     for (Cid cid : listed()) {
       world.clients.forget(Contents.of(cid));
       world.servers.request("POST", "/v1/denylist/removals", "{\"cids\":[\"" + cid + "\"]}");
-      world.contentBackups.review();
     }
   }
 
