@@ -53,12 +53,12 @@ class ContentDrillTest {
       site.shell(server, guide.next("--to new-hosts.token")).orFail();
       IpfsHost first = site.addHost(server, "new-hosts.token");
       IpfsHost second = site.addHost(server, "new-hosts.token");
-      content.awaitServed(gateway);
       String unavailable = guide.next("--health unavailable");
       Await.until(
           "no pin is unavailable",
           () -> site.shell(server, unavailable).orFail().output(),
           String::isBlank);
+      content.awaitServed(gateway);
       String remove = guide.next("OLD_PEER");
       for (IpfsHost host : lost) {
         site.shell(server, remove.replace("OLD_PEER", host.id())).orFail();
