@@ -84,7 +84,7 @@ final class StatusCommand implements Callable<Integer> {
   private static void printBackup(JsonNode backup, JsonNode documents, Output output) {
     if (!backup.isObject()) {
       output.line(
-          "Continuous backup is off; set backup.to in the server's configuration to enable it.");
+          "Continuous backup of the pins is off; set backup.to in the server's configuration.");
       return;
     }
     output.line(
