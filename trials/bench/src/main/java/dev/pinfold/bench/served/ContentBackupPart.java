@@ -44,6 +44,7 @@ final class ContentBackupPart {
   private static final int SMALL_BYTES = 4 << 10;
   private static final Poll POLL = Poll.every(50, Duration.ofMinutes(15));
 
+  private final Part name;
   private final Report report;
   private final Kubo kubo;
   private final ServerProcess server;
@@ -57,14 +58,16 @@ final class ContentBackupPart {
     void run() throws Exception;
   }
 
-  private ContentBackupPart(Report report, Kubo kubo, ServerProcess server, Target bucket) {
+  private ContentBackupPart(
+      Part name, Report report, Kubo kubo, ServerProcess server, Target bucket) {
+    this.name = name;
     this.report = report;
     this.kubo = kubo;
     this.server = server;
     this.bucket = bucket;
   }
 
-  static void run(Plan plan, PinSets sets, Report report) throws Exception {
+  static void run(Part name, Plan plan, PinSets sets, Report report) throws Exception {
     Path data = Files.createDirectories(sets.empty("content-backup"));
     try (SystemProcess minio = Systems.minio();
         Kubo kubo = Kubo.start()) {
@@ -82,13 +85,14 @@ final class ContentBackupPart {
                   "--set=backup.content.to=s3://pins/backup",
                   "--set=backup.s3.endpoint=" + endpoint,
                   "--set=backup.s3.credentials-file=" + credentials)) {
-        ContentBackupPart part = new ContentBackupPart(report, kubo, server, bucket);
+        ContentBackupPart part = new ContentBackupPart(name, report, kubo, server, bucket);
         POLL.until("the backup is ready", () -> part.admin("").contains("\"ready\":true"));
-        part.largeFiles(plan.quick() ? 256 : 1_024, plan.quick() ? 1 : 3);
-        if (!plan.quick()) {
-          part.hugeFile(5_120);
+        if (name == Part.CONTENT_HUGE) {
+          part.hugeFile(plan.quick() ? 512 : 5_120);
+        } else {
+          part.largeFiles(plan.quick() ? 256 : 512, plan.quick() ? 1 : 3);
+          part.smallPins(plan.quick() ? 1_000 : 2_000);
         }
-        part.smallPins(plan.quick() ? 1_000 : 5_000);
       }
     }
     PinSets.delete(data);
@@ -310,6 +314,6 @@ final class ContentBackupPart {
   }
 
   private void figure(String work, double value, String unit, @Nullable Goal goal) {
-    report.figure(Part.CONTENT_BACKUP, work, 1, value, unit, goal, "");
+    report.figure(name, work, 1, value, unit, goal, "");
   }
 }

@@ -51,7 +51,7 @@ public record Plan(
              post post-loaded waking verification followers health fleet
              growth lists export start disk memory backup cluster (needs etcd)
       shards console (needs chromedriver) search feeds sinks caches drivers queries pinning drain (the last six need micromamba)
-      gateway (needs Kubo and nginx) content-backup (needs Kubo, MinIO and 15 GB of disk)
+      gateway (needs Kubo and nginx) content-backup content-huge (need Kubo, MinIO and 15 GB of disk)
       ipfs-cluster ipfs-cluster-writes ipfs-cluster-large (need IPFS Cluster and a network namespace).
       The default is all parts.
         --pins N       pins in the large data set (10,000,000; with --quick 50,000)
@@ -99,6 +99,7 @@ public record Plan(
     DRAIN,
     GATEWAY,
     CONTENT_BACKUP,
+    CONTENT_HUGE,
     GROWTH,
     PINNING,
     IPFS_CLUSTER,
