@@ -135,9 +135,9 @@ final class IndexSync {
       index.forget(id);
     }
     if (listing.hasManifest) {
+      // The files may be the last copy of wanted content, so only an operator removes them.
       state.add(WorkList.DAMAGED, List.of(id));
-    }
-    if (orphans.size() < ArchiveState.LIST_MAX) {
+    } else if (orphans.size() < ArchiveState.LIST_MAX) {
       orphans.put(id, listing.objects.length());
     }
   }

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 
-/// Deletes objects without a valid manifest, which a crash during an upload leaves behind. They
+/// Deletes objects without a manifest, which a crash during an upload leaves behind. They
 /// must stay unchanged for the retention period and at least a day, because their upload may still
 /// be running.
 ///

@@ -144,13 +144,20 @@ class RetentionTest extends SiteFixture {
   }
 
   @Test
-  void sync_objectWithoutManifest_deletesItAfterADay() throws IOException {
+  void sync_unknownPacks_deletesOnlyThoseWithoutManifestAfterADay() throws IOException {
     site.target.put(PackStore.objectName("0".repeat(32), 0), A.car());
     site.target.put("content/00/notes.txt", new byte[1]);
+    String damaged = "1".repeat(32);
+    site.target.put(PackStore.objectName(damaged, 0), B.car());
+    site.target.put(PackStore.manifestName(damaged), new byte[1]);
     site.run(23 * 3_600);
-    assertEquals(1, site.files(".car").size());
+    assertEquals(2, site.files(".car").size());
     site.run(2 * 3_600);
-    site.assertStored();
+    assertEquals(List.of(site.root.resolve(PackStore.objectName(damaged, 0))), site.files(".car"));
+    assertEquals(1, site.archive.status().damagedPacks());
+    site.target.delete(List.of(PackStore.objectName(damaged, 0), PackStore.manifestName(damaged)));
+    site.restart();
+    assertEquals(0, site.archive.status().damagedPacks());
     assertEquals(1, site.files(".txt").size());
   }
 }
