@@ -79,6 +79,12 @@ public final class Hooks {
     return Caffeine.newBuilder().ticker(scheduler()::now).executor(Runnable::run);
   }
 
+  /// Keeps the executor of [#cacheBuilder], because Caffeine rejects a second one.
+  @Replaces("Caffeine.executor")
+  public static <K, V> Caffeine<K, V> executor(Caffeine<K, V> builder, Executor ignored) {
+    return builder;
+  }
+
   @Replaces("UUID.randomUUID")
   public static UUID randomUuid() {
     return new UUID(scheduler().random().nextLong(), scheduler().random().nextLong());
