@@ -105,6 +105,9 @@ public final class Server implements AutoCloseable {
     LostThreads threads = LostThreads.watch();
     closing.add("thread watcher", threads::close);
     ServerProcess process = ServerProcess.start(config, closing);
+    if (config.gateway().endpoint().enabled()) {
+      process.startup().hold("gateway", "starting");
+    }
     Deployment node =
         config.replicated() == null
             ? Standalone.start(process, Standalone::sockets, closing)
@@ -126,6 +129,7 @@ public final class Server implements AutoCloseable {
               node::fleet,
               node::recordEgress,
               closing));
+      process.startup().clear("gateway");
       closing.add("readiness", () -> node.readiness().hold("node", "shutting down"));
     }
     Server server = new Server(config, node, listeners, threads, closing);

@@ -181,16 +181,12 @@ final class Delivery implements Reply.Progress {
   }
 
   @Override
-  public void writing() throws InterruptedException {
+  public void writing(int bytes) throws InterruptedException {
     TimeUnit.NANOSECONDS.sleep(waitNanos);
     if (System.nanoTime() - checkedNanos > RECHECK_NANOS) {
       checkedNanos = System.nanoTime();
       checkTakedowns(Objects.requireNonNull(sending));
     }
-  }
-
-  @Override
-  public void written(int bytes) {
     if (!counted) {
       counted = true;
       gateway.meter.served(grant);

@@ -23,10 +23,9 @@ final class Reply {
 
   /// Observes the writes of a body.
   interface Progress {
-    /// Runs before each write. It may wait, or throw to end the response.
-    void writing() throws InterruptedException;
-
-    void written(int bytes);
+    /// Runs before each write. It may wait, or throw to end the response. The bytes count as sent
+    /// even if the write fails, because an HTTP/2 reader can disconnect as soon as it has them.
+    void writing(int bytes) throws InterruptedException;
   }
 
   /// Virtual threads are not preempted, so a fast transfer yields to the other APIs this often.
@@ -99,9 +98,10 @@ final class Reply {
     int count = bytes.remaining();
     try {
       if (progress != null) {
-        progress.writing();
+        progress.writing(count);
       }
       writes++;
+      sent += count;
       Callback.Completable done = new Callback.Completable(Invocable.InvocationType.NON_BLOCKING);
       response.write(last, bytes, done);
       done.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -112,10 +112,6 @@ final class Reply {
       throw new IOException("interrupted", e);
     }
     ended = last;
-    sent += count;
-    if (progress != null) {
-      progress.written(count);
-    }
     if (writes % WRITES_PER_YIELD == 0 && Thread.currentThread().isVirtual()) {
       LockSupport.parkNanos(1);
     }

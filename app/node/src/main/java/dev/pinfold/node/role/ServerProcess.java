@@ -13,15 +13,19 @@ import dev.pinfold.node.metrics.NodeMetrics;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The components that live as long as the process and are shared by all of its roles.
+///
+/// @param startup delays readiness until the components that start after the APIs are running
 public record ServerProcess(
     NodeConfig config,
     Clock clock,
     NodeMetrics metrics,
     RequestObserver observer,
-    Apis.Budgets budgets) {
+    Apis.Budgets budgets,
+    Readiness startup) {
 
   /// Creates the metrics and opens the access log.
   public static ServerProcess start(NodeConfig config, Closing closing) {
@@ -33,7 +37,12 @@ public record ServerProcess(
     Clock clock = Clock.systemUTC();
     NodeMetrics metrics = new NodeMetrics();
     return new ServerProcess(
-        config, clock, metrics, observer(metrics, access, clock), new Apis.Budgets());
+        config,
+        clock,
+        metrics,
+        observer(metrics, access, clock),
+        new Apis.Budgets(),
+        new Readiness());
   }
 
   /// Returns an observer that records request metrics and, if enabled, writes the access log.
@@ -63,8 +72,9 @@ public record ServerProcess(
     return new LocalResource(() -> reasons(readiness), metrics::scrape, new Console());
   }
 
-  private static List<String> reasons(Readiness readiness) {
-    return readiness.reasons().entrySet().stream()
+  private List<String> reasons(Readiness readiness) {
+    return Stream.of(startup, readiness)
+        .flatMap(each -> each.reasons().entrySet().stream())
         .map(reason -> reason.getKey() + ": " + reason.getValue())
         .toList();
   }

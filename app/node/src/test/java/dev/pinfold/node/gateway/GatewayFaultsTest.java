@@ -16,7 +16,13 @@ import dev.pinfold.base.tls.PemContext;
 import dev.pinfold.content.kubo.ProbeBlock;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.pins.egress.Egress;
+import dev.pinfold.pins.egress.EgressLedger;
 import dev.pinfold.pins.hosts.PeerGateways;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.service.Wish;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -28,6 +34,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -55,6 +63,7 @@ class GatewayFaultsTest {
   private HttpServer holder;
   private TestGateway gateway;
   private HttpClient reader;
+  private Path trusted;
 
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
@@ -77,7 +86,7 @@ class GatewayFaultsTest {
                 "4s",
                 "limits.write-timeout",
                 "4s"));
-    Path trusted = Files.writeString(directory.resolve("ca"), authority.pair().certificate());
+    trusted = Files.writeString(directory.resolve("ca"), authority.pair().certificate());
     reader = HttpClient.newBuilder().sslContext(PemContext.of(null, null, trusted)).build();
     POLL.until("both peers have joined", () -> gateway.server.peers().all().size() == 2);
     PeerGateways addresses = new PeerGateways(gateway.server.services().registry());
@@ -167,6 +176,44 @@ class GatewayFaultsTest {
   @ValueSource(ints = {404, 412, 429, 500})
   void get_firstHolderReturnsAnError_usesTheNext(int status) throws Exception {
     assertEquals("content", get(pin(text(status, "error"), text(200, "content"))).body());
+  }
+
+  @Test
+  void get_http2ReaderDisconnectsAfterTheLastByte_billsEveryByte() throws Exception {
+    String path = pin(text(200, "x".repeat(300_000)));
+    Services services = gateway.server.services();
+    Owner owner = services.owners().ensure("alice");
+    services
+        .pins()
+        .want(owner, Wish.of(Cid.parse(path.substring("/ipfs/".length())), PinSpec.DEFAULT, true));
+    String token = services.owners().tokens().issue("alice", "", null, null).text();
+    ProcessBuilder curl =
+        new ProcessBuilder(
+                "curl",
+                "-fsS",
+                "--http2",
+                "--noproxy",
+                "*",
+                "--cacert",
+                trusted.toString(),
+                "--oauth2-bearer",
+                token,
+                gateway.uri() + path)
+            .redirectError(ProcessBuilder.Redirect.INHERIT);
+
+    for (int i = 0; i < 50; i++) {
+      try (InputStream body = curl.start().getInputStream()) {
+        assertEquals(300_000, body.readAllBytes().length);
+      }
+    }
+
+    EgressLedger ledger = new EgressLedger(services.registry());
+    LocalDate today = LocalDate.now(ZoneOffset.UTC);
+    POLL.until(
+        "the downloads are billed",
+        () ->
+            Egress.sum(ledger.days(owner.number(), today.minusDays(1), today.plusDays(1)).values()),
+        new Egress(50 * 300_000, 50)::equals);
   }
 
   @Test

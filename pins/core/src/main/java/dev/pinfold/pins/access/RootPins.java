@@ -8,6 +8,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.rules.OverQuota;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -52,7 +53,7 @@ record RootPins(List<Pin> pins, List<Claim> claims) {
   private static RootPins read(PinStore store, Cid root, Stream<Cid> cids) {
     List<Pin> pins = new ArrayList<>();
     for (Pin pin : store.pins(cids.toList())) {
-      if (pin != null && !pin.isReleased()) {
+      if (pin != null && !pin.isReleased() && !OverQuota.hasFailed(pin)) {
         pins.add(pin.abridged());
       }
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.pins.Command;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.access.AccessDecision.Grant;
@@ -24,6 +25,7 @@ import dev.pinfold.pins.egress.Egress;
 import dev.pinfold.pins.egress.EgressLedger;
 import dev.pinfold.pins.egress.GatewaySettings;
 import dev.pinfold.pins.egress.OwnerGateways;
+import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.ServiceSettings;
@@ -196,6 +198,23 @@ abstract class GatewayContract extends ContractSection {
     assertEquals(0, anonymous(C));
     assertEquals(Reason.NOT_PINNED, outcome(HOST, B, token("bob"), null));
     assertEquals(Reason.NOT_PINNED, outcome(HOST, C, null, null));
+  }
+
+  @Test
+  void admit_pinHasFailedOnItsQuota_isNotPinned() {
+    made(another(ALICE, A, SITE, Samples.on("p")));
+    assertEquals(ALICE, anonymous(A));
+
+    done(
+        new Command.Acknowledge(
+            A,
+            "p",
+            placement(A, "p").epoch(),
+            Command.Observation.FAILED,
+            OverQuota.error(150),
+            150));
+
+    assertEquals(Reason.NOT_PINNED, anonymous(A));
   }
 
   @Test
