@@ -18,8 +18,8 @@ public final class GatewayHost {
   /// Any host name that no owner has.
   public static final GatewayHost COMMON = new GatewayHost(0, null);
 
-  /// How many of a site's newest versions are checked for a first replica.
-  private static final int VERSIONS_MAX = 8;
+  /// How many of a site's newest versions are candidates.
+  private static final int VERSIONS_MAX = 32;
 
   private record Site(Cid root, RootPins pins) {}
 
@@ -43,7 +43,7 @@ public final class GatewayHost {
                 new RequestQuery.NameMatch(
                     settings.site(), RequestQuery.NameMatch.Kind.WHOLE, false));
     for (RequestQuery query : List.of(named, named.withStatuses(Set.of(PinStatus.PINNED)))) {
-      for (PinRequest version : store.requests(query, VERSIONS_MAX, null).requests()) {
+      for (PinRequest version : latestFirst(store.requests(query, VERSIONS_MAX, null).requests())) {
         Site site = firstServed(store, owner, List.of(version));
         if (site == null) {
           site = firstServed(store, owner, Retentions.of(store, version.cid(), version.id()));
@@ -56,9 +56,13 @@ public final class GatewayHost {
     return new GatewayHost(owner, null);
   }
 
+  /// Pinning a CID again updates the time of its request, but not its position in the store's list.
+  private static List<PinRequest> latestFirst(List<PinRequest> versions) {
+    return versions.stream().sorted(Comparator.comparing(PinRequest::created).reversed()).toList();
+  }
+
   private static @Nullable Site firstServed(PinStore store, int owner, List<PinRequest> versions) {
-    return versions.stream()
-        .sorted(Comparator.comparing(PinRequest::created).reversed())
+    return latestFirst(versions).stream()
         .map(version -> new Site(version.cid(), RootPins.of(store, version.cid())))
         .filter(site -> site.pins().hasReplica() && site.pins().isKeptBy(owner))
         .findFirst()

@@ -31,6 +31,7 @@ import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.UsageLedger;
+import dev.pinfold.pins.service.Wish;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -266,6 +267,18 @@ abstract class GatewayContract extends ContractSection {
     settle(C);
     pinned(BOB, B);
     assertEquals(C, access.host(HOST).site());
+  }
+
+  @Test
+  void site_earlierVersionIsPinnedAgain_returnsToIt() {
+    set(ALICE, new GatewaySettings(HOST, "site", false, 0, 0));
+    for (Cid version : List.of(A, B, A)) {
+      clock.advance(Duration.ofSeconds(1));
+      services.pins().want(services.owners().require(ALICE), Wish.of(version, SITE, true));
+      settle(version);
+
+      assertEquals(version, access.host(HOST).site());
+    }
   }
 
   @Test
