@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.pins.Command;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.access.AccessDecision.Grant;
@@ -24,11 +25,13 @@ import dev.pinfold.pins.egress.Egress;
 import dev.pinfold.pins.egress.EgressLedger;
 import dev.pinfold.pins.egress.GatewaySettings;
 import dev.pinfold.pins.egress.OwnerGateways;
+import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.UsageLedger;
+import dev.pinfold.pins.service.Wish;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -199,6 +202,23 @@ abstract class GatewayContract extends ContractSection {
   }
 
   @Test
+  void admit_pinHasFailedOnItsQuota_isNotPinned() {
+    made(another(ALICE, A, SITE, Samples.on("p")));
+    assertEquals(ALICE, anonymous(A));
+
+    done(
+        new Command.Acknowledge(
+            A,
+            "p",
+            placement(A, "p").epoch(),
+            Command.Observation.FAILED,
+            OverQuota.error(150),
+            150));
+
+    assertEquals(Reason.NOT_PINNED, anonymous(A));
+  }
+
+  @Test
   void admit_signedLink_permitsItsPathUntilItExpiresOrIsRevoked() {
     pinned(ALICE, A);
     pinned(ALICE, B);
@@ -247,6 +267,18 @@ abstract class GatewayContract extends ContractSection {
     settle(C);
     pinned(BOB, B);
     assertEquals(C, access.host(HOST).site());
+  }
+
+  @Test
+  void site_earlierVersionIsPinnedAgain_returnsToIt() {
+    set(ALICE, new GatewaySettings(HOST, "site", false, 0, 0));
+    for (Cid version : List.of(A, B, A)) {
+      clock.advance(Duration.ofSeconds(1));
+      services.pins().want(services.owners().require(ALICE), Wish.of(version, SITE, true));
+      settle(version);
+
+      assertEquals(version, access.host(HOST).site());
+    }
   }
 
   @Test
