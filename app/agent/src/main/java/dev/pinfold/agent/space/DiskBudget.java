@@ -210,6 +210,8 @@ public final class DiskBudget {
               .formatted(hint, now.limit()));
     }
     synchronized (this) {
+      // Reading the hint fetches the root block again if a garbage collection has removed it.
+      unmeasured += SizeHint.BLOCK_BYTES_MAX;
       Overrun overrun = overruns.get(root);
       if (now != null
           && overrun != null
