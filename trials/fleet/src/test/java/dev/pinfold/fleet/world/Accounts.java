@@ -244,7 +244,9 @@ final class Accounts {
               .filter(
                   root ->
                       !isMeasuredLate(root)
-                          || (world.convergence.hasCopyOfPin(root) && !world.lies.isAbout(root)))
+                          || (world.convergence.hasCopyOfPin(root)
+                              && !world.lies.isAbout(root)
+                              && !isOnlyOutsideItsClass(root)))
               .toList();
       List<Block> possible =
           requests(owner).flatMap(world.convergence::kept).map(Clients.Accepted::root).toList();
@@ -262,6 +264,11 @@ final class Accounts {
             unchecked);
       }
     }
+  }
+
+  private boolean isOnlyOutsideItsClass(Block root) {
+    Layout layout = Layout.of(world, root, world.convergence.active(root));
+    return world.convergence.pinning(root).allMatch(layout::isOutside);
   }
 
   private Set<String> classes(String owner, Block root) {
