@@ -74,9 +74,13 @@ public final class ArchiveOwner {
     }
   }
 
-  /// Assigns the archive to this database, and allows this timeline. A lease stays in force until
-  /// it expires.
-  public void takeOver() {
+  /// Assigns the archive to this database, and allows this timeline.
+  ///
+  /// @param before runs before the archive changes
+  /// @throws ProblemException `backup_in_use` until the former owner's lease has expired
+  public void takeOver(Runnable before) {
+    lease.requireNoOtherHolder();
+    before.run();
     archive.reassign(database);
     TimelineGuard.allow(archive, HexFormat.of().toHexDigits(timeline));
   }

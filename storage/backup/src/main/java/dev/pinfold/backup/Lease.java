@@ -93,6 +93,14 @@ public final class Lease {
     archive.delete(numbers.stream().map(number -> Names.of(FOLDER, number)).toList());
   }
 
+  /// Throws `backup_in_use` if another holder's lease is in force.
+  void requireNoOtherHolder() {
+    Grant last = current();
+    if (last != null && !last.holder.equals(holder) && isInForce(last)) {
+      throw inUse(last.holder);
+    }
+  }
+
   /// Reads the last grant of any holder, or returns null if there is none.
   @Nullable Grant current() {
     return read(numbers());

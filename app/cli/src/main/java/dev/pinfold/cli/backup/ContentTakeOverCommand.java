@@ -1,9 +1,13 @@
 package dev.pinfold.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -18,9 +22,15 @@ import picocli.CommandLine.Option;
       "",
       "Example:",
       "  pinfold backup content take-over --yes",
+      "It waits up to a minute for the former owner's lease, and fails if that server is still running.",
       "Import the pins first: content that this server does not pin is deleted after backup.content.keep."
     })
 final class ContentTakeOverCommand implements Callable<Integer> {
+
+  private static final Duration RETRY = Duration.ofSeconds(5);
+
+  /// The attempts outlast the lease of a server that has just stopped.
+  private static final int ATTEMPTS_MAX = 14;
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ServerOptions server = new ServerOptions();
@@ -31,17 +41,29 @@ final class ContentTakeOverCommand implements Callable<Integer> {
   boolean yes;
 
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     if (!yes) {
       throw common.usage(
           "content that this server does not pin will be deleted after backup.content.keep;"
               + " add --yes to confirm");
     }
-    JsonNode status =
-        Objects.requireNonNull(
-            server.admin().ask("POST", ContentStatusCommand.PATH + "/take-over", null));
+    JsonNode status = takeOver(server.admin());
     String to = status.path("to").asText();
     common.output().thing(status, to, "this server now owns the content backup in " + to);
     return ExitCode.DONE.number();
+  }
+
+  private static JsonNode takeOver(ApiClient admin) throws InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return Objects.requireNonNull(
+            admin.ask("POST", ContentStatusCommand.PATH + "/take-over", null));
+      } catch (ProblemException e) {
+        if (!e.problem().code().equals(ErrorCodes.BACKUP_IN_USE) || attempt == ATTEMPTS_MAX) {
+          throw e;
+        }
+      }
+      Thread.sleep(RETRY);
+    }
   }
 }

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 final class ContentIndex {
 
+  private static final System.Logger LOG = System.getLogger(ContentIndex.class.getName());
   private static final int CACHED_MANIFESTS = 8;
 
   /// @param indexed whether all of the pack's pins have their records, and count in the totals
@@ -186,6 +187,11 @@ final class ContentIndex {
           ArchivedPin copy = get(cid).in(pack);
           if (copy != null && copy.damaged() != damaged) {
             change(cid, record -> record.withDamage(pack, damaged));
+            if (damaged) {
+              LOG.log(
+                  System.Logger.Level.WARNING,
+                  "a pin's content backup is damaged: cid=" + cid + " pack=" + pack);
+            }
           }
         });
   }

@@ -27,7 +27,7 @@ final class Ownership {
   private static final Duration LEASE = Duration.ofMinutes(1);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
   private static final String COPY =
-      "this store is a restored copy, so it only reads the content backup";
+      "this store is a restored copy, so it only reads the content backup. If it replaces the original, run: pinfold backup declare-replacement";
   private static final String FOREIGN =
       "the content backup belongs to another cluster, or to another copy of this one. If this cluster replaces it, run: pinfold backup content take-over";
 
@@ -167,13 +167,12 @@ final class Ownership {
           Problem.of(
               Problem.Kind.CONFLICT,
               ErrorCodes.BACKUP_OF_ANOTHER_TIMELINE,
-              "a restored copy cannot take over the content backup: declare it the replacement first"));
+              "a restored copy cannot take over the content backup; only a replacement can"));
     }
     // The check throws for a wrong key, which must not overwrite the claim.
     check(checkedAsMaintainer);
     if (obstacle != null) {
-      state.changeProgress(progress -> progress.location = "");
-      owner.takeOver();
+      owner.takeOver(() -> state.changeProgress(progress -> progress.location = ""));
       check(checkedAsMaintainer);
     }
   }

@@ -2,6 +2,8 @@ package dev.pinfold.contentbackup.archive;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.car.CarFormat;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.PinMode;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -40,6 +42,14 @@ final class PackPublisher {
         manifest.pack(), 0, CarFormat.file(manifest.header(), sections, 0, (int) manifest.bytes()));
     publish(manifest);
     return manifest;
+  }
+
+  /// Writes a pack with the verified block of one direct pin.
+  void publishBlock(Cid cid, byte[] data) {
+    byte[] section = CarFormat.file(CarFormat.sectionStart(cid, data.length), data, 0, data.length);
+    List<Integer> checksums = List.of(Manifest.checksum(section, 0, section.length));
+    publishShared(
+        List.of(new Manifest.Entry(cid, PinMode.DIRECT, section.length, checksums)), section);
   }
 
   /// Completes the pack of one pin, whose files are already stored.

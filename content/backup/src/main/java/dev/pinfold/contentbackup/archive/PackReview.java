@@ -1,7 +1,10 @@
 package dev.pinfold.contentbackup.archive;
 
+import dev.pinfold.content.car.CarBlocks;
 import dev.pinfold.contentbackup.archive.ArchiveState.WorkList;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -52,10 +55,10 @@ final class PackReview {
       index.requestSync();
       return;
     }
-    Set<Cid> wanted = wanted(manifest.cids());
+    Map<Cid, PinMode> wanted = wantedModes();
     long droppedBytes = 0;
     for (Manifest.Entry entry : manifest.entries()) {
-      if (isDispensable(entry, wanted.contains(CidVersions.v1(entry.cid())))) {
+      if (isDispensable(entry, isWanted(entry, wanted))) {
         dropped.add(entry.cid());
         droppedBytes += entry.bytes();
       }
@@ -76,10 +79,20 @@ final class PackReview {
     }
   }
 
-  private Set<Cid> wanted(List<Cid> cids) {
-    return CidVersions.wanted(parts.services().store(), cids).stream()
-        .map(pin -> CidVersions.v1(pin.cid()))
-        .collect(Collectors.toSet());
+  /// Returns the widest requested mode of the pack's pins, by CID of version 1.
+  private Map<Cid, PinMode> wantedModes() {
+    return CidVersions.wanted(parts.services().store(), manifest.cids()).stream()
+        .collect(
+            Collectors.toMap(
+                pin -> CidVersions.v1(pin.cid()),
+                Pin::mode,
+                (one, other) -> one == PinMode.RECURSIVE ? one : other));
+  }
+
+  /// A direct pin does not keep a whole DAG, for which no owner would pay.
+  private static boolean isWanted(Manifest.Entry entry, Map<Cid, PinMode> wanted) {
+    PinMode mode = wanted.get(CidVersions.v1(entry.cid()));
+    return mode == PinMode.RECURSIVE || mode == entry.mode();
   }
 
   private boolean isDispensable(Manifest.Entry entry, boolean wanted) {
@@ -134,6 +147,7 @@ final class PackReview {
       parts.state().add(WorkList.DUE, List.of(manifest.pack()));
       return;
     }
+    copyRootsOfDirectPins();
     parts.ownership().requireDeletion();
     // A request either finds no copy in the index and gets an export, or is seen by this check.
     index.withdraw(manifest);
@@ -149,13 +163,37 @@ final class PackReview {
   }
 
   private boolean isNeededAgain() {
-    return !wanted(dropped.stream().filter(cid -> !replacements.containsKey(cid)).toList())
-            .isEmpty()
+    Map<Cid, PinMode> wanted = wantedModes();
+    return manifest.entries().stream()
+            .anyMatch(
+                entry ->
+                    dropped.contains(entry.cid())
+                        && !replacements.containsKey(entry.cid())
+                        && isWanted(entry, wanted))
+        || directPins(wanted).stream().anyMatch(cid -> index.get(cid).best() == null)
         || expired.entrySet().stream()
             .anyMatch(each -> !period(each.getKey(), each.getValue()).equals(each.getValue()))
         || manifest.cids().stream()
             .filter(cid -> !dropped.contains(cid) || replacements.containsKey(cid))
             .anyMatch(cid -> index.get(cid).best() == null);
+  }
+
+  /// Returns the expired pins of which only the root block is still wanted.
+  private List<Cid> directPins(Map<Cid, PinMode> wanted) {
+    return expired.keySet().stream()
+        .filter(cid -> wanted.get(CidVersions.v1(cid)) == PinMode.DIRECT)
+        .toList();
+  }
+
+  /// A root is in the first segment. If it is damaged there, the read requests a new export.
+  private void copyRootsOfDirectPins() {
+    for (Cid cid : directPins(wantedModes())) {
+      byte[] car = parts.reader().read(cid, 0);
+      if (car != null) {
+        CarBlocks.select(car, CidVersions.all(cid)::contains)
+            .forEach(parts.publisher()::publishBlock);
+      }
+    }
   }
 
   /// Returns false if it finds damage. A takedown cannot wait, and copies damaged pins as they are.

@@ -37,6 +37,20 @@ class OwnershipTest extends SiteFixture {
   }
 
   @Test
+  void takeOver_ownerIsRunning_isRejected() throws IOException {
+    site.backUp(A);
+    try (Site other = new Site(directory, "second", "other cluster", null)) {
+      other.settle();
+
+      assertFails("backup_in_use", other.archive::takeOver);
+
+      other.run(LONG);
+      assertFalse(other.archive.isWritable());
+      site.assertStored(A);
+    }
+  }
+
+  @Test
   void step_testCopy_writesNothingAndFollowsRewrites() throws IOException {
     site.backUp(A, B);
     try (Site copy = new Site(directory, "copy", "cluster", null)) {

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.pins.service.Wish;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,6 +85,23 @@ class RetentionTest extends SiteFixture {
     site.unpin(folder);
     site.run(2 * KEEP);
     assertEquals(Set.of(folder.root()), site.read(v0));
+  }
+
+  @Test
+  void unpin_directPinRemains_keepsOnlyTheRootAfterThePeriod() throws IOException {
+    site.backUp(LARGE);
+    site.unpin(LARGE);
+    PinSpec direct = PinSpec.DEFAULT.toBuilder().mode(PinMode.DIRECT).build();
+    site.services
+        .pins()
+        .want(site.services.owners().ensure("other"), Wish.of(LARGE.root(), direct, true));
+
+    site.run(KEEP);
+    site.assertStored(LARGE);
+
+    site.run(3 * KEEP);
+    assertEquals(Set.of(LARGE.root()), site.read(LARGE.root()));
+    assertEquals(1, site.files(".car").size());
   }
 
   @Test
