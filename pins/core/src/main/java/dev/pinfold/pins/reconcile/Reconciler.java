@@ -93,7 +93,17 @@ public final class Reconciler {
         new ModeChanges(store, new PendingUploads(store, registry), fleet, queue, this::wake);
     this.pacer = new Pacer(writer::requestNanos, System.nanoTime());
     this.context =
-        new Sweep.Context(store, health, writer, arrivals, fleet, queue, transfers, modes, pacer);
+        new Sweep.Context(
+            store,
+            health,
+            writer,
+            arrivals,
+            fleet,
+            queue,
+            transfers,
+            modes,
+            pacer,
+            new FailedMoves());
     this.rebalancer = new Rebalancer(context, registry, this::wake);
     this.lease = new ReconcilerLease(registry, this::discardMemory);
   }
@@ -137,6 +147,11 @@ public final class Reconciler {
     if (transfers.reported(peer, cid)) {
       wake();
     }
+  }
+
+  /// Records a failed fetch after which its pin has released the peer.
+  public void moveFailed(String peer, Cid cid) {
+    context.failedMoves().add(cid, peer, fleet.now());
   }
 
   /// Lets a drain that waits for a peer's sync continue.

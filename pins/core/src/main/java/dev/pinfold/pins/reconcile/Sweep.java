@@ -53,7 +53,8 @@ final class Sweep {
       SweepQueue queue,
       Transfers transfers,
       ModeChanges modes,
-      Pacer pacer) {}
+      Pacer pacer,
+      FailedMoves failedMoves) {}
 
   private final SweepId id;
   private final SweepRecord record;
@@ -209,12 +210,21 @@ final class Sweep {
       busy = transfers.busy(pin, urgent, state);
     }
 
-    Planner.Plan plan = Planner.plan(pin, removed, busy, state.candidates(), state.now());
+    // As a busy peer, the target of a failed move is chosen only if no other is as good.
+    boolean move = urgency == Urgency.MOVE && removed == null;
+    Predicate<String> failed = peer -> move && context.failedMoves().contains(pin.cid(), peer);
+    Predicate<String> backingOff =
+        peer -> move && context.failedMoves().isBackingOff(pin.cid(), peer, state.now());
+    Planner.Plan plan =
+        Planner.plan(pin, removed, busy.or(failed), state.candidates(), state.now());
+    if (!plan.writes() && plan.awaited().stream().anyMatch(failed)) {
+      plan = Planner.plan(pin, removed, busy.or(backingOff), state.candidates(), state.now());
+    }
     if (plan.writes()) {
       plan.copies().forEach(target -> transfers.start(pin, target, state));
       return plan;
     }
-    if (!plan.deferred()) {
+    if (plan.awaited().stream().allMatch(backingOff)) {
       conclude(pin, state);
     } else if (suspended) {
       note(Obstacle.of(Obstacle.Reason.SUSPENDED, pin, ""));

@@ -21,6 +21,7 @@ import dev.pinfold.pins.quotas.RootMeasurements;
 import dev.pinfold.pins.quotas.SizeDisputes;
 import dev.pinfold.pins.reconcile.Reconciler;
 import dev.pinfold.pins.rules.DirectRules;
+import dev.pinfold.pins.rules.NoSpace;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.rules.SizeRules;
@@ -416,6 +417,9 @@ public final class PeerWork {
           : acknowledge.observation()) {
         case PINNING, UNPINNING -> leases.prolong(acknowledge.peer(), acknowledge.cid(), now);
         case PINNED, FAILED, UNPINNED -> {
+          if (isFailedMove(acknowledge, outcomes.get(i))) {
+            reconciler.moveFailed(acknowledge.peer(), acknowledge.cid());
+          }
           if (outcomes.get(i) instanceof Outcome.Done) {
             reconciler.reported(acknowledge.peer(), acknowledge.cid());
           }
@@ -460,6 +464,15 @@ public final class PeerWork {
             && !peers.sharesDaemon(report.peer())
             && !SurplusRule.isLeaving(pin, report.peer());
     return safe ? outcome : new Outcome.Stale(now, 0);
+  }
+
+  /// The allocator itself avoids a peer that lacks space.
+  private static boolean isFailedMove(Command.Acknowledge report, Outcome outcome) {
+    return report.observation() == Command.Observation.FAILED
+        && !NoSpace.isError(report.error())
+        && outcome instanceof Outcome.Done(Pin pin, _, _)
+        && pin != null
+        && SurplusRule.isLeaving(pin, report.peer());
   }
 
   private static boolean isHeldBack(Command.Acknowledge report, Outcome outcome) {
