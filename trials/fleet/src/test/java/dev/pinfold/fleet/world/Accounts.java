@@ -246,7 +246,7 @@ final class Accounts {
                       !isMeasuredLate(root)
                           || (world.convergence.hasCopyOfPin(root)
                               && !world.lies.isAbout(root)
-                              && !isOnlyOutsideItsClass(root)))
+                              && !world.convergence.isOnlyOutsideItsClass(root)))
               .toList();
       List<Block> possible =
           requests(owner).flatMap(world.convergence::kept).map(Clients.Accepted::root).toList();
@@ -264,11 +264,6 @@ final class Accounts {
             unchecked);
       }
     }
-  }
-
-  private boolean isOnlyOutsideItsClass(Block root) {
-    Layout layout = Layout.of(world, root, world.convergence.active(root));
-    return world.convergence.pinning(root).allMatch(layout::isOutside);
   }
 
   private Set<String> classes(String owner, Block root) {

@@ -299,6 +299,12 @@ final class Convergence {
     return !copies(target(root.whole())).isEmpty();
   }
 
+  /// Returns whether no holder of a root is in one of its classes, so that none gets work for it.
+  boolean isOnlyOutsideItsClass(Block root) {
+    Layout layout = Layout.of(world, root, active(root));
+    return layout.hasClasses() && pinning(root).allMatch(layout::isOutside);
+  }
+
   long honestCopies(Block root) {
     return copies(root).stream()
         .filter(host -> !world.lies.isAbout(host.name, root))
@@ -310,7 +316,7 @@ final class Convergence {
   private void checkBill(Block root) {
     Pin pin = world.servers.store.pin(root.cid());
     long honest = honestCopies(root);
-    if (pin != null && honest > 0) {
+    if (pin != null && honest > 0 && !(pin.size() == 0 && isOnlyOutsideItsClass(root))) {
       require(
           pin.size() == root.dagBytes() || (honest == 1 && pin.size() < root.dagBytes()),
           "bill",

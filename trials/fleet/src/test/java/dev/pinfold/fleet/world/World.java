@@ -158,7 +158,7 @@ public final class World {
       if (givenUp
           && !takedowns.denies(root.cid())
           && (settings.attemptsCanRunOut() || wasOversized(pin) || lies.isAbout(root))
-          && !(OverQuota.hasFailed(pin)
+          && !((OverQuota.hasFailed(pin) || (OverQuota.hasStopped(pin) && hasSmallDisk()))
               && quotaRetries.merge(root, 1, Integer::sum) > QUOTA_RETRIES)) {
         perform("recover " + root);
       }
@@ -168,9 +168,13 @@ public final class World {
   /// A pin that is larger than the disks of all its peers fails, and needs a recovery once they
   /// have grown.
   private boolean wasOversized(Pin pin) {
-    return hosts.values().stream().noneMatch(host -> host.space.isSmall())
+    return !hasSmallDisk()
         && pin.placements().values().stream()
             .anyMatch(placement -> placement.due() == null && NoSpace.hasFailed(placement));
+  }
+
+  private boolean hasSmallDisk() {
+    return hosts.values().stream().anyMatch(host -> host.space.isSmall());
   }
 
   private boolean needsScrub(Host host) {
@@ -189,8 +193,7 @@ public final class World {
   /// The fleet must first come to rest on its small disks and with its modes, and then converge
   /// without them.
   private void awaitConvergence() {
-    boolean restricted =
-        operator.hasActed() || hosts.values().stream().anyMatch(host -> host.space.isSmall());
+    boolean restricted = operator.hasActed() || hasSmallDisk();
     if (restricted) {
       await(1, convergence::checkRestricted, this::operate);
       scheduler.trace(() -> "STEP (restrictions end)");
