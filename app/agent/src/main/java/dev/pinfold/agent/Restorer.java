@@ -69,11 +69,12 @@ final class Restorer {
   ///
   /// @param admission receives the size of the content so far before each segment is stored, and
   /// may throw
+  /// @return the size of the restored blocks
   /// @throws ProblemException `disk_full`, `interrupted`, or a failure of the daemon
-  void restore(Run run, LongConsumer admission) {
+  long restore(Run run, LongConsumer admission) {
     BackupSegment segment = paused.passed() ? download(run, 0) : null;
     if (segment == null) {
-      return;
+      return 0;
     }
 
     int segments = segment.segments();
@@ -95,6 +96,7 @@ final class Restorer {
         }
         run.progress(next);
       }
+      return total;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(

@@ -65,7 +65,7 @@ final class WorkTable {
   private long sequence;
   private boolean daemonUp;
   private boolean open;
-  private boolean transfersPaused;
+  private List<Lane> paused = List.of();
   private boolean closed;
 
   /// @param worker executes a run, and must finish it with [#end] or [#requeue]
@@ -175,7 +175,8 @@ final class WorkTable {
       return false;
     }
     task.offeredNanos = System.nanoTime();
-    if (item.check()) {
+    // A conversion fails until a missing root block is repaired.
+    if (item.check() || (item.narrow() && item.attempts() > 0)) {
       task.check = true;
     }
     dispatch();
@@ -222,9 +223,7 @@ final class WorkTable {
   }
 
   private @Nullable Task next(Lane lane) {
-    return open && !closed && !(transfersPaused && (lane == transfers || lane == restores))
-        ? lane.next()
-        : null;
+    return open && !closed && !paused.contains(lane) ? lane.next() : null;
   }
 
   private void stop(Run run, Run.Stop reason) {
@@ -365,16 +364,30 @@ final class WorkTable {
 
   /// Starts no further transfer, and waits for the running ones. Returns false on timeout.
   synchronized boolean pauseTransfers(Duration timeout) throws InterruptedException {
-    transfersPaused = true;
     Deadline deadline = Deadline.in(timeout);
-    while (transfers.size() + restores.size() > 0 && !deadline.passed()) {
+    // A local pin would fetch the blocks that a collection removes after their check.
+    return pause(List.of(transfers, restores), deadline)
+        && pause(List.of(transfers, restores, local), deadline);
+  }
+
+  private synchronized boolean pause(List<Lane> selected, Deadline deadline)
+      throws InterruptedException {
+    paused = selected;
+    while (selected.stream().anyMatch(lane -> lane.size() > 0)) {
+      if (deadline.passed()) {
+        return false;
+      }
       TimeUnit.NANOSECONDS.timedWait(this, deadline.remainingNanos());
     }
-    return transfers.size() + restores.size() == 0;
+    return true;
+  }
+
+  synchronized boolean allowsLocalPins() {
+    return !paused.contains(local);
   }
 
   synchronized void resumeTransfers() {
-    transfersPaused = false;
+    paused = List.of();
     dispatch();
   }
 

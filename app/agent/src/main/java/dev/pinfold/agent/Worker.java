@@ -30,6 +30,9 @@ final class Worker {
   /// An item during which the daemon goes down more often than this is assumed to be the cause.
   private static final int OUTAGES_MAX = 3;
 
+  /// A larger restore is pinned in a transfer slot.
+  private static final long LOCAL_BYTES_MAX = 16 << 20;
+
   /// The error with which the protocol reports a fetch that stopped at its limit.
   private static final String OVER_QUOTA = "byte quota exceeded";
 
@@ -143,10 +146,8 @@ final class Worker {
             case ROOT_MISSING -> restoreOr(Stage.SEARCH, run);
             case INCOMPLETE -> restoreOr(Stage.TRANSFER, run);
           };
-      case RESTORE -> {
-        restoreWithinLimit(run);
-        yield Stage.LOCAL;
-      }
+      // The local stage would read a large DAG once more than the transfer does.
+      case RESTORE -> restoreWithinLimit(run) > LOCAL_BYTES_MAX ? Stage.TRANSFER : Stage.LOCAL;
       case SEARCH -> {
         dialer.begin(run);
         try (DiskBudget.Claim _ = disk.claimBlock(run)) {
@@ -154,7 +155,8 @@ final class Worker {
         }
 
         // Content of a single block is complete now, and needs no transfer slot.
-        yield localPins.pin(item.cid(), item.recursive()) == LocalPins.Result.PINNED
+        yield table.allowsLocalPins()
+                && localPins.pin(item.cid(), item.recursive()) == LocalPins.Result.PINNED
                 && repairer.isIntact(run)
             ? null
             : Stage.TRANSFER;
@@ -191,7 +193,7 @@ final class Worker {
         : fetch;
   }
 
-  private void restoreWithinLimit(Run run) {
+  private long restoreWithinLimit(Run run) {
     run.task.restores.incrementAndGet();
     budget.begin(run.item);
     try {
@@ -199,7 +201,7 @@ final class Worker {
       boolean limited =
           run.item.bytesMax() != WorkItem.UNLIMITED
               && !daemon.holds(run.item.cid(), run.item.recursive());
-      restorer.restore(run, limited ? bytes -> checkLimit(run, bytes) : _ -> {});
+      return restorer.restore(run, limited ? bytes -> checkLimit(run, bytes) : _ -> {});
     } finally {
       budget.end(run.item.cid());
     }

@@ -1,5 +1,7 @@
 package dev.pinfold.agent.protocol;
 
+import org.jspecify.annotations.Nullable;
+
 /// A difference between the daemon's pins and the placements.
 ///
 /// @param held true if the daemon has a pin whose placement is missing or failed; false if the
@@ -22,5 +24,11 @@ public record Drift(String cid, boolean held, long rootBytes) {
   }
 
   /// The server's response to a reported difference.
-  public record Answer(String cid, Action action) {}
+  ///
+  /// @param measureEpoch the epoch with which to report the size of an adopted DAG, or null
+  public record Answer(String cid, Action action, @Nullable Long measureEpoch) {
+    public Answer(String cid, Action action) {
+      this(cid, action, null);
+    }
+  }
 }

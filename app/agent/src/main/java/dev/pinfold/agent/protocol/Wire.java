@@ -200,12 +200,20 @@ final class Wire {
     String status = text(node, "status");
     for (Placement.Status each : Placement.Status.values()) {
       if (each.name().toLowerCase(Locale.ROOT).equals(status)) {
-        Long measure = node.hasNonNull("measure") ? (Long) number(node, "measure") : null;
+
         return new Placement(
-            text(node, "cid"), each, recursive(node), measure, node.path("check").asBoolean());
+            text(node, "cid"),
+            each,
+            recursive(node),
+            measureEpoch(node),
+            node.path("check").asBoolean());
       }
     }
     throw unknown("status", status);
+  }
+
+  private static @Nullable Long measureEpoch(JsonNode node) throws JsonLines.BadAnswerException {
+    return node.hasNonNull("measure") ? (Long) number(node, "measure") : null;
   }
 
   static ObjectNode encode(Drift drift) {
@@ -222,7 +230,8 @@ final class Wire {
           case "settled" -> Drift.Action.SETTLED;
           case "ignored" -> Drift.Action.IGNORED;
           default -> throw unknown("result", result);
-        });
+        },
+        measureEpoch(node));
   }
 
   static ObjectNode encode(ScrubState scrub) {

@@ -204,6 +204,9 @@ public final class DiskBudget {
         now == null
             ? SizeHint.UNKNOWN
             : SizeHint.of(daemon.blocks(), root, now.free(), now.limit(), fetch::touch);
+    if (now != null && now.free() <= 0 && hint == 0 && !isStored(root)) {
+      throw noSpace("the peer is full");
+    }
     if (now != null && now.free() > 0 && hint > now.limit()) {
       throw noSpace(
           "the content is too large: it declares %d bytes, and the peer can store %d"
@@ -225,6 +228,19 @@ public final class DiskBudget {
               : admit(fetch, hint, true);
       claim.root = root;
       return claim;
+    }
+  }
+
+  /// Reads a whole DAG, of which the hint has only sampled some blocks.
+  private boolean isStored(Cid root) {
+    try {
+      daemon.pinSize(root.toString(), true);
+      return true;
+    } catch (ProblemException e) {
+      if (DaemonProblem.lacksBlock(e)) {
+        return false;
+      }
+      throw e;
     }
   }
 

@@ -2,8 +2,10 @@ package dev.pinfold.agent.verify;
 
 import dev.pinfold.agent.protocol.Coordinator;
 import dev.pinfold.agent.protocol.Drift;
+import dev.pinfold.agent.protocol.Placement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// Sends differences to the server in batches. Not thread-safe.
 final class DriftReport {
@@ -12,16 +14,23 @@ final class DriftReport {
   private final Coordinator coordinator;
   private final int batch;
   private final VerifiedBuckets verified;
+  private final Consumer<Placement> onConfirmed;
   private final List<Drift> gathered = new ArrayList<>();
   private long missing;
   private long extra;
   private long adopted;
 
-  DriftReport(String peer, Coordinator coordinator, int batch, VerifiedBuckets verified) {
+  DriftReport(
+      String peer,
+      Coordinator coordinator,
+      int batch,
+      VerifiedBuckets verified,
+      Consumer<Placement> onConfirmed) {
     this.peer = peer;
     this.coordinator = coordinator;
     this.batch = batch;
     this.verified = verified;
+    this.onConfirmed = onConfirmed;
   }
 
   void add(Drift drift) {
@@ -42,6 +51,10 @@ final class DriftReport {
       Drift.Action action = answers.get(i).action();
       if (action != Drift.Action.IGNORED) {
         verified.invalidate(drift.cid());
+      }
+      Long epoch = answers.get(i).measureEpoch();
+      if (epoch != null) {
+        onConfirmed.accept(new Placement(drift.cid(), Placement.Status.PINNED, true, epoch, false));
       }
       switch (action) {
         case QUEUED -> {

@@ -213,7 +213,7 @@ public final class Verification {
   }
 
   private void compare(PinSet pins) {
-    DriftReport report = new DriftReport(peer, coordinator, limits.batch(), verified);
+    DriftReport report = new DriftReport(peer, coordinator, limits.batch(), verified, onConfirmed);
     String after = null;
     do {
       Placement.Page page = coordinator.placements(peer, buckets, after, limits.page());

@@ -29,13 +29,7 @@ public final class CarBlocks {
   /// @throws dev.pinfold.base.ProblemException `invalid_car`
   public static Map<Cid, byte[]> select(byte[] file, Predicate<Cid> selected) {
     Map<Cid, byte[]> blocks = new LinkedHashMap<>();
-    scan(
-        file,
-        (cid, data) -> {
-          if (selected.test(cid)) {
-            blocks.put(cid, data);
-          }
-        });
+    scan(file, selected, blocks::put);
     return blocks;
   }
 
@@ -43,17 +37,24 @@ public final class CarBlocks {
   ///
   /// @throws dev.pinfold.base.ProblemException `invalid_car`
   public static long size(byte[] file) {
-    long[] total = {0};
-    scan(file, (_, data) -> total[0] += data.length);
-    return total[0];
+    return scan(file, _ -> false, (_, _) -> {});
   }
 
-  private static void scan(byte[] file, BiConsumer<Cid, byte[]> blocks) {
+  /// Copies only the selected blocks, and returns the size of all.
+  private static long scan(byte[] file, Predicate<Cid> selected, BiConsumer<Cid, byte[]> blocks) {
     try {
+      long total = 0;
       CarReader reader = CarReader.open(new ByteArrayInputStream(file));
       for (CarReader.Section section = reader.next(); section != null; section = reader.next()) {
-        blocks.accept(section.cid(), reader.data((int) Math.min(section.bytes(), file.length)));
+        int length = (int) Math.min(section.bytes(), file.length);
+        if (selected.test(section.cid())) {
+          blocks.accept(section.cid(), reader.data(length));
+        } else {
+          reader.skip(length);
+        }
+        total += length;
       }
+      return total;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

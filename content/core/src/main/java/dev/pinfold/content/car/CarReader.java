@@ -5,6 +5,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -89,6 +90,16 @@ public final class CarReader {
     }
     position += length;
     return data;
+  }
+
+  /// Skips data of the current section.
+  void skip(int length) throws IOException {
+    try {
+      in.skipNBytes(length);
+    } catch (EOFException _) {
+      throw invalid("the file is truncated");
+    }
+    position += length;
   }
 
   private void copyTo(OutputStream out, Listener listener) throws IOException {

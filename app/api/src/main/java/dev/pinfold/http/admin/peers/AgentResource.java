@@ -474,16 +474,24 @@ public final class AgentResource {
         sink -> {
           for (int i = 0; i < outcomes.size(); i++) {
             Command.Verify verify = found.get(i);
-            String result = result(verify, outcomes.get(i));
-            sink.item(
-                Json.document(
-                    json ->
-                        json.beginObject()
-                            .text("cid", verify.cid().toString())
-                            .text("result", result)
-                            .endObject()));
+            Outcome outcome = outcomes.get(i);
+            sink.item(Json.document(json -> verified(verify, outcome, json)));
           }
         });
+  }
+
+  private static void verified(Command.Verify verify, Outcome outcome, JsonWriter json) {
+    json.beginObject().text("cid", verify.cid().toString()).text("result", result(verify, outcome));
+    // An adopted replica has no acknowledgement that could contradict another holder's size.
+    if (outcome instanceof Outcome.Done(Pin pin, _, _)
+        && pin != null
+        && pin.size() > 0
+        && pin.mode() == PinMode.RECURSIVE
+        && pin.placements().get(verify.peer()) instanceof Placement own
+        && own.status() == PlacementStatus.PINNED) {
+      json.number("measure", own.epoch());
+    }
+    json.endObject();
   }
 
   /// Derives the response to a drift report from the resulting placement.
