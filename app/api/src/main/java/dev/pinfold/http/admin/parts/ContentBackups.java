@@ -18,7 +18,7 @@ public interface ContentBackups {
 
   /// The status of the content backup.
   /// @param keep the retention period of unpinned content
-  /// @param backlogAge the waiting time of the oldest pin in the backlog; zero if there is none
+  /// @param backlogAge the waiting time of the oldest pin in the backlog; zero if it is empty
   /// @param alerts the messages of firing alerts, by stable name
   record Status(
       boolean encrypted,

@@ -486,10 +486,11 @@ public final class AgentResource {
     if (outcome instanceof Outcome.Done(Pin pin, _, _)
         && pin != null
         && pin.size() > 0
-        && pin.mode() == PinMode.RECURSIVE
-        && pin.placements().get(verify.peer()) instanceof Placement own
-        && own.status() == PlacementStatus.PINNED) {
-      json.number("measure", own.epoch());
+        && pin.mode() == PinMode.RECURSIVE) {
+      Placement own = pin.placements().get(verify.peer());
+      if (own != null && own.status() == PlacementStatus.PINNED) {
+        json.number("measure", own.epoch());
+      }
     }
     json.endObject();
   }
