@@ -41,6 +41,7 @@
     <module>engine/shards</module>
     <module>engine/mongo</module>
     <module>engine/verify</module>
+    <module>storage/zfs</module>
     <module>storage/volumes</module>
     <module>storage/watch</module>
     <module>storage/backup</module>
@@ -210,6 +211,11 @@
       <dependency>
         <groupId>dev.pinfold</groupId>
         <artifactId>pinfold-volumes-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-zfs</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-zfs</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-model</artifactId>
     </dependency>
     <dependency>

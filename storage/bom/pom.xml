@@ -54,6 +54,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-zfs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
         <artifactId>pinfold-backup</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-zfs</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-documents</artifactId>
     </dependency>
     <dependency>

@@ -48,7 +48,7 @@ class ArchitectureTest {
     "keys,           tool spec",
     "move,           tool spec plan layout",
     "replica,        tool spec plan checkpoint",
-    "watch.measure,  tool keys",
+    "watch.measure,  tool",
     "watch.forecast, ''",
     "watch.heal,     tool watch.measure",
     "watch.tune,     tool spec plan watch.rules watch.measure",

@@ -22,7 +22,7 @@ class PublicApiTest {
 
   private static final Path REPOSITORY = Path.of("../..").toAbsolutePath().normalize();
 
-  /// The library modules of the working tree and their dependencies.
+  /// The library modules of the latest release and their dependencies.
   private static final List<String> MODULES =
       List.of(
           "base",
@@ -51,7 +51,9 @@ class PublicApiTest {
   @MethodSource("releases")
   void onlyAcceptedBreaksExist(Release release) throws Exception {
     List<Path> classes =
-        MODULES.stream().map(module -> REPOSITORY.resolve(module + "/target/classes")).toList();
+        Stream.concat(MODULES.stream(), Stream.of("storage/zfs"))
+            .map(module -> REPOSITORY.resolve(module + "/target/classes"))
+            .toList();
     List<String> api = entries("public-api.txt").toList();
     SortedSet<String> found =
         ApiComparison.breaks(

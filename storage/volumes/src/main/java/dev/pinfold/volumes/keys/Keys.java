@@ -7,6 +7,7 @@ import dev.pinfold.volumes.spec.KeySource;
 import dev.pinfold.volumes.tool.Dataset;
 import dev.pinfold.volumes.tool.DatasetName;
 import dev.pinfold.volumes.tool.FailureType;
+import dev.pinfold.volumes.tool.Property;
 import dev.pinfold.volumes.tool.Tool;
 import dev.pinfold.volumes.tool.Zfs;
 import dev.pinfold.volumes.tool.ZfsCommand;
@@ -21,7 +22,7 @@ import java.util.List;
 public final class Keys {
 
   /// When the key was last changed, in seconds since 1970: set on the dataset.
-  public static final String CHANGED = "pinfold:key_changed";
+  public static final String CHANGED = Property.KEY_CHANGED;
 
   private static final List<String> PROPERTIES =
       List.of("encryption", "encryptionroot", "keystatus", "keyformat", "keylocation");

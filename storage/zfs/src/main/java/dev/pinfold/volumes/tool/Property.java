@@ -6,6 +6,9 @@ package dev.pinfold.volumes.tool;
 /// @param source `local`, `default`, `received`, `-`, or `inherited from DATASET`
 public record Property(String value, String source) {
 
+  /// The user property with the time of the last key change, in seconds since the epoch.
+  public static final String KEY_CHANGED = "pinfold:key_changed";
+
   private static final String NONE = "-";
 
   /// Whether it was set on the dataset itself.

@@ -1,6 +1,5 @@
 package dev.pinfold.volumes.watch.measure;
 
-import dev.pinfold.volumes.keys.Keys;
 import dev.pinfold.volumes.tool.Dataset;
 import dev.pinfold.volumes.tool.Property;
 import java.time.Instant;
@@ -43,7 +42,7 @@ public record DatasetMeasure(
           "mounted",
           "encryption",
           "creation",
-          Keys.CHANGED);
+          Property.KEY_CHANGED);
 
   static final List<String> PROPERTIES =
       List.of(
@@ -88,7 +87,7 @@ public record DatasetMeasure(
     if (encryption.equals("off") || encryption.equals("-")) {
       return null;
     }
-    Property changed = setting(Keys.CHANGED);
+    Property changed = setting(Property.KEY_CHANGED);
     String seconds = changed.isSet() ? changed.value() : setting("creation").value();
     try {
       return Instant.ofEpochSecond(Long.parseLong(seconds));
