@@ -1,5 +1,8 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.agent.pool.PoolMonitor;
+import dev.pinfold.agent.pool.SyncingCoordinator;
+import dev.pinfold.agent.pool.ZfsDataset;
 import dev.pinfold.agent.protocol.Coordinator;
 import dev.pinfold.agent.protocol.Export;
 import dev.pinfold.agent.protocol.GarbageCollection;
@@ -84,6 +87,7 @@ public final class Agent implements AutoCloseable {
   private final Outbox outbox;
   private final DaemonMonitor watch;
   private final DiskBudget disk;
+  private final @Nullable PoolMonitor pool;
   private final GatewayReporter gateway;
   private final GarbageCollector collector;
   private final Heartbeats heartbeats;
@@ -123,12 +127,15 @@ public final class Agent implements AutoCloseable {
   public Agent(
       AgentOptions options,
       KuboClient daemon,
-      Coordinator coordinator,
+      Coordinator remote,
       Clock clock,
       RandomGenerator random) {
     this.options = options;
     this.daemon = daemon;
-    this.coordinator = coordinator;
+    String datasetName = options.disk().dataset();
+    ZfsDataset dataset = datasetName == null ? null : new ZfsDataset(datasetName, clock);
+    this.coordinator =
+        dataset == null ? remote : new SyncingCoordinator(remote, dataset, options.times().probe());
     this.clock = clock;
     this.random = new SplittableRandom(random.nextLong());
     this.session = new AtomicLong(random.nextLong());
@@ -155,7 +162,9 @@ public final class Agent implements AutoCloseable {
     this.gateway =
         new GatewayReporter(
             daemon, watch, times.probe().multipliedBy(PROBES_PER_GATEWAY_CHECK), heartbeats::hurry);
-    this.disk = new DiskBudget(options, daemon, watch);
+    this.disk = new DiskBudget(options, daemon, watch, dataset);
+    this.pool =
+        dataset == null ? null : new PoolMonitor(dataset, watch, times.probe(), heartbeats::hurry);
     this.collector = new GarbageCollector(daemon, table, disk, this::daemonChanged);
     this.fetcher =
         new WorkFetcher(
@@ -254,6 +263,9 @@ public final class Agent implements AutoCloseable {
     producers.add(thread("shared-damage", scrubber::runSearches));
     producers.add(thread("pin-sizes", sizes::run));
     producers.add(thread("gateway", gateway::run));
+    if (pool != null) {
+      reporters.add(thread("pool", pool::run));
+    }
   }
 
   /// Returns the agent's current state and counters.
@@ -411,7 +423,8 @@ public final class Agent implements AutoCloseable {
         confirmation.progress(),
         disk.details(),
         gateway.state(),
-        exporter.report());
+        exporter.report(),
+        pool == null ? null : pool.state());
   }
 
   private void instructed(Heartbeat sent, Heartbeat.Answer answer) {
@@ -451,6 +464,9 @@ public final class Agent implements AutoCloseable {
   /// A heartbeat before the first probe would report a healthy daemon as down.
   private void sendHeartbeats() throws InterruptedException {
     watch.awaitFirstProbe(FIRST_PROBE);
+    if (pool != null) {
+      pool.awaitFirst(FIRST_PROBE);
+    }
     heartbeats.run();
   }
 

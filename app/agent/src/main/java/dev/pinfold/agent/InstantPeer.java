@@ -164,6 +164,7 @@ public final class InstantPeer implements AutoCloseable {
         null,
         null,
         null,
+        null,
         null);
   }
 

@@ -4694,6 +4694,25 @@ components:
           description: The number of the peer's unfinished placements.
         space:
           $ref: "#/components/schemas/PeerSpace"
+        pool:
+          $ref: "#/components/schemas/PeerPool"
+    PeerPool:
+      type: object
+      description: The ZFS pool of an agent with `--dataset`. The numbers are those of the last successful measurement, or -1.
+      required: [dataset, health]
+      properties:
+        dataset: {type: string, maxLength: 255}
+        health: {type: string, enum: [online, degraded, faulted, unknown]}
+        detail: {type: string, description: The reason why the pool is not online.}
+        read_errors: {type: integer}
+        write_errors: {type: integer}
+        checksum_errors: {type: integer}
+        data_errors: {type: integer, description: The errors that the pool could not correct.}
+        used_bytes: {type: integer, description: The size of the blocks after compression.}
+        available_bytes: {type: integer}
+        compression_ratio: {type: number}
+        fragmentation_percent: {type: integer, maximum: 100}
+        scrub_age_seconds: {type: integer, description: The time since the last ZFS scrub.}
     PeerSpace:
       type: object
       description: A size that the peer does not report is -1.
@@ -4746,6 +4765,8 @@ components:
             reserve_bytes: {type: integer, minimum: 0}
             file_system: {type: boolean}
             inodes_percent: {type: integer, minimum: 0, maximum: 100}
+        pool:
+          $ref: "#/components/schemas/PeerPool"
         gateway:
           type: object
           description: The settings of the daemon's gateway. Empty until the agent has read them.

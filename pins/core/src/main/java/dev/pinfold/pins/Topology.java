@@ -38,14 +38,23 @@ public final class Topology {
 
   /// A known peer.
   ///
-  /// @param active whether its mode allows new replicas
+  /// @param active whether its mode and its ZFS pool allow new replicas
   /// @param full whether it has run out of disk space
-  public record Node(Map<String, String> tags, boolean active, boolean draining, boolean full) {}
+  /// @param degraded whether its ZFS pool has lost redundancy
+  public record Node(
+      Map<String, String> tags, boolean active, boolean draining, boolean full, boolean degraded) {
+
+    /// Creates a peer that is not degraded.
+    public Node(Map<String, String> tags, boolean active, boolean draining, boolean full) {
+      this(tags, active, draining, full, false);
+    }
+  }
 
   private final Map<String, Node> nodes;
   private final List<String> allocateBy;
   private final Map<String, StorageClass> classes;
   private final boolean hasDomains;
+  private final boolean hasDegraded;
   private final Map<String, Pool> pools = new ConcurrentHashMap<>();
 
   public Topology(
@@ -53,6 +62,7 @@ public final class Topology {
     this.nodes = Map.copyOf(nodes);
     this.allocateBy = List.copyOf(allocateBy);
     this.classes = Map.copyOf(classes);
+    this.hasDegraded = nodes.values().stream().anyMatch(Node::degraded);
     this.hasDomains =
         !allocateBy.isEmpty()
             || classes.values().stream()
@@ -89,6 +99,21 @@ public final class Topology {
   public boolean isActive(String peer) {
     Node node = nodes.get(peer);
     return node != null && node.active();
+  }
+
+  /// Returns whether any peer has a degraded ZFS pool.
+  public boolean hasDegraded() {
+    return hasDegraded;
+  }
+
+  public boolean isDegraded(String peer) {
+    Node node = nodes.get(peer);
+    return node != null && node.degraded();
+  }
+
+  /// Returns whether there are replicas, and all of them are on degraded ZFS pools.
+  public boolean areAllDegraded(Collection<String> peers) {
+    return hasDegraded && !peers.isEmpty() && peers.stream().allMatch(this::isDegraded);
   }
 
   public boolean isFull(String peer) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param disk null until the disk has been measured
 /// @param gateway null for a peer without a daemon
 /// @param export null for a peer without a daemon
+/// @param pool null for an agent without a dataset
 public record Heartbeat(
     String peer,
     String name,
@@ -30,7 +31,8 @@ public record Heartbeat(
     @Nullable Confirmation confirmation,
     @Nullable Disk disk,
     @Nullable Gateway gateway,
-    Export.@Nullable Report export) {
+    Export.@Nullable Report export,
+    @Nullable PoolState pool) {
 
   public Heartbeat {
     tags = Map.copyOf(tags);

@@ -53,6 +53,10 @@ final class Wire {
           .put("file_system", disk.fileSystem())
           .put("inodes_percent", disk.inodesPercent());
     }
+    PoolState pool = heartbeat.pool();
+    if (pool != null) {
+      writePool(pool, node.putObject("pool"));
+    }
     Heartbeat.Gateway gateway = heartbeat.gateway();
     if (gateway != null) {
       ObjectNode settings = node.putObject("gateway");
@@ -310,5 +314,23 @@ final class Wire {
   private static JsonLines.BadAnswerException unknown(String field, String value) {
     return new JsonLines.BadAnswerException(
         "the field \"" + field + "\" has an unknown value: " + value);
+  }
+
+  private static void writePool(PoolState pool, ObjectNode json) {
+    json.put("dataset", pool.dataset())
+        .put("health", pool.health().name().toLowerCase(Locale.ROOT))
+        .put("detail", pool.detail());
+    PoolState.Figures figures = pool.figures();
+    if (figures != null) {
+      json.put("read_errors", figures.readErrors())
+          .put("write_errors", figures.writeErrors())
+          .put("checksum_errors", figures.checksumErrors())
+          .put("data_errors", figures.dataErrors())
+          .put("used_bytes", figures.usedBytes())
+          .put("available_bytes", figures.availableBytes())
+          .put("compression_ratio", figures.compressionRatio())
+          .put("fragmentation_percent", figures.fragmentationPercent())
+          .put("scrub_age_seconds", figures.scrubAgeSeconds());
+    }
   }
 }

@@ -72,8 +72,9 @@ public record AgentOptions(
   ///
   /// @param directory any directory on the file system of the blocks; null to ask the daemon
   /// @param reservePercent the share of the space that fetches leave free
-  public record Disk(@Nullable Path directory, int reservePercent) {
-    public static final Disk DEFAULT = new Disk(null, 3);
+  /// @param dataset the ZFS dataset of the repository, which replaces `directory`; may be null
+  public record Disk(@Nullable Path directory, int reservePercent, @Nullable String dataset) {
+    public static final Disk DEFAULT = new Disk(null, 3, null);
   }
 
   /// Limits on concurrency and memory.

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Tracks the health and state of the IPFS daemon by probing it periodically. Other classes report
 /// failed calls immediately, and probes are more frequent during an outage.
@@ -39,6 +40,8 @@ public final class DaemonMonitor {
 
   /// Written under the lock.
   private volatile Heartbeat.Daemon state = UNKNOWN;
+
+  private volatile @Nullable String storageFault;
 
   /// @param onChange runs when the daemon's state, error or peer id changes, and when its
   ///     sizes become known or it becomes full or ceases to be
@@ -130,16 +133,28 @@ public final class DaemonMonitor {
 
   /// Marks the daemon as down after a call could not reach it.
   public void lost(ProblemException failure) {
-    set(
-        last ->
-            new Heartbeat.Daemon(
-                false,
-                DaemonProblem.text(failure),
-                last.ipfsPeerId(),
-                last.addresses(),
-                last.version(),
-                last.freeBytes(),
-                last.repoBytes()));
+    set(last -> down(last, DaemonProblem.text(failure)));
+  }
+
+  /// Keeps the daemon down while its storage has a fault, even if it responds to probes.
+  ///
+  /// @param fault the reason, or null if the storage works
+  public void setStorageFault(@Nullable String fault) {
+    storageFault = fault;
+    if (fault != null) {
+      set(UnaryOperator.identity());
+    }
+  }
+
+  private static Heartbeat.Daemon down(Heartbeat.Daemon last, String reason) {
+    return new Heartbeat.Daemon(
+        false,
+        reason,
+        last.ipfsPeerId(),
+        last.addresses(),
+        last.version(),
+        last.freeBytes(),
+        last.repoBytes());
   }
 
   private void set(UnaryOperator<Heartbeat.Daemon> change) {
@@ -149,6 +164,10 @@ public final class DaemonMonitor {
     try {
       last = state;
       now = change.apply(last);
+      String fault = storageFault;
+      if (fault != null) {
+        now = down(now, fault);
+      }
       state = now;
       boolean measured = last.repoBytes() < 0 && now.repoBytes() >= 0;
       if (last.up() != now.up()

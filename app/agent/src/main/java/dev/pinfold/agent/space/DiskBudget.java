@@ -1,5 +1,6 @@
 package dev.pinfold.agent.space;
 
+import dev.pinfold.agent.pool.ZfsDataset;
 import dev.pinfold.agent.protocol.Heartbeat;
 import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.agent.session.DaemonMonitor;
@@ -92,9 +93,10 @@ public final class DiskBudget {
   private boolean writeFailed;
   private boolean restarted;
 
-  public DiskBudget(AgentOptions options, KuboClient daemon, DaemonMonitor watch) {
+  public DiskBudget(
+      AgentOptions options, KuboClient daemon, DaemonMonitor watch, @Nullable ZfsDataset dataset) {
     this.daemon = daemon;
-    this.meter = new DiskMeter(daemon, options.disk());
+    this.meter = new DiskMeter(daemon, options.disk(), dataset);
     this.watch = watch;
     this.probe = options.times().probe();
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.agent.space;
 
+import dev.pinfold.agent.pool.ZfsDataset;
 import dev.pinfold.agent.protocol.Heartbeat;
 import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.base.ProblemException;
@@ -30,14 +31,16 @@ final class DiskMeter {
 
   private final KuboClient daemon;
   private final AgentOptions.Disk options;
+  private final @Nullable ZfsDataset dataset;
   private @Nullable Path directory;
   private boolean warned;
   private long ceiling;
   private Deadline ceilingEnd = Deadline.in(Duration.ZERO);
 
-  DiskMeter(KuboClient daemon, AgentOptions.Disk options) {
+  DiskMeter(KuboClient daemon, AgentOptions.Disk options, @Nullable ZfsDataset dataset) {
     this.daemon = daemon;
     this.options = options;
+    this.dataset = dataset;
     this.directory = options.directory();
   }
 
@@ -50,7 +53,7 @@ final class DiskMeter {
   /// @param writeFailed whether the daemon has just run out of space
   Reading measure(boolean writeFailed) throws InterruptedException {
     KuboClient.RepoStat repo = daemon.repoStat();
-    FileSystems.Usage disk = fileSystem();
+    FileSystems.Usage disk = dataset == null ? fileSystem() : usageOf(dataset);
     long size = repo.storageBytesMax() > 0 ? repo.storageBytesMax() : Long.MAX_VALUE;
     long free = size - repo.repoBytes();
     if (disk != null) {
@@ -106,6 +109,36 @@ final class DiskMeter {
       }
       warned = true;
       return null;
+    }
+  }
+
+  /// ZFS has no limit on inodes.
+  private FileSystems.Usage usageOf(ZfsDataset zfs) {
+    ZfsDataset.Space space = zfs.space();
+    if (!warned && space.mountpoint().startsWith("/")) {
+      warned = true;
+      warnUnlessWithin(space.mountpoint());
+    }
+    return new FileSystems.Usage(
+        space.usedBytes() + space.availableBytes(), space.availableBytes(), 0, 0);
+  }
+
+  /// A mismatch is not an error, because a symbolic link or a container changes the daemon's path.
+  private void warnUnlessWithin(String mountpoint) {
+    try {
+      Path blocks = findBlocks();
+      if (!blocks.startsWith(mountpoint)) {
+        LOG.log(
+            Level.WARNING,
+            "check --dataset: the daemon's blocks seem to be in "
+                + blocks
+                + ", outside "
+                + mountpoint);
+      }
+    } catch (IOException | ProblemException e) {
+      LOG.log(
+          Level.WARNING,
+          "cannot check that --dataset contains the daemon's blocks: " + e.getMessage());
     }
   }
 

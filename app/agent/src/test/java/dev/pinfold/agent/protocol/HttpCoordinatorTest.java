@@ -78,6 +78,7 @@ final class HttpCoordinatorTest {
             new Heartbeat.Confirmation(2, 7, 9),
             null,
             null,
+            null,
             null);
     assertEquals(
         new Heartbeat.Answer(Duration.ofMillis(2500), "gc-7", null),

@@ -7,6 +7,7 @@ import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.hosts.PoolReport;
 import dev.pinfold.pins.move.MoveStatus;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.reconcile.ModeChanges;
@@ -14,6 +15,7 @@ import dev.pinfold.pins.reconcile.Obstacle;
 import dev.pinfold.pins.reconcile.Reconciler;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.space.PoolAlerts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -150,6 +152,11 @@ record AlertsResource(
       alerts.add(new Alert("peers", "no_peers", "", ""));
     }
     for (Peer peer : all) {
+      PoolReport pool = services.peers().space(peer.id()).pool();
+      if (pool != null && services.peers().isAlive(peer)) {
+        PoolAlerts.of(pool)
+            .forEach((name, message) -> alerts.add(new Alert("peers", name, peer.id(), message)));
+      }
       if (!peer.error().isEmpty()) {
         alerts.add(new Alert("peers", "daemon_down", peer.id(), peer.error()));
       } else if (!services.peers().isAlive(peer)) {

@@ -1,6 +1,7 @@
 package dev.pinfold.cli.server;
 
 import dev.pinfold.agent.Agent;
+import dev.pinfold.agent.pool.ZfsDataset;
 import dev.pinfold.agent.protocol.HttpCoordinator;
 import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.base.Problem;
@@ -188,6 +189,15 @@ public final class AgentCommand implements Callable<Integer> {
   @Nullable Path ipfsDisk;
 
   @Option(
+      names = "--dataset",
+      paramLabel = "DATASET",
+      description = {
+        "The ZFS dataset of the daemon's repository. The agent reports the pool's",
+        "health and free space, and syncs it before it acknowledges a pin."
+      })
+  @Nullable String dataset;
+
+  @Option(
       names = "--reserve",
       paramLabel = "PERCENT",
       description = "The share of the daemon's disk space that pins leave free (default 3).")
@@ -235,6 +245,7 @@ public final class AgentCommand implements Callable<Integer> {
     if (ipfsDisk != null && !Files.isDirectory(ipfsDisk)) {
       throw common.usage("--ipfs-disk is not an accessible directory: " + ipfsDisk);
     }
+    checkDataset();
     ServiceLife life = new ServiceLife();
     life.begin(common.interruption(), PATIENCE);
     // A long-running process should log recoveries as well as outages.
@@ -302,7 +313,7 @@ public final class AgentCommand implements Callable<Integer> {
                   times.pauseMax()),
               !noUnpin,
               new AgentOptions.Scrub(Duration.ofSeconds(scrubSeconds), SizeText.parse(scrubRate)),
-              new AgentOptions.Disk(ipfsDisk, reservePercent));
+              new AgentOptions.Disk(ipfsDisk, reservePercent, dataset));
       try (LostThreads threads = LostThreads.watch();
           HttpCoordinator coordinator = servers.apply(token);
           Agent agent =
@@ -329,6 +340,19 @@ public final class AgentCommand implements Callable<Integer> {
       }
     }
     return ExitCode.DONE.number();
+  }
+
+  private void checkDataset() {
+    if (dataset == null) {
+      return;
+    }
+    if (ipfsDisk != null) {
+      throw common.usage("--dataset and --ipfs-disk cannot be combined");
+    }
+    String problem = new ZfsDataset(dataset, Clock.systemUTC()).misconfiguration();
+    if (problem != null) {
+      throw common.usage("cannot use --dataset " + dataset + ": " + problem);
+    }
   }
 
   /// Returns null without a join token.

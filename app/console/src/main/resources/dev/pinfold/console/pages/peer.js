@@ -2,7 +2,7 @@ import { html } from '../lit-html/lit-html.js'
 import { change, path } from '../core/api.js'
 import { go } from '../core/place.js'
 import { number, size, t } from '../core/text.js'
-import { ago, button, card, chips, copyable, facts, heading, pairs, peerName, pinLink, quiet, text, time } from '../parts/bits.js'
+import { ago, badge, button, card, chips, copyable, facts, heading, pairs, peerName, pinLink, quiet, reason, text, time } from '../parts/bits.js'
 import { modeCard } from '../parts/fleet.js'
 import { dialog } from '../parts/form.js'
 import { propose } from '../parts/job.js'
@@ -45,6 +45,20 @@ const view = peer => card(text(peerName(peer.id, peer.name)), facts([
 ]), button(t('gc.now'), () => collect(peer.id), { right: 'administer' }),
 failures(peer.placements) ? button(t('retry.all'), () => propose({ action: 'retry', failing: true, peer: peer.id }), { right: 'pin' }) : '')
 
+const poolFigures = pool => [
+  [t('used'), size(pool.used_bytes)],
+  [t('pool.available'), size(pool.available_bytes)],
+  [t('pool.compression'), `${number(pool.compression_ratio)}×`],
+  [t('pool.fragmentation'), `${number(pool.fragmentation_percent)}%`],
+  [t('pool.errors'), t('pool.counts', { read: pool.read_errors, write: pool.write_errors, checksum: pool.checksum_errors, data: pool.data_errors })]
+]
+
+const poolCard = pool => card(t('pool'), facts([
+  [t('pool.dataset'), text(pool.dataset)],
+  [t('status'), [badge(`pool_${pool.health}`), reason(pool.detail)]],
+  ...(pool.available_bytes < 0 ? [] : poolFigures(pool))
+]))
+
 const DAMAGED_SHOWN = 10
 
 const scrubView = scrub => facts([
@@ -61,5 +75,5 @@ const scrubCard = id => card(t('scrub'), live(path`peers/${id}/scrub`, scrubView
 export default ({ id }) => html`
   ${heading(t('peer'), button(t('peer.remove'), () => remove(id), { right: 'administer' }))}
   ${copyable(id)}
-  ${live(path`peers/${id}`, peer => [view(peer), modeCard(peer)], { absent: quiet(t('peer.unknown')) })}
+  ${live(path`peers/${id}`, peer => [view(peer), peer.pool ? poolCard(peer.pool) : '', modeCard(peer)], { absent: quiet(t('peer.unknown')) })}
   ${scrubCard(id)}`

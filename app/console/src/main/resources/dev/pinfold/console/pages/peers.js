@@ -2,7 +2,7 @@ import { html } from '../lit-html/lit-html.js'
 import { query, session } from '../core/api.js'
 import { link } from '../core/place.js'
 import { number, t, word } from '../core/text.js'
-import { address, ago, card, command, heading, peerLink, peerStatus, reason, room } from '../parts/bits.js'
+import { address, ago, card, command, heading, peerLink, peerStatus, reason, room, text } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { FAILING, failures, WAITING } from '../parts/summaries.js'
 import { PAGE, pager, table } from '../parts/table.js'
@@ -19,7 +19,9 @@ export const figures = () => [
   [t('observed'), peer => ago(peer.seen)]
 ]
 
-const view = page => [table(page.peers, [[t('peer'), peer => peerLink(peer.id, peer.name)], ...figures()], t('peers.empty')), pager(page.next)]
+const tierColumn = peers => peers.some(peer => peer.tags.tier) ? [[t('peer.tier'), peer => text(word('tier', peer.tags.tier ?? ''))]] : []
+
+const view = page => [table(page.peers, [[t('peer'), peer => peerLink(peer.id, peer.name)], ...tierColumn(page.peers), ...figures()], t('peers.empty')), pager(page.next)]
 
 /** Lists the peers from which the gateway cannot read. */
 function gateways ({ enabled, peers }) {

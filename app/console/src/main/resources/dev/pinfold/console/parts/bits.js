@@ -54,6 +54,7 @@ export function peerLink (id, name) {
 export const peerStatus = peer => [
   badge(!peer.alive ? 'silent' : peer.ipfs.up ? 'up' : 'daemon_down'),
   peer.mode === 'active' ? '' : [' ', badge(peer.mode)],
+  peer.pool && peer.pool.health !== 'online' ? [' ', badge(`pool_${peer.pool.health}`)] : '',
   peer.space.full ? [' ', badge('full')] : ''
 ]
 

@@ -13,6 +13,7 @@ import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.metrics.ClassMetrics;
 import dev.pinfold.node.metrics.HealthMetrics;
 import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.metrics.PeerPoolMetrics;
 import dev.pinfold.node.metrics.ReconcilerMetrics;
 import dev.pinfold.node.metrics.SpaceMetrics;
 import dev.pinfold.node.metrics.SpoolMetrics;
@@ -134,6 +135,7 @@ public record Leader(
     }
     closing.add(
         "metrics", metrics.offer(new SpaceMetrics(services.peers(), services.work().space())));
+    closing.add("metrics", metrics.offer(new PeerPoolMetrics(services.peers())));
     Housekeeping housekeeping = services.housekeeping();
     closing.add("housekeeping", housekeeping::close);
     housekeeping.start();

@@ -110,7 +110,7 @@ public final class BalancedAllocator implements Allocator {
     if (demand.strict() && count < demand.min()) {
       throw notEnough(demand, selection.assigned(), selection.available());
     }
-    if (count < demand.max()) {
+    if (count < demand.max() || candidates.topology().areAllDegraded(chosen)) {
       candidates.missAbsent(
           peer -> pool.contains(peer) && !(chosen.contains(peer) && candidates.isAlive(peer)),
           constraints.bytes());

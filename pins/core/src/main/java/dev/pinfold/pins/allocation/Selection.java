@@ -89,20 +89,14 @@ final class Selection {
   /// Returns the chosen peers. Call it once.
   Set<String> choose() {
     int max = Math.min(demand.max(), BalancedAllocator.PEERS_OF_PIN_MAX);
-    for (String peer : demand.preferred()) {
-      if (present.contains(peer) && (demand.pinned().contains(peer) || candidates.isAlive(peer))) {
-        add(peer, max);
-      }
-    }
-    for (String peer : demand.preferred()) {
-      if (canReceive(peer)) {
-        add(peer, max);
-      }
-    }
-    int target = Math.min(max, Math.max(assigned() + added(), max - lostCounted));
     boolean mayAdd =
         demand.failed().stream().filter(pool::allows).count()
             <= max + Math.min(constraints.outOfSpace(), OUT_OF_SPACE_MAX);
+    if (candidates.topology().hasDegraded()) {
+      addOneUndegraded(mayAdd && constraints.improving());
+    }
+    addPreferred(max);
+    int target = Math.min(max, Math.max(assigned() + added(), max - lostCounted));
     while (chosen.size() < target) {
       String next = next(mayAdd && (constraints.improving() || present.size() + added() < target));
       if (next == null) {
@@ -112,6 +106,35 @@ final class Selection {
     }
 
     return chosen;
+  }
+
+  private void addPreferred(int limit) {
+    for (String peer : demand.preferred()) {
+      if (present.contains(peer) && (demand.pinned().contains(peer) || candidates.isAlive(peer))) {
+        add(peer, limit);
+      }
+    }
+    for (String peer : demand.preferred()) {
+      if (canReceive(peer)) {
+        add(peer, limit);
+      }
+    }
+  }
+
+  /// Makes the first choice without the peers whose ZFS pools are degraded, so that they do not
+  /// have
+  /// all replicas. They compete for the other replicas as usual.
+  private void addOneUndegraded(boolean mayAdd) {
+    List<String> all = List.copyOf(present);
+    if (present.removeIf(candidates.topology()::isDegraded)) {
+      addPreferred(1);
+      String first = chosen.isEmpty() ? next(mayAdd) : null;
+      if (first != null) {
+        add(first, 1);
+      }
+      present.clear();
+      present.addAll(all);
+    }
   }
 
   private int added() {

@@ -78,6 +78,7 @@ record Replicas(
       return stage == Stage.SPREADING && arriving ? PinHealth.PENDING : PinHealth.UNDER_REPLICATED;
     }
     return expected > max
+            || (topology.hasDegraded() && reliesOnDegraded(counted, topology))
             || count(holders, counted.and(peer -> topology.mustLeave(requirements, peer))) > 0
             || (!preferring && topology.hasDomains() && isPoorlySpread(counted, topology))
         ? PinHealth.MISPLACED
@@ -99,6 +100,16 @@ record Replicas(
       }
     }
     return false;
+  }
+
+  /// Returns whether some class has all of its replicas on degraded ZFS pools.
+  private boolean reliesOnDegraded(Predicate<String> counted, Topology topology) {
+    return requirements.stream()
+        .map(requirement -> topology.pool(requirement.storageClass()))
+        .anyMatch(
+            pool ->
+                topology.areAllDegraded(
+                    holders.stream().filter(counted.and(pool::contains)).toList()));
   }
 
   /// Returns whether two replicas share a failure domain. Otherwise no new peer can improve the

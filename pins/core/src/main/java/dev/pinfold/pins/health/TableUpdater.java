@@ -123,7 +123,8 @@ final class TableUpdater {
                 Topology.Node old = topology.nodes().get(peer);
                 if (old == null
                     || !old.tags().equals(node.tags())
-                    || old.draining() != node.draining()) {
+                    || old.draining() != node.draining()
+                    || old.degraded() != node.degraded()) {
                   departed.put(peer, Optional.empty());
                   // Another place in a failure domain can improve the spread of such pins.
                   rescan |= crowded && !node.draining();

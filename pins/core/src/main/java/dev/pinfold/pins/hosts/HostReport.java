@@ -9,17 +9,19 @@ import org.jspecify.annotations.Nullable;
 /// @param measures whether the agent reports the size of each pin, as from protocol version 2
 /// @param confirmation null for an agent older than protocol version 3
 /// @param disk null for an agent that does not guard its disk
+/// @param pool null for an agent without a ZFS dataset
 public record HostReport(
     String session,
     String daemonVersion,
     boolean measures,
     @Nullable Progress confirmation,
-    PeerSpace.@Nullable Disk disk) {
+    PeerSpace.@Nullable Disk disk,
+    @Nullable PoolReport pool) {
 
   /// Creates the report of an agent that does not guard its disk.
   public HostReport(
       String session, String daemonVersion, boolean measures, @Nullable Progress confirmation) {
-    this(session, daemonVersion, measures, confirmation, null);
+    this(session, daemonVersion, measures, confirmation, null, null);
   }
 
   /// The agent's progress in confirming its replicas.

@@ -36,6 +36,7 @@ public final class PeerSpace {
 
   private volatile long free = UNKNOWN;
   private volatile long room = UNKNOWN;
+  private volatile @Nullable PoolReport pool;
   private long used = UNKNOWN;
   private @Nullable Disk disk;
   private @Nullable Instant exhausted;
@@ -212,5 +213,21 @@ public final class PeerSpace {
   /// Returns null if the agent does not guard its disk.
   public synchronized @Nullable Disk disk() {
     return disk;
+  }
+
+  /// Records the pool in a heartbeat.
+  public void reportPool(@Nullable PoolReport report) {
+    pool = report;
+  }
+
+  /// Returns null if the agent reports no ZFS pool.
+  public @Nullable PoolReport pool() {
+    return pool;
+  }
+
+  /// Returns the health of the peer's ZFS pool. A peer without one counts as online.
+  public PoolReport.Health poolHealth() {
+    PoolReport report = pool;
+    return report == null ? PoolReport.Health.ONLINE : report.health();
   }
 }

@@ -125,6 +125,7 @@ public final class FleetState {
               isLost(peer.id()),
               isLive(peer.id()),
               peer.setting().at(now).word(),
+              confirmations().topology().isActive(peer.id()),
               Long.numberOfLeadingZeros(peer.room()));
     }
     return hash;

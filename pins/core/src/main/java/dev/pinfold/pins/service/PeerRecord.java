@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.hosts.HostState;
 import dev.pinfold.pins.hosts.PeerSpace;
+import dev.pinfold.pins.hosts.PoolReport;
 import dev.pinfold.pins.records.RecordJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,7 @@ final class PeerRecord {
 
   private static final String DISK = "disk";
   private static final String HOST = "host";
+  private static final String POOL = "pool";
   private static final String DOWN_SINCE = "daemon_down_since";
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -29,7 +31,11 @@ final class PeerRecord {
 
   /// @param downSince when the outage of the peer's daemon began; null if the daemon is up
   static byte[] encode(
-      Peer peer, HostState host, @Nullable Instant downSince, PeerSpace.@Nullable Disk disk) {
+      Peer peer,
+      HostState host,
+      @Nullable Instant downSince,
+      PeerSpace.@Nullable Disk disk,
+      @Nullable PoolReport pool) {
     ObjectNode json =
         JSON.createObjectNode()
             .put("name", peer.name())
@@ -62,6 +68,9 @@ final class PeerRecord {
           .put("reserve_bytes", disk.reserveBytes())
           .put("file_system", disk.fileSystem())
           .put("inodes_percent", disk.inodesPercent());
+    }
+    if (pool != null) {
+      pool.encode(json.putObject(POOL));
     }
     Instant confirmed = host.confirmed();
     if (confirmed != null) {
@@ -105,6 +114,10 @@ final class PeerRecord {
             disk.path("reserve_bytes").asLong(),
             disk.path("file_system").asBoolean(),
             disk.path("inodes_percent").asInt());
+  }
+
+  static @Nullable PoolReport pool(byte[] json) {
+    return PoolReport.decode(RecordJson.read(json).path(POOL));
   }
 
   /// Returns whether the record was written by a version that counts no bytes per peer.

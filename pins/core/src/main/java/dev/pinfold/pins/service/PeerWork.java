@@ -16,6 +16,7 @@ import dev.pinfold.pins.allocation.BalancedAllocator;
 import dev.pinfold.pins.allocation.Candidates;
 import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.hosts.HostState;
+import dev.pinfold.pins.hosts.PoolReport;
 import dev.pinfold.pins.quotas.FetchLimits;
 import dev.pinfold.pins.quotas.RootMeasurements;
 import dev.pinfold.pins.quotas.SizeDisputes;
@@ -193,10 +194,20 @@ public final class PeerWork {
   /// @throws ProblemException see [Peers#heartbeat(Peer, String)]
   public Duration heartbeat(Peer told, HostReport report) {
     Peer before = peers.find(told.id());
+    PoolReport pool = report.pool();
+    PoolReport.Health poolBefore = peers.space(told.id()).poolHealth();
+    // The request precedes the new counters in the store, so that a crash cannot lose it.
+    if (before != null && pool != null && pool.hasNewErrors(peers.space(told.id()).pool())) {
+      peers.scrubs().request(told.id());
+    }
     if (peers.heartbeat(told, report)) {
       reconciler.triggers().joined(told.id());
     } else if (before != null && !before.tags().equals(told.tags())) {
       reconciler.triggers().retagged(told.id());
+    } else if (pool != null
+        && pool.health() == PoolReport.Health.DEGRADED
+        && poolBefore != pool.health()) {
+      reconciler.triggers().visitPeer(told.id());
     }
     reconciler.heartbeatReceived();
     FairQueue queue = queues.get(told.id());

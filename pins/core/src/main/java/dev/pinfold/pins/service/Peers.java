@@ -23,6 +23,7 @@ import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.hosts.PeerModes;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.hosts.PeerView;
+import dev.pinfold.pins.hosts.PoolReport;
 import dev.pinfold.pins.reconcile.FleetState;
 import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.records.RecordJson;
@@ -130,6 +131,7 @@ public final class Peers {
     }
     hosts.put(peer.id(), PeerRecord.host(peer, record));
     reportSpace(peer, PeerRecord.disk(record));
+    space(peer.id()).reportPool(PeerRecord.pool(record));
     if (PeerRecord.predatesByteCounters(record) && peer.seen().isAfter(uncounted)) {
       uncounted = peer.seen();
     }
@@ -182,7 +184,8 @@ public final class Peers {
                         peer,
                         host.unconfirmed(restored),
                         PeerRecord.downSince(record),
-                        PeerRecord.disk(record)));
+                        PeerRecord.disk(record),
+                        PeerRecord.pool(record)));
               }
             });
   }
@@ -200,7 +203,12 @@ public final class Peers {
         RecordKind.PEERS.put(
             registry,
             peer.id(),
-            PeerRecord.encode(heard, hosts.of(heard), downSince(heard), space(peer.id()).disk()));
+            PeerRecord.encode(
+                heard,
+                hosts.of(heard),
+                downSince(heard),
+                space(peer.id()).disk(),
+                space(peer.id()).pool()));
       }
     }
     started = now;
@@ -333,6 +341,8 @@ public final class Peers {
     }
     hosts.put(peer.id(), state);
     reportSpace(peer, report.disk());
+    PoolReport.Health poolBefore = space(peer.id()).poolHealth();
+    space(peer.id()).reportPool(report.pool());
     peers.put(peer.id(), peer);
     changes++;
     Instant last = kept.get(peer.id());
@@ -343,12 +353,15 @@ public final class Peers {
             && before.ipfsId().equals(peer.ipfsId())
             && before.error().equals(peer.error())
             && (before.freeBytes() == 0) == (peer.freeBytes() == 0)
+            && poolBefore == space(peer.id()).poolHealth()
             && state.isEquivalent(previous);
     if (!same || last == null || Duration.between(last, now).abs().compareTo(keepEvery()) > 0) {
       // If the write fails, the next heartbeat repeats it.
       kept.remove(peer.id());
       RecordKind.PEERS.put(
-          registry, peer.id(), PeerRecord.encode(peer, state, downSince(peer), report.disk()));
+          registry,
+          peer.id(),
+          PeerRecord.encode(peer, state, downSince(peer), report.disk(), report.pool()));
       rejectIfRemoved(peer.id(), report.session());
       kept.put(peer.id(), now);
     }
@@ -647,6 +660,7 @@ public final class Peers {
     return !peers.containsKey(id)
         || (isAvailable(id)
             && mode(id) == PeerMode.ACTIVE
+            && space(id).poolHealth() == PoolReport.Health.ONLINE
             && (!absence.full() || space(id).fits(absence.bytes())));
   }
 
@@ -772,13 +786,15 @@ public final class Peers {
       if (mode == PeerMode.MAINTENANCE && deadline.isBefore(until)) {
         until = deadline;
       }
+      PoolReport.Health pool = space(peer.id()).poolHealth();
       nodes.put(
           peer.id(),
           new Topology.Node(
               peer.tags(),
-              mode == PeerMode.ACTIVE,
+              mode == PeerMode.ACTIVE && pool == PoolReport.Health.ONLINE,
               mode == PeerMode.DRAINING,
-              space(peer.id()).isFull()));
+              space(peer.id()).isFull(),
+              pool == PoolReport.Health.DEGRADED));
       boolean lives = isAlive(peer, now);
       if (!lives) {
         outages.put(peer.id(), "the peer's agent has sent no heartbeat since " + peer.seen());

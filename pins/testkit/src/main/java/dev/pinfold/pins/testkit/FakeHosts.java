@@ -13,6 +13,7 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.hosts.HostReport;
+import dev.pinfold.pins.hosts.PoolReport;
 import dev.pinfold.pins.reconcile.Reconciler;
 import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.service.Housekeeping;
@@ -37,6 +38,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The services on a store, with hosts that follow the agent protocol one second at a time. Each
 /// host keeps its own record of its content, and every unpin is checked against those records.
@@ -60,6 +62,7 @@ final class FakeHosts implements AutoCloseable {
     boolean up = true;
     boolean working = true;
     boolean syncing = true;
+    @Nullable PoolReport pool;
     private long synced;
 
     Host(String rack) {
@@ -203,7 +206,12 @@ final class FakeHosts implements AutoCloseable {
             clock.instant(),
             clock.instant()),
         new HostReport(
-            "session", "", true, new HostReport.Progress(0, work.confirmationId(id), host.synced)));
+            "session",
+            "",
+            true,
+            new HostReport.Progress(0, work.confirmationId(id), host.synced),
+            null,
+            host.pool));
     PinChecks.Pending checks = work.takeChecks(id);
     if (checks != null) {
       work.verify(

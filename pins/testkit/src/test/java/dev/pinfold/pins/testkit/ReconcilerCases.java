@@ -8,6 +8,7 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.hosts.PeerMode;
+import dev.pinfold.pins.hosts.PoolReport;
 import dev.pinfold.pins.reconcile.ModeChanges;
 import dev.pinfold.pins.reconcile.Obstacle;
 import dev.pinfold.pins.reconcile.OutageImpact;
@@ -16,7 +17,9 @@ import dev.pinfold.pins.reconcile.Rebalance;
 import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.RestoreMark;
+import dev.pinfold.pins.service.Scrubs;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -86,6 +89,60 @@ abstract class ReconcilerCases extends FleetSection {
 
     assertEquals(List.of(1), sizes("c"));
     assertEquals(2, fleet.copies(cid));
+  }
+
+  private void reportPool(PoolReport.Health health, long errors, String... peers) {
+    for (String peer : peers) {
+      fleet.host(peer).pool =
+          new PoolReport("tank/ipfs", health, "", 0, 0, errors, 0, 1, 1, 1.5, 0, 0);
+    }
+    fleet.run(1);
+  }
+
+  @Test
+  void degradedPool_otherPoolIsOnline_getsNoPinsAndLosesOnlyLastReplicas() {
+    fleet.join("r", "a", "b", "c");
+    Cid last = fleet.pin(1, 1, "a").getFirst();
+    Cid both = fleet.pin(1, 2, "a", "b").getFirst();
+    Cid safe = fleet.pin(1, 2, "a", "c").getFirst();
+    reportPool(PoolReport.Health.DEGRADED, 0, "a", "b");
+    fleet.failOver();
+    assertEquals(fleet.host("a").pool, fleet.services.peers().space("a").pool());
+    fleet.run(10);
+    assertEquals(Set.of(last, both, safe), fleet.host("c").content);
+    assertEquals(2, fleet.copied);
+    assertEquals(List.of(1L, 2L, 2L), Stream.of(last, both, safe).map(fleet::copies).toList());
+    assertEquals(List.of("c"), pin(fleet.pin(1, 1, "a").getFirst()).allocations());
+  }
+
+  @Test
+  void degradedPool_noPoolIsOnline_keepsItsReplicaUntilOneIs() {
+    fleet.join("r", "a", "b");
+    Cid cid = fleet.pin(1, 1, "a").getFirst();
+    reportPool(PoolReport.Health.UNKNOWN, 0, "b");
+    reportPool(PoolReport.Health.DEGRADED, 0, "a");
+    fleet.run(10);
+    assertEquals(List.of(1, 0), sizes("a", "b"));
+    assertEquals(PinHealth.MISPLACED, fleet.services.health().of(pin(cid)));
+    reportPool(PoolReport.Health.ONLINE, 0, "b");
+    fleet.run(15);
+    assertEquals(List.of(0, 1), sizes("a", "b"));
+    assertEquals(PinHealth.HEALTHY, fleet.services.health().of(pin(cid)));
+  }
+
+  @Test
+  void poolErrors_counterRisesOrIsReset_requestOneScrubPerChange() {
+    fleet.join("r", "a");
+    Scrubs scrubs = fleet.services.peers().scrubs();
+    List<Boolean> requested = new ArrayList<>();
+    for (long errors : new long[] {0, 5, 5, 2, 0, 2}) {
+      reportPool(PoolReport.Health.ONLINE, errors, "a");
+      requested.add(scrubs.of("a").requested());
+      Stream.of(true, false)
+          .forEach(
+              running -> scrubs.report("a", new Scrubs.Report(running, null, 0, 0, 0, List.of())));
+    }
+    assertEquals(List.of(false, true, false, true, false, true), requested);
   }
 
   @Test

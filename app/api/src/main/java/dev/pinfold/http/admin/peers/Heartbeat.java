@@ -63,7 +63,8 @@ record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, @Nullabl
             version.substring(0, Math.min(VERSION_CHARS_MAX, version.length())),
             swarm != null,
             confirmation(body.object()),
-            disk(body.object())),
+            disk(body.object()),
+            PoolJson.read(body.object())),
         collection(body.object()),
         swarm);
   }

@@ -145,6 +145,7 @@ public final class PeersResource {
         .number("repo_bytes", peer.repoBytes())
         .endObject();
     CapacityResource.print(peers.space(peer.id()), json);
+    PoolJson.print(peers.space(peer.id()).pool(), json);
     RepairResource.printMode(peer.id(), peers, sweeps.reconciler().modes(), json);
     PinJson.counts(counts, json);
     json.number("queue", queue).endObject();

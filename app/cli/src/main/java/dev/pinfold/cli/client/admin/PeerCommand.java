@@ -98,24 +98,29 @@ public final class PeerCommand {
     }
 
     static void print(JsonNode peers, Output output) {
-      try (Table table =
-          output.table(
-              Column.text("ID", ID_LEAST),
-              Column.text("NAME", NAME_LEAST),
-              Column.whole("STATUS"),
-              Column.number("PINNED"),
-              Column.number("PENDING"),
-              Column.number("FAILED"),
-              Column.number("FREE"),
-              Column.whole("SEEN").wide(),
-              Column.whole("VERSION").wide(),
-              Column.whole("IPFS").wide(),
-              Column.whole("TAGS").wide())) {
-        peers.forEach(peer -> print(peer, table, output));
+      List<Column> columns =
+          new ArrayList<>(
+              List.of(
+                  Column.text("ID", ID_LEAST),
+                  Column.text("NAME", NAME_LEAST),
+                  Column.whole("STATUS"),
+                  Column.number("PINNED"),
+                  Column.number("PENDING"),
+                  Column.number("FAILED"),
+                  Column.number("FREE"),
+                  Column.whole("SEEN").wide(),
+                  Column.whole("VERSION").wide(),
+                  Column.whole("IPFS").wide(),
+                  Column.whole("TAGS").wide()));
+      List<StorageColumn> storage = StorageColumn.of(peers);
+      storage.forEach(each -> columns.add(each.column()));
+      try (Table table = output.table(columns.toArray(Column[]::new))) {
+        peers.forEach(peer -> print(peer, storage, table, output));
       }
     }
 
-    private static void print(JsonNode peer, Table table, Output output) {
+    private static void print(
+        JsonNode peer, List<StorageColumn> storage, Table table, Output output) {
       JsonNode ipfs = peer.path("ipfs");
       JsonNode placements = peer.path("placements");
       long free = ipfs.path("free_bytes").asLong(-1);
@@ -125,19 +130,25 @@ public final class PeerCommand {
       peer.path("tags")
           .properties()
           .forEach(tag -> tags.add(tag.getKey() + "=" + tag.getValue().asText()));
-      table.row(
-          peer,
-          peer.path("id").asText(),
-          peer.path("name").asText(),
-          !alive ? "down" : hasDaemon ? "alive" : "no IPFS",
-          sum(placements, "pinned"),
-          sum(placements, "pin_queued", "pinning", "unpin_queued", "unpinning"),
-          sum(placements, "pin_error", "unpin_error"),
-          free < 0 ? "?" : SizeText.of(free),
-          output.time(peer.path("seen").asText()),
-          peer.path("agent_version").asText(),
-          ipfs.path("version").asText(),
-          String.join(",", tags));
+      List<String> cells =
+          new ArrayList<>(
+              List.of(
+                  peer.path("id").asText(),
+                  peer.path("name").asText(),
+                  !alive ? "down" : hasDaemon ? "alive" : "no IPFS",
+                  sum(placements, "pinned"),
+                  sum(placements, "pin_queued", "pinning", "unpin_queued", "unpinning"),
+                  sum(placements, "pin_error", "unpin_error"),
+                  free < 0 ? "?" : SizeText.of(free),
+                  output.time(peer.path("seen").asText()),
+                  peer.path("agent_version").asText(),
+                  ipfs.path("version").asText(),
+                  String.join(",", tags)));
+      storage.forEach(each -> cells.add(each.cell().apply(peer)));
+      table.row(peer, cells.toArray(String[]::new));
+      if (alive && hasDaemon && !peer.at("/pool/health").asText("online").equals("online")) {
+        table.remark("no new pins: " + peer.at("/pool/detail").asText());
+      }
       if (!peer.path("mode").asText("active").equals("active")) {
         table.remark(PeerModeCommands.describe(peer));
       }

@@ -129,7 +129,8 @@ final class SimulatedPeer {
         "",
         true,
         new HostReport.Progress(0, confirmed, now.toEpochMilli()),
-        world.guardsDisks() ? new PeerSpace.Disk(ROOMY, 0, true, 0) : null);
+        world.guardsDisks() ? new PeerSpace.Disk(ROOMY, 0, true, 0) : null,
+        null);
   }
 
   private Observation pin(Cid cid) {
