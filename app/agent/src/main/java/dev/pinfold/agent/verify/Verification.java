@@ -246,7 +246,13 @@ public final class Verification {
           report.add(new Drift(cid, false));
         }
       }
-      case PINNING, UNPIN_QUEUED, UNPINNING -> pins.mark(cid, false);
+      case PINNING -> pins.mark(cid, false);
+      case UNPIN_QUEUED, UNPINNING -> {
+        if (pins.mark(cid, false)) {
+          // Cancelling the unpin changes no digest, and a peer outside the class gets no work.
+          verified.invalidate(cid);
+        }
+      }
       // Left unmarked, so that it is reported if the daemon has the pin. After an import, this
       // settles in minutes a queue that would take hours to pin individually.
       case QUEUED, FAILED -> {
