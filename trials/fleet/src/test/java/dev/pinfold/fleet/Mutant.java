@@ -101,6 +101,12 @@ enum Mutant {
   ENDLESS_DRAIN(Patch.returning("pins.rules.SurplusRule", "suffice", false)),
   /// Collections are scheduled while unpins are held.
   COLLECTION_AFTER_RESTORE(Patch.skip("pins.space.CollectionScheduler", "suspension")),
+  /// The last replicas stay on a degraded pool.
+  DEGRADED_POOL_KEPT(Patch.skip("pins.allocation.Selection", "addOneUndegraded")),
+  /// A checksum error starts no scrub.
+  POOL_ERRORS_IGNORED(Patch.returning("pins.hosts.PoolReport", "hasNewErrors", false)),
+  /// A pin is acknowledged before the pool is synced.
+  UNSYNCED_POOL(Patch.skip("agent.pool.SyncingCoordinator", "awaitSync")),
   /// The content backup does not hash the blocks of an export.
   UNVERIFIED_EXPORT(Patch.returning("content.blocks.BlockDecoder", "matches", true)),
   /// The agent does not turn to the content backup when a fetch stalls.

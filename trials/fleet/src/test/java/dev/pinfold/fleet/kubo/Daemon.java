@@ -27,6 +27,10 @@ public final class Daemon {
 
   public final Repository disk;
   public boolean hashOnRead;
+
+  /// The reads that have failed their checksum.
+  public long failedReads;
+
   public boolean isolated;
 
   /// The CIDs on the daemon's own denylist. It rejects the calls that name one.
@@ -130,6 +134,7 @@ public final class Daemon {
       throw new KuboError("read blocks: input/output error");
     }
     if (hashOnRead && !file.intact()) {
+      failedReads++;
       throw new KuboError("block in storage has different hash than requested");
     }
     return file.data();

@@ -124,6 +124,19 @@ public final class Generator {
           "damage-target $block",
           "forge-exports p1; " + PIN);
 
+  /// The episodes of the seeds whose local hosts have ZFS pools.
+  private static final List<String> POOL_EPISODES =
+      List.of(
+          "degrade-pool $p",
+          "degrade-pool $p; degrade-pool $q; " + PIN,
+          "degrade-pool $p|all; wait $time; replace-device $p",
+          "degrade-pool $p; wait $time; destroy $p",
+          "suspend-pool|hang-zfs $p; " + PIN + "; wait 45|100; heal $p",
+          "corrupt $p $block; wait $time; replace-device $p");
+
+  /// One in this many seeds has ZFS pools.
+  private static final int POOLS_EVERY = 8;
+
   /// One in this many seeds has a content backup.
   private static final int BACKUP_EVERY = 16;
 
@@ -148,7 +161,12 @@ public final class Generator {
   public static Scenario draw(long seed) {
     Generator generator = new Generator(seed);
     List<String> steps = generator.setUp();
-    steps.addAll(generator.episodes());
+    List<String> episodes = generator.episodes();
+    if (seed % POOLS_EVERY == 3) {
+      steps.replaceAll(step -> step.replace(" local", " zfs"));
+      generator.insertPoolFaults(episodes);
+    }
+    steps.addAll(episodes);
     return new Scenario(seed, steps);
   }
 
@@ -201,6 +219,17 @@ public final class Generator {
       open.removeIf(List::isEmpty);
     }
     return steps;
+  }
+
+  /// Runs after the other draws, and so does not change them.
+  private void insertPoolFaults(List<String> steps) {
+    for (int left = 3; left > 0; left--) {
+      int position = random.nextInt(steps.size());
+      for (String step : expand(pick(POOL_EPISODES))) {
+        steps.add(position, step);
+        position = Math.min(steps.size(), position + random.nextInt(1, 4));
+      }
+    }
   }
 
   private List<String> expand(String template) {

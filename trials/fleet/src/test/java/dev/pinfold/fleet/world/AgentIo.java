@@ -1,5 +1,7 @@
 package dev.pinfold.fleet.world;
 
+import dev.pinfold.agent.pool.ZfsDataset;
+import dev.pinfold.agent.protocol.PoolState;
 import dev.pinfold.agent.space.FileSystems;
 import dev.pinfold.content.http.Deadline;
 import dev.pinfold.content.http.Request;
@@ -26,6 +28,9 @@ public final class AgentIo {
           Patch.delegate("content.http.HttpEndpoint", "send", AgentIo.class, "base"),
           Patch.delegate("agent.verify.DiskSync", "flush", AgentIo.class),
           Patch.delegate("agent.space.FileSystems", "read", AgentIo.class),
+          Patch.delegate("agent.pool.ZfsDataset", "measure", AgentIo.class),
+          Patch.delegate("agent.pool.ZfsDataset", "space", AgentIo.class),
+          Patch.delegate("agent.pool.ZfsDataset", "sync", AgentIo.class),
           // The model has no block cache.
           Patch.skip("content.kubo.KuboBlocks", "evictCachedKeys"));
 
@@ -79,5 +84,21 @@ public final class AgentIo {
 
   public static void flush() {
     ((AgentProcess) SimulatedProcess.current()).syncDisk();
+  }
+
+  public static PoolState measure() {
+    return pool().measure();
+  }
+
+  public static ZfsDataset.Space space() {
+    return pool().space();
+  }
+
+  public static void sync() {
+    pool().sync();
+  }
+
+  private static ZfsPool pool() {
+    return ((AgentProcess) SimulatedProcess.current()).host.pool;
   }
 }

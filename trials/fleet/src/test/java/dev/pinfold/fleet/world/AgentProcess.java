@@ -83,7 +83,13 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
                 "pinfold",
                 host.location.tags(),
                 AgentOptions.Limits.DEFAULT,
-                times),
+                times,
+                true,
+                AgentOptions.Scrub.DEFAULT,
+                new AgentOptions.Disk(
+                    null,
+                    AgentOptions.Disk.DEFAULT.reservePercent(),
+                    host.pool.exists() ? "tank" : null)),
             new KuboClient(daemon, KuboTimeouts.DEFAULT),
             new HttpCoordinator(SERVER, null, Duration.ofSeconds(30)),
             world.scheduler.clock(),
@@ -195,6 +201,9 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
 
   private void observeReport(JsonNode report) {
     Block root = Contents.of(Cid.parse(report.path("cid").asText()));
+    if (report.path("state").asText().equals("pinned")) {
+      host.pool.checkDurable(root);
+    }
     if (report.path("state").asText().equals("pinned") && !report.has("size_bytes")) {
       unmeasured.add(root);
     } else {

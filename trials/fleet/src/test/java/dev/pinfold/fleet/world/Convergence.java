@@ -72,6 +72,22 @@ final class Convergence {
     world.movement.checkQuiet();
     world.operator.checkRebalanced();
     Contents.ROOTS.forEach(root -> checkReplicated(target(root)));
+    Contents.ROOTS.forEach(root -> checkPools(target(root)));
+  }
+
+  private void checkPools(Block root) {
+    Layout layout = Layout.of(world, root, active(root));
+    for (Layout.Need need : layout.needs()) {
+      List<Host> copies = need.among(layout.copies());
+      require(
+          copies.isEmpty()
+              || !copies.stream().allMatch(host -> host.pool.isDegraded())
+              || need.among(layout.hosts()).stream()
+                  .noneMatch(host -> canReceive(host, root) && !cannotTakeOver(host, root)),
+          "pool",
+          root,
+          "has only copies on degraded pools for " + need);
+    }
   }
 
   /// Throws the violation of the first invariant that does not hold yet.
@@ -184,6 +200,7 @@ final class Convergence {
   private boolean canReceive(Host host, Block root) {
     return canFetch(host, root)
         && host.space.room() >= root.dagBytes()
+        && !host.pool.isDegraded()
         && world.operator.isActive(host);
   }
 

@@ -19,7 +19,9 @@ final class Host {
     REMOTE,
     /// The agent speaks only the protocol of the released versions.
     RELEASED,
-    HASH_ON_READ
+    HASH_ON_READ,
+    /// The agent has `--dataset`. Reading a corrupt block fails, as under `HashOnRead`.
+    ZFS
   }
 
   /// A daemon takes longer to restart than the interval of the agent's probes.
@@ -30,6 +32,7 @@ final class Host {
   final Daemon daemon;
   final Location location;
   final DiskSpace space;
+  final ZfsPool pool;
 
   /// The running agents by peer ID. The regular agent's ID is the host's name.
   final Map<String, AgentProcess> agents = new TreeMap<>();
@@ -50,9 +53,10 @@ final class Host {
     this.daemon = new Daemon(world.swarm, name);
     this.location = location;
     this.space = new DiskSpace(world, this);
+    this.pool = new ZfsPool(world, this);
     daemon.onFetch = space::fetched;
     daemon.beforePut = space::beforeChange;
-    daemon.hashOnRead = kind == Kind.HASH_ON_READ;
+    daemon.hashOnRead = kind == Kind.HASH_ON_READ || kind == Kind.ZFS;
   }
 
   /// Starts the daemon and the regular agent, unless they are running.
@@ -100,6 +104,7 @@ final class Host {
   void powerOff() {
     killDaemon();
     daemon.disk.losePower();
+    daemon.failedReads = 0;
     if (kind != Kind.REMOTE) {
       List.copyOf(agents.keySet()).forEach(this::killAgent);
     }
@@ -108,6 +113,7 @@ final class Host {
   void corrupt(Block block) {
     if (daemon.disk.isIntact(block)) {
       daemon.disk.flipBit(block);
+      daemon.failedReads++;
       world.safety.flipped(this, block);
     }
   }
@@ -146,6 +152,7 @@ final class Host {
     dropsResponses = false;
     daemon.isolated = false;
     daemon.blocked.clear();
+    pool.resume();
     daemon.latency = Daemon.NORMAL_LATENCY;
     daemon.disk.foreignBytes = 0;
     Contents.BLOCKS.forEach(block -> daemon.disk.setReadable(block, true));

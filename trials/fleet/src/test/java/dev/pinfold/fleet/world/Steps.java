@@ -79,6 +79,10 @@ final class Steps {
       case "disk" -> onHost(host -> host.space.setSize(number()));
       case "storage-max" -> onHost(host -> host.space.setStorageMax(number()));
       case "slow-disk" -> onHost(host -> host.daemon.latency = nanos());
+      case "degrade-pool" -> onHost(host -> host.pool.degrade());
+      case "suspend-pool" -> onHost(host -> host.pool.suspend());
+      case "hang-zfs" -> onHost(host -> host.pool.hang());
+      case "replace-device" -> onHost(host -> host.pool.replaceDevice());
       case "daemon-gc" -> onHost(Host::collectGarbage);
 
       case "partition" -> onHost(host -> host.partitioned = true);

@@ -187,17 +187,22 @@ public final class World {
                     || lies.claims(host, root)
                     || root.dag().stream()
                         .map(disk::file)
-                        .anyMatch(file -> file != null && file.undetected()));
+                        .anyMatch(
+                            file -> file != null && file.undetected() && !host.pool.exists()));
   }
 
   /// The fleet must first come to rest on its small disks and with its modes, and then converge
   /// without them.
   private void awaitConvergence() {
-    boolean restricted = operator.hasActed() || hasSmallDisk();
+    boolean restricted =
+        operator.hasActed()
+            || hasSmallDisk()
+            || hosts.values().stream().anyMatch(host -> host.pool.isDegraded());
     if (restricted) {
       await(1, convergence::checkRestricted, this::operate);
       scheduler.trace(() -> "STEP (restrictions end)");
       hosts.values().forEach(host -> host.space.enlarge());
+      hosts.values().forEach(host -> host.pool.replaceDevice());
     }
     boolean revisited = restricted || settings.racks();
     await(
