@@ -72,6 +72,19 @@ await check('an owner gets a class, and the usage page lists it', async () => {
   await tab.sees('eu:', tab.row('bob'))
 })
 
+await check('an owner gets a tier and a period, and the usage page lists the tier', async () => {
+  await tab.visit('owner?name=bob')
+  await tab.press('Set tier')
+  await tab.page.locator('dialog select').selectOption('hot')
+  await tab.page.locator('dialog [name=cold_after]').fill('90d')
+  await tab.confirm('Tier', 'Save')
+  const owner = await server.ask('GET', 'owners/bob')
+  same([owner.tier, owner.warm_after, owner.cold_after], ['hot', null, '90d'])
+  await eventually('the tier is applied', () => server.ask('GET', 'usage?owner=bob'), usage => usage.owners[0].tiers[0].tier === 'hot')
+  await tab.visit('usage')
+  await tab.sees('Hot:', tab.row('bob'))
+})
+
 await check('peers without a usable gateway are listed', async () => {
   await tab.visit('peers')
   await tab.sees(/rack-a.*No address/s, tab.card('Gateways of the daemons'))

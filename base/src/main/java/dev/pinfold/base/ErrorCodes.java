@@ -193,6 +193,7 @@ public final class ErrorCodes {
   public static final String INVALID_TAGS = "invalid_tags";
   public static final String INVALID_TARGET = "invalid_target";
   public static final String INVALID_TEXT = "invalid_text";
+  public static final String INVALID_TIER_POLICY = "invalid_tier_policy";
   public static final String INVALID_TIME = "invalid_time";
   public static final String INVALID_TIMEOUT = "invalid_timeout";
   public static final String INVALID_TOKEN = "invalid_token";

@@ -190,6 +190,9 @@ paths:
                   $ref: "#/components/schemas/BytesMax"
                 class: {type: [string, "null"], description: "The storage class of the requests that name none. Null or an empty string means no class."}
                 allowed_classes: {type: array, items: {type: string}, description: The other storage classes that a request may name.}
+                tier: {type: [string, "null"], description: "The tier in which requests start: hot, warm or cold. Null or an empty string means no tier and no periods."}
+                warm_after: {type: [string, "null"], description: "The time without a gateway read after which content is warm, from 1m to 3650d. Null means never."}
+                cold_after: {type: [string, "null"], description: "The time without a gateway read after which content is cold, from 1m to 3650d. Null means never."}
                 requests_per_second:
                   $ref: "#/components/schemas/RequestsPerSecond"
       responses:
@@ -246,6 +249,9 @@ paths:
                   $ref: "#/components/schemas/BytesMax"
                 class: {type: [string, "null"], description: "The storage class of the requests that name none. Null or an empty string means no class."}
                 allowed_classes: {type: array, items: {type: string}, description: The other storage classes that a request may name.}
+                tier: {type: [string, "null"], description: "The tier in which requests start: hot, warm or cold. Null or an empty string means no tier and no periods."}
+                warm_after: {type: [string, "null"], description: "The time without a gateway read after which content is warm, from 1m to 3650d. Null means never."}
+                cold_after: {type: [string, "null"], description: "The time without a gateway read after which content is cold, from 1m to 3650d. Null means never."}
                 requests_per_second:
                   $ref: "#/components/schemas/RequestsPerSecond"
                 suspended:
@@ -2986,6 +2992,7 @@ paths:
               type: object
               properties:
                 class: {type: string, description: "A storage class that the owner is allowed. The default is the owner's class."}
+                tier: {type: string, enum: [hot, warm, cold], description: "A fixed tier. The default is to follow the owner's tier and periods."}
                 owner:
                   $ref: "#/components/schemas/OwnerName"
                 cid:
@@ -3311,6 +3318,17 @@ paths:
                                   bytes: {type: integer}
                                   byte_hours: {type: integer}
                                   pin_hours: {type: number}
+                            tiers:
+                              type: array
+                              description: The amounts per tier, which add up to the owner's. Null stands for no tier.
+                              items:
+                                type: object
+                                properties:
+                                  tier: {type: [string, "null"]}
+                                  pins: {type: integer}
+                                  bytes: {type: integer}
+                                  byte_hours: {type: integer}
+                                  pin_hours: {type: number}
                             pin_days: {type: integer, description: The sum of the pins at the end of each day.}
                             days:
                               type: array
@@ -3371,6 +3389,10 @@ paths:
           in: query
           description: Wrap the files in one directory.
           schema: {type: boolean, default: false}
+        - name: tier
+          in: query
+          description: A fixed tier. The default is to follow the owner's tier and periods.
+          schema: {type: string, enum: [hot, warm, cold]}
         - name: class
           in: query
           description: A storage class that the owner is allowed. The default is the owner's class.
@@ -3442,6 +3464,32 @@ paths:
                         allocate_by: {type: array, items: {type: string}}
                         peers: {type: array, items: {type: string}, description: The peers that have the tags and are not draining.}
                         eligible_peers: {type: integer, description: The number of peers that can receive replicas now.}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tiers:
+    get:
+      operationId: listTiers
+      tags: [owners]
+      summary: List the tiers
+      responses:
+        "200":
+          description: The three tiers, followed by the peers without a tier if there are any.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  tiers:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        name: {type: [string, "null"]}
+                        peers: {type: array, items: {type: string}}
+                        eligible_peers: {type: integer, description: The number of peers that can receive replicas now.}
+                        pinned_bytes: {type: integer, description: The size of the stored replicas.}
+                        pending_bytes: {type: integer, description: The size of the queued and running fetches.}
+                        free_bytes: {type: integer}
         default:
           $ref: "#/components/responses/Problem"
   /v1/overview:
@@ -4437,7 +4485,10 @@ components:
           $ref: "#/components/schemas/BytesMax"
         class: {type: [string, "null"], description: "The storage class of the requests that name none. Null or an empty string means no class."}
         allowed_classes: {type: array, items: {type: string}, description: The other storage classes that a request may name.}
-        class_changing: {type: boolean, description: Whether some requests may still have an earlier class. Returned with the counts.}
+        tier: {type: [string, "null"], description: "The tier in which requests start: hot, warm or cold. Null or an empty string means no tier and no periods."}
+        warm_after: {type: [string, "null"], description: "The time without a gateway read after which content is warm, from 1m to 3650d. Null means never."}
+        cold_after: {type: [string, "null"], description: "The time without a gateway read after which content is cold, from 1m to 3650d. Null means never."}
+        class_changing: {type: boolean, description: Whether some requests may still have an earlier class or tier policy. Returned with the counts.}
         requests_per_second:
           $ref: "#/components/schemas/RequestsPerSecond"
         suspended:
@@ -4911,6 +4962,7 @@ components:
           description: The multiaddresses of providers of the content, each with a peer ID.
           items: {type: string}
         class: {type: string, description: "A storage class that the owner is allowed. The default is the owner's class."}
+        tier: {type: string, enum: [hot, warm, cold], description: "A fixed tier. The default is to follow the owner's tier and periods."}
         user_allocations:
           type: array
           maxItems: 1000
@@ -4960,6 +5012,8 @@ components:
           items: {type: string}
         class: {type: string, description: The storage class. Omitted if the request has none.}
         class_inherited: {type: boolean, description: Whether the request follows its owner's class.}
+        tier: {type: string, enum: [hot, warm, cold], description: The current tier. Omitted if the request has none.}
+        tier_inherited: {type: boolean, description: Whether the request follows its owner's tier and periods.}
         waiting: {type: string, description: The reason why the class has too few replicas assigned. Omitted otherwise.}
         user_allocations:
           type: array
@@ -5009,6 +5063,7 @@ components:
           description: The placements, by peer ID.
           additionalProperties:
             $ref: "#/components/schemas/Placement"
+        tier_replicas: {type: object, additionalProperties: {type: integer}, description: The number of pinned replicas in each tier.}
         request_count:
           type: integer
           description: The number of requests from all owners.
@@ -5178,6 +5233,7 @@ components:
         mode: {enum: [recursive, direct]}
         shard_size: {type: integer}
         class: {type: string, description: The storage class that the request names. Omitted otherwise.}
+        tier: {type: string, enum: [hot, warm, cold], description: The tier that the request names. Omitted otherwise.}
         user_allocations:
           type: [array, "null"]
           items: {type: string}

@@ -155,6 +155,7 @@ paths:
         - $ref: "#/components/parameters/metadata"
         - $ref: "#/components/parameters/tag"
         - $ref: "#/components/parameters/class"
+        - $ref: "#/components/parameters/tier"
         - $ref: "#/components/parameters/priority"
       responses:
         "200": {$ref: "#/components/responses/pin"}
@@ -199,6 +200,7 @@ paths:
         - $ref: "#/components/parameters/metadata"
         - $ref: "#/components/parameters/tag"
         - $ref: "#/components/parameters/class"
+        - $ref: "#/components/parameters/tier"
         - $ref: "#/components/parameters/priority"
       responses:
         "200": {$ref: "#/components/responses/pin"}
@@ -631,6 +633,11 @@ components:
         type: array
         maxItems: 100
         items: {type: string, maxLength: 255}
+    tier:
+      name: tier
+      in: query
+      description: A fixed tier. The default is to follow the owner's tier and periods.
+      schema: {type: string, enum: [hot, warm, cold]}
     class:
       name: class
       in: query
@@ -720,6 +727,7 @@ components:
           description: Omitted if empty. Like `priority`, this is a Pinfold extension.
           items: {type: string}
         class: {type: string, description: The storage class that the request names. Omitted otherwise.}
+        tier: {type: string, enum: [hot, warm, cold], description: The tier that the request names. Omitted otherwise.}
         priority:
           enum: [critical, high, normal, low]
           description: Omitted if `normal`.
@@ -743,6 +751,7 @@ components:
           description: Omitted if empty. Like `priority`, this is a Pinfold extension.
           items: {type: string}
         class: {type: string, description: The storage class that the request names. Omitted otherwise.}
+        tier: {type: string, enum: [hot, warm, cold], description: The tier that the request names. Omitted otherwise.}
         priority:
           enum: [critical, high, normal, low]
           description: Omitted if `normal`.

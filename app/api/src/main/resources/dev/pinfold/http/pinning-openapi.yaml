@@ -733,6 +733,11 @@ components:
           $ref: '#/components/schemas/Meta'
         tags:
           $ref: '#/components/schemas/Tags'
+        tier:
+          x-pinfold-addition: true
+          type: string
+          enum: [hot, warm, cold]
+          description: A fixed tier. The default is to follow the owner's tier and periods.
         class:
           x-pinfold-addition: true
           type: string

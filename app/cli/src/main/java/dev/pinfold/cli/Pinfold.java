@@ -12,6 +12,7 @@ import dev.pinfold.cli.client.admin.DenylistCommand;
 import dev.pinfold.cli.client.admin.OwnerCommand;
 import dev.pinfold.cli.client.admin.PeerCommand;
 import dev.pinfold.cli.client.admin.PublishCommand;
+import dev.pinfold.cli.client.admin.TierCommand;
 import dev.pinfold.cli.client.admin.TokenCommand;
 import dev.pinfold.cli.client.admin.WebhookCommand;
 import dev.pinfold.cli.client.clusterctl.ClusterCtlCommands;
@@ -202,6 +203,7 @@ public final class Pinfold implements RootCommand, Runnable {
             .withGroup(WebhookCommand.NAME, WebhookCommand::commandLine)
             .withGroup(PeerCommand.NAME, PeerCommand::commandLine)
             .withGroup(ClassCommand.NAME, ClassCommand::commandLine)
+            .withGroup(TierCommand.NAME, TierCommand::commandLine)
             .with("events", EventsCommand::new)
             .heading("Storage, high availability and backup")
             .withGroup(ClusterCommand.NAME, ClusterCommand::commandLine)

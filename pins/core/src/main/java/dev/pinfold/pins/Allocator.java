@@ -3,6 +3,7 @@ package dev.pinfold.pins;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.Tier;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -66,15 +67,17 @@ public interface Allocator {
   /// @param improving whether to add peers to a pin that has enough, for a better spread or because
   ///     it should be on all peers
   /// @param outOfSpace the number of peers that have failed for lack of disk space
+  /// @param tier the tier to choose from as far as the spread allows, or null
   record Constraints(
       String storageClass,
       long bytes,
       List<String> hints,
       @Nullable String leaving,
       boolean improving,
-      int outOfSpace) {
+      int outOfSpace,
+      @Nullable Tier tier) {
 
-    public static final Constraints NONE = new Constraints("", 0, List.of(), null, true, 0);
+    public static final Constraints NONE = new Constraints("", 0, List.of(), null, true, 0, null);
   }
 
   /// Peers for a pin that all of them should hold.

@@ -39,6 +39,18 @@ public final class PinBatches {
 
   private PinBatches() {}
 
+  /// Returns a page of the change feed, or null if the position is negative or no longer available.
+  public static PinStore.@Nullable Feed changesAfter(PinStore store, long position, int max) {
+    try {
+      return position < 0 ? null : store.changes(position, max);
+    } catch (ProblemException e) {
+      if (e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
   /// Returns the next pins in the order of [PinStore#page]. The page ends early if its pins are
   /// large, so only an empty page marks the end.
   public static List<Pin> page(PinStore store, @Nullable Cid after, int max) {

@@ -9,6 +9,7 @@ import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.model.Requirement;
+import dev.pinfold.model.Tier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -88,7 +89,8 @@ public final class Topology {
     return pools.computeIfAbsent(
         storageClass,
         name ->
-            new Pool(name.isEmpty() ? new StorageClass(Map.of(), 0, 0, null) : classes.get(name)));
+            new Pool(
+                name.isEmpty() ? new StorageClass(Map.of(), 0, 0, null) : classes.get(name), null));
   }
 
   public boolean isDraining(String peer) {
@@ -136,6 +138,22 @@ public final class Topology {
     return isDraining(peer) || isOutside(requirements, peer);
   }
 
+  /// Returns the peers for a requirement. Only "all peers" is limited to a tier; for a replication
+  /// factor, the tier is a preference.
+  public Pool targets(Requirement requirement) {
+    Pool pool = pool(requirement.storageClass());
+    return requirement.isEverywhere() ? pool.narrowed(requirement.tier(), requirement.min()) : pool;
+  }
+
+  /// Returns whether a peer is in a tier. Null stands for no tier, and accepts every peer.
+  public boolean isInTier(String peer, @Nullable Tier tier) {
+    if (tier == null) {
+      return true;
+    }
+    Node node = nodes.get(peer);
+    return node != null && tier.word().equals(node.tags().get(Tier.TAG));
+  }
+
   /// Returns a pin without the requests and replicas that belong only to other classes than those
   /// of the selected requests. Its status follows from the remaining replicas.
   public Pin view(Pin pin, Predicate<RequestRef> selected) {
@@ -154,12 +172,13 @@ public final class Topology {
     if (lead == null || names.contains("") || pin.isSharded()) {
       return pin;
     }
-    PinSpec spec = PlacementNotes.withLabel(pin.spec(), labels.get(lead));
+    PinSpec spec =
+        PlacementNotes.withLabels(
+            pin.spec(), labels.get(lead), PlacementNotes.tiers(pin).get(lead));
     Pin own =
         refs.size() == pin.requests().size()
             ? pin
-            : PlacementNotes.carry(
-                pin, pin.withRequests(refs, spec, pin.created()), lead, labels.get(lead));
+            : PlacementNotes.carry(pin, pin.withRequests(refs, spec, pin.created()), lead, spec);
     List<Requirement> all = Requirement.of(pin, labels);
     List<Requirement> visible = Requirement.of(own, labels);
     Map<String, Placement> placements = new TreeMap<>(pin.placements());
@@ -216,12 +235,15 @@ public final class Topology {
   public final class Pool {
 
     private final @Nullable StorageClass definition;
+    private final @Nullable Tier tier;
+    private final Map<Tier, Pool> tiers = new ConcurrentHashMap<>();
     private final List<String> levels;
     private final List<String> members;
     private final Map<String, List<String>> paths = new HashMap<>();
     private final Map<List<String>, Integer> peersByPath = new HashMap<>();
 
-    private Pool(@Nullable StorageClass definition) {
+    private Pool(@Nullable StorageClass definition, @Nullable Tier tier) {
+      this.tier = tier;
       this.definition = definition;
       this.levels =
           definition == null
@@ -241,6 +263,31 @@ public final class Topology {
           });
     }
 
+    /// Returns the peers of the class that are in a tier.
+    public Pool inTier(Tier wanted) {
+      return tiers.computeIfAbsent(wanted, _ -> new Pool(definition, wanted));
+    }
+
+    /// Returns the peers in a tier, or the whole class if they are fewer than `min`.
+    public Pool narrowed(@Nullable Tier wanted, int min) {
+      return wanted == null || inTier(wanted).members.size() < min ? this : inTier(wanted);
+    }
+
+    /// Returns whether one replica could move into a tier without a worse spread.
+    public boolean canEnter(Tier wanted, Collection<String> peers) {
+      for (String peer : peers) {
+        if (!isInTier(peer, wanted)) {
+          Spread spread = new Spread();
+          peers.stream().filter(other -> !other.equals(peer)).map(this::path).forEach(spread::add);
+          if (inTier(wanted).tagged().stream()
+              .anyMatch(to -> !peers.contains(to) && spread.compare(path(to), path(peer)) <= 0)) {
+            return true;
+          }
+        }
+      }
+      return false;
+    }
+
     public boolean isDefined() {
       return definition != null;
     }
@@ -251,6 +298,7 @@ public final class Topology {
       Node node = nodes.get(peer);
       return node == null
           || (definition != null
+              && isInTier(peer, tier)
               && node.tags().entrySet().containsAll(definition.tags().entrySet()));
     }
 

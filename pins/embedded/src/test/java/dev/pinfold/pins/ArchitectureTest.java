@@ -125,6 +125,7 @@ class ArchitectureTest {
             "classes",
             "reconcile",
             "egress",
+            "tiers",
             "service",
             "access",
             "move",

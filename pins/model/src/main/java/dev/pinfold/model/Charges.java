@@ -46,6 +46,30 @@ public final class Charges {
     return accounts;
   }
 
+  /// Returns the bytes of each [tier account][TierLabel#account] on a pin. An owner pays for the
+  /// hottest of its own requests, wherever the requests of other owners keep the content.
+  public static Map<Integer, Long> ofTiers(Pin pin) {
+    Map<RequestId, TierLabel> labels = PlacementNotes.tiers(pin);
+    if (labels.isEmpty()) {
+      return Map.of();
+    }
+    Map<Integer, TierLabel> hottest = new HashMap<>();
+    for (RequestRef request : pin.requests()) {
+      TierLabel label = labels.get(request.id());
+      if (label != null
+          && label.account() < 0
+          && label.owner() == request.id().payer()
+          && request.isActive()) {
+        hottest.merge(label.owner(), label, (a, b) -> b.tier().isHotterThan(a.tier()) ? b : a);
+      }
+    }
+    Map<Integer, Long> owners = of(pin);
+    Map<Integer, Long> accounts = new HashMap<>();
+    hottest.forEach(
+        (owner, label) -> accounts.put(label.account(), owners.getOrDefault(owner, 0L)));
+    return accounts;
+  }
+
   /// Returns the bytes of one owner.
   public static long of(@Nullable Pin pin, int owner) {
     return pin == null ? 0 : of(pin).getOrDefault(owner, 0L);

@@ -1,15 +1,17 @@
 package dev.pinfold.model;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Stores storage classes and running moves as reserved entries of [PinSpec#userAllocations].
+/// Stores storage classes, tiers and running moves as entries of [PinSpec#userAllocations].
 ///
 /// The released records and the CQL schema have no fields for them. Every store, export and backup
 /// preserves this list, and earlier releases ignore entries that name no peer.
@@ -17,18 +19,26 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// @class LABEL         in the spec of a request, and so in the spec of the pin that it leads
 /// @request ID LABEL    only in the spec of a pin: the class of one of its other requests
+/// @tier TIER           like @class
+/// @tier-of ID TIER     like @request
 /// @leaving PEER        only in the spec of a pin: the source of a directed move
 ///
 /// LABEL = (inherited | named) OWNER ACCOUNT NAME
+/// TIER = (inherited | named) OWNER ACCOUNT (hot | warm | cold) REVISION SECONDS
 /// ```
 public final class PlacementNotes {
 
   private static final String CLASS = "@class ";
   private static final String REQUEST = "@request ";
   private static final String LEAVING = "@leaving ";
+  private static final String TIER = "@tier ";
+  private static final String TIER_OF = "@tier-of ";
   private static final int ID_CHARS = 36;
   private static final Pattern LABEL =
       Pattern.compile("(inherited|named) (\\d{1,10}) (0|-\\d{1,9}) (.+)", Pattern.DOTALL);
+  private static final Pattern TIER_LABEL =
+      Pattern.compile(
+          "(inherited|named) (\\d{1,10}) (0|-\\d{1,9}) (hot|warm|cold) (\\d{1,9}) (\\d{1,12})");
 
   private PlacementNotes() {}
 
@@ -39,7 +49,11 @@ public final class PlacementNotes {
   }
 
   private static boolean isNote(String entry) {
-    return entry.startsWith(CLASS) || entry.startsWith(REQUEST) || entry.startsWith(LEAVING);
+    return entry.startsWith(CLASS)
+        || entry.startsWith(REQUEST)
+        || entry.startsWith(LEAVING)
+        || entry.startsWith(TIER)
+        || entry.startsWith(TIER_OF);
   }
 
   /// Returns the class of a request, or null if it has none.
@@ -65,13 +79,46 @@ public final class PlacementNotes {
     return name == null || name.isEmpty() ? spec : withLabel(spec, ClassLabel.named(name));
   }
 
-  /// Returns a spec with this label and no other notes.
+  /// Returns the tier of a request, or null if it has none.
+  public static @Nullable TierLabel tier(PinSpec spec) {
+    String text = find(spec, TIER);
+    return text == null ? null : decodeTier(text);
+  }
+
+  /// Returns the tier that a request names itself, or null.
+  public static @Nullable Tier namedTier(PinSpec spec) {
+    TierLabel label = tier(spec);
+    return label == null || label.inherited() ? null : label.tier();
+  }
+
+  /// Returns a spec that names a tier. Null leaves the spec unchanged.
+  public static PinSpec namingTier(PinSpec spec, @Nullable Tier tier) {
+    return tier == null ? spec : withTier(spec, TierLabel.named(tier));
+  }
+
+  /// Returns the spec of a request with another tier.
+  public static PinSpec withTier(PinSpec spec, @Nullable TierLabel tier) {
+    return withLabels(spec, label(spec), tier);
+  }
+
+  /// Returns the spec of a request with another class.
   public static PinSpec withLabel(PinSpec spec, @Nullable ClassLabel label) {
-    if (label == null) {
+    return withLabels(spec, label, tier(spec));
+  }
+
+  /// Returns a spec with these labels and no other notes.
+  public static PinSpec withLabels(
+      PinSpec spec, @Nullable ClassLabel label, @Nullable TierLabel tier) {
+    if (label == null && tier == null) {
       return withEntries(spec, preferred(spec));
     }
     List<String> entries = new ArrayList<>(preferred(spec));
-    entries.add(CLASS + encode(label));
+    if (label != null) {
+      entries.add(CLASS + encode(label));
+    }
+    if (tier != null) {
+      entries.add(TIER + encode(tier));
+    }
     return withEntries(spec, entries);
   }
 
@@ -82,36 +129,51 @@ public final class PlacementNotes {
 
   /// Returns the labels of those requests of a pin that have a class.
   public static Map<RequestId, ClassLabel> labels(Pin pin) {
+    return perRequest(pin, REQUEST, label(pin.spec()), PlacementNotes::decode);
+  }
+
+  /// Returns the labels of those requests of a pin that have a tier.
+  public static Map<RequestId, TierLabel> tiers(Pin pin) {
+    return perRequest(pin, TIER_OF, tier(pin.spec()), PlacementNotes::decodeTier);
+  }
+
+  private static <T> Map<RequestId, T> perRequest(
+      Pin pin, String prefix, @Nullable T leading, Function<String, @Nullable T> decoder) {
     RequestId lead = pin.lead();
     if (lead == null || pin.spec().userAllocations().isEmpty()) {
       return Map.of();
     }
-    Map<RequestId, ClassLabel> labels = new HashMap<>();
-    int end = REQUEST.length() + ID_CHARS;
+    Map<RequestId, T> labels = new HashMap<>();
+    int end = prefix.length() + ID_CHARS;
     for (String entry : pin.spec().userAllocations()) {
-      if (entry.startsWith(REQUEST) && entry.length() > end) {
-        RequestId.parse(entry.substring(REQUEST.length(), end))
-            .ifPresent(id -> labels.compute(id, (_, _) -> decode(entry.substring(end + 1))));
+      if (entry.startsWith(prefix) && entry.length() > end) {
+        RequestId.parse(entry.substring(prefix.length(), end))
+            .ifPresent(id -> labels.compute(id, (_, _) -> decoder.apply(entry.substring(end + 1))));
       }
     }
-    labels.compute(lead, (_, _) -> label(pin.spec()));
+    labels.compute(lead, (_, _) -> leading);
     return labels;
   }
 
   /// Carries the notes of a pin over a change of its requests.
   ///
   /// @param changed the request that was added, changed or removed
-  /// @param label the new label of that request, or null
-  public static Pin carry(Pin before, Pin after, RequestId changed, @Nullable ClassLabel label) {
-    if (label == null && before.spec().userAllocations().isEmpty()) {
+  /// @param spec the new spec of that request; the default spec if it was removed
+  public static Pin carry(Pin before, Pin after, RequestId changed, PinSpec spec) {
+    if (spec.userAllocations().isEmpty() && before.spec().userAllocations().isEmpty()) {
       return after;
     }
     Map<RequestId, ClassLabel> labels = labels(before);
+    Map<RequestId, TierLabel> tiers = tiers(before);
     List<String> entries = new ArrayList<>(leadingSpec(after).userAllocations());
     for (RequestRef ref : after.requests()) {
-      ClassLabel own = ref.id().equals(changed) ? label : labels.get(ref.id());
+      ClassLabel own = ref.id().equals(changed) ? label(spec) : labels.get(ref.id());
       if (own != null && !ref.id().equals(after.lead())) {
         entries.add(REQUEST + ref.id() + " " + encode(own));
+      }
+      TierLabel tier = ref.id().equals(changed) ? tier(spec) : tiers.get(ref.id());
+      if (tier != null && !ref.id().equals(after.lead())) {
+        entries.add(TIER_OF + ref.id() + " " + encode(tier));
       }
     }
     return withLeaving(after.with(withEntries(after.spec(), entries)), leaving(before));
@@ -153,6 +215,26 @@ public final class PlacementNotes {
   private static String encode(ClassLabel label) {
     String origin = label.inherited() ? "inherited " : "named ";
     return origin + label.owner() + " " + label.account() + " " + label.name();
+  }
+
+  private static String encode(TierLabel label) {
+    String origin = label.inherited() ? "inherited " : "named ";
+    String state =
+        label.tier().word() + " " + label.revision() + " " + label.since().getEpochSecond();
+    return origin + label.owner() + " " + label.account() + " " + state;
+  }
+
+  private static @Nullable TierLabel decodeTier(String text) {
+    Matcher fields = TIER_LABEL.matcher(text);
+    return fields.matches()
+        ? new TierLabel(
+            Tier.of(fields.group(4)).orElseThrow(),
+            fields.group(1).equals("inherited"),
+            (int) Long.parseLong(fields.group(2)),
+            Integer.parseInt(fields.group(3)),
+            Integer.parseInt(fields.group(5)),
+            Instant.ofEpochSecond(Long.parseLong(fields.group(6))))
+        : null;
   }
 
   /// Returns null for other text, which a library user can have stored as a preferred peer.

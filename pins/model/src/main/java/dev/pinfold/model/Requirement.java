@@ -4,13 +4,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The merged replication factors of a pin's requests in one storage class.
 ///
 /// @param storageClass empty for the requests without a class, which accept every peer
 /// @param min at least 1
 /// @param max at least 1, or -1 for all eligible peers
-public record Requirement(String storageClass, int min, int max) {
+/// @param tier the hottest tier of the pin. It is null if the pin has none, or if a request without
+///     a tier asks for all peers of the class
+public record Requirement(String storageClass, int min, int max, @Nullable Tier tier) {
 
   public boolean isEverywhere() {
     return max < 0;
@@ -24,32 +27,37 @@ public record Requirement(String storageClass, int min, int max) {
 
   /// Returns the requirements of a pin whose labels the caller has already decoded.
   public static List<Requirement> of(Pin pin, Map<RequestId, ClassLabel> labels) {
+    Tier hottest = Tier.hottest(pin);
     if (labels.isEmpty() && pin.requests().size() == 1 && !pin.isReleased()) {
-      return List.of(of("", pin.requests().getFirst()));
+      return List.of(of("", pin.requests().getFirst(), hottest));
     }
+    Map<RequestId, TierLabel> tiers = hottest == null ? Map.of() : PlacementNotes.tiers(pin);
     Map<String, Requirement> byClass = new TreeMap<>(Comparator.reverseOrder());
     for (RequestRef ref : pin.requests()) {
       if (ref.isActive()) {
         ClassLabel label = labels.get(ref.id());
         String name = label == null ? "" : label.name();
-        byClass.merge(name, of(name, ref), Requirement::widest);
+        Tier tier = ref.replicationMax() < 0 && !tiers.containsKey(ref.id()) ? null : hottest;
+        byClass.merge(name, of(name, ref, tier), Requirement::widest);
       }
     }
     return List.copyOf(byClass.values());
   }
 
-  private static Requirement of(String storageClass, RequestRef ref) {
+  private static Requirement of(String storageClass, RequestRef ref, @Nullable Tier tier) {
     boolean everywhere = ref.replicationMin() < 0 || ref.replicationMax() < 0;
     return new Requirement(
         storageClass,
         Math.max(1, ref.replicationMin()),
-        everywhere ? -1 : Math.max(1, ref.replicationMax()));
+        everywhere ? -1 : Math.max(1, ref.replicationMax()),
+        tier);
   }
 
   private Requirement widest(Requirement other) {
     return new Requirement(
         storageClass,
         Math.max(min, other.min),
-        isEverywhere() || other.isEverywhere() ? -1 : Math.max(max, other.max));
+        isEverywhere() || other.isEverywhere() ? -1 : Math.max(max, other.max),
+        other.tier == null ? null : tier);
   }
 }

@@ -21,6 +21,7 @@ import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.owners.ClassesResource;
 import dev.pinfold.http.admin.owners.OwnerGatewayResource;
 import dev.pinfold.http.admin.owners.OwnersResource;
+import dev.pinfold.http.admin.owners.TiersResource;
 import dev.pinfold.http.admin.owners.TokensResource;
 import dev.pinfold.http.admin.owners.UsageResource;
 import dev.pinfold.http.admin.peers.AgentBackupResource;
@@ -166,6 +167,7 @@ public final class AdminApi {
           .add("GET /v1/jobs/{id}", OWNER_READ, RETRY, a -> a.jobs::get)
           .add("POST /v1/jobs/{id}/stop", OWNER_PIN, RETRY, NONE, a -> a.jobs::stop)
           .add("GET /v1/classes", READ, RETRY, a -> a.classes::list)
+          .add("GET /v1/tiers", READ, RETRY, a -> a.tiers::list)
           .add("GET /v1/usage", OWNER_READ, RETRY, a -> a.usage::list)
           .add("POST /v1/usage/reopen", ADMINISTER, ONCE, NONE, a -> a.usage::reopen)
           .add("GET /v1/uploads", OWNER_READ, RETRY, a -> a.uploads::describe)
@@ -199,6 +201,7 @@ public final class AdminApi {
   private final OverviewResource overview;
   private final UsageResource usage;
   private final ClassesResource classes;
+  private final TiersResource tiers;
   private final UploadsResource uploads;
   private final AlertsResource alerts;
   private final OwnersResource owners;
@@ -249,6 +252,7 @@ public final class AdminApi {
     this.jobs = new JobsResource(jobs, ownerList, edits, audit);
     this.overview = new OverviewResource(services);
     this.classes = new ClassesResource(services);
+    this.tiers = new TiersResource(services.peers());
     this.usage = new UsageResource(services);
     this.uploads = uploads;
     this.alerts = new AlertsResource(services, front.readiness(), mover, alerts);

@@ -11,6 +11,7 @@ import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.cluster.UploadCommand.Format;
 import dev.pinfold.http.error.Failure;
+import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.form.CountingStream;
 import dev.pinfold.http.form.FormConverter;
 import dev.pinfold.http.form.FormConverter.Dialect;
@@ -19,6 +20,7 @@ import dev.pinfold.http.form.UploadLimit;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementNotes;
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.Owner;
 import java.io.IOException;
@@ -100,6 +102,7 @@ final class UploadRun implements AutoCloseable {
   /// @param settings see [UploadAdmission#request]
   void run(long announced, UnaryOperator<PinSpec> settings) {
     String storageClass = exchange.query().first("class", "");
+    Tier tier = ExtensionFields.tier(exchange.query());
     uploads.service().checkClass(owner.get(), storageClass);
     try (form;
         blocks;
@@ -115,7 +118,9 @@ final class UploadRun implements AutoCloseable {
                 List.copyOf(rootCids),
                 existing ->
                     PlacementNotes.naming(
-                        settings.apply(existing),
+                        PlacementNotes.namingTier(
+                            settings.apply(existing),
+                            tier == null ? PlacementNotes.namedTier(existing) : tier),
                         storageClass.isEmpty()
                             ? PlacementNotes.namedClass(existing)
                             : storageClass));

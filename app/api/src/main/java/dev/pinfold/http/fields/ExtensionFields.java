@@ -1,5 +1,8 @@
 package dev.pinfold.http.fields;
 
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Query;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonObject;
@@ -8,18 +11,21 @@ import dev.pinfold.model.ClassLabel;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Priority;
+import dev.pinfold.model.Tier;
+import dev.pinfold.model.TierLabel;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the fields that Pinfold adds to a pin. They have the same JSON form in the
 /// three APIs, in exports and in imports; only the error formats differ.
 public final class ExtensionFields {
 
   /// The JSON names of the fields.
-  public static final List<String> NAMES = List.of("tags", "priority", "class");
+  public static final List<String> NAMES = List.of("tags", "priority", "class", "tier");
 
   /// Creates an API's error for an invalid JSON value.
   public interface Invalid {
@@ -44,6 +50,37 @@ public final class ExtensionFields {
     if (storageClass != null) {
       nameClass(spec, storageClass.asText());
     }
+    nameTier(spec, tier(pin, invalid));
+  }
+
+  /// Returns the tier that a JSON object names, or null.
+  public static @Nullable Tier tier(JsonObject pin, Invalid invalid) {
+    JsonValue value = pin.optional("tier");
+    return value == null || value.asText().isEmpty()
+        ? null
+        : Tier.of(value.asText()).orElseThrow(() -> invalid.of(value, Tier.WORDS));
+  }
+
+  /// Returns the tier that the query parameters name, or null.
+  public static @Nullable Tier tier(Query query) {
+    String word = query.first("tier", "");
+    return word.isEmpty()
+        ? null
+        : Tier.of(word)
+            .orElseThrow(
+                () ->
+                    new ProblemException(
+                        Problem.of(
+                                Problem.Kind.INVALID,
+                                ErrorCodes.INVALID_PARAMETER,
+                                "invalid tier; use hot, warm or cold")
+                            .with("tier", word)));
+  }
+
+  private static void nameTier(PinSpec.Builder spec, @Nullable Tier tier) {
+    if (tier != null) {
+      spec.userAllocations(PlacementNotes.namingTier(spec.build(), tier).userAllocations());
+    }
   }
 
   /// The class is stored with the preferred peers, so a caller must set those first.
@@ -60,6 +97,7 @@ public final class ExtensionFields {
       Query query, PinSpec.Builder spec, Function<String, RuntimeException> invalid) {
     spec.tags(query.all("tag").stream().filter(tag -> !tag.isEmpty()).toList());
     nameClass(spec, query.first("class", ""));
+    nameTier(spec, tier(query));
     String priority = query.first("priority", "");
     if (!priority.isEmpty()) {
       spec.priority(Priority.of(priority).orElseThrow(() -> invalid.apply("priority")));
@@ -89,6 +127,10 @@ public final class ExtensionFields {
     if (!named.isEmpty()) {
       json.text("class", named);
     }
+    Tier tier = PlacementNotes.namedTier(spec);
+    if (tier != null) {
+      json.text("tier", tier.word());
+    }
   }
 
   /// Writes all fields.
@@ -97,6 +139,10 @@ public final class ExtensionFields {
     ClassLabel label = PlacementNotes.label(spec);
     if (label != null) {
       json.text("class", label.name()).bool("class_inherited", label.inherited());
+    }
+    TierLabel tier = PlacementNotes.tier(spec);
+    if (tier != null) {
+      json.text("tier", tier.tier().word()).bool("tier_inherited", tier.inherited());
     }
   }
 
@@ -108,6 +154,10 @@ public final class ExtensionFields {
     String named = PlacementNotes.namedClass(spec);
     if (!named.isEmpty()) {
       values.put("class", named);
+    }
+    Tier tier = PlacementNotes.namedTier(spec);
+    if (tier != null) {
+      values.put("tier", tier.word());
     }
     return values;
   }

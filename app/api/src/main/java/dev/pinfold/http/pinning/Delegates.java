@@ -71,7 +71,9 @@ final class Delegates {
   /// because all peers store the content.
   private boolean areForAll(PinRequest request) {
     return !named.isEmpty()
-        || (request.spec().replicationMax() < 0 && PlacementNotes.label(request.spec()) == null);
+        || (request.spec().replicationMax() < 0
+            && PlacementNotes.label(request.spec()) == null
+            && PlacementNotes.tier(request.spec()) == null);
   }
 
   /// Returns the delegates of a request.

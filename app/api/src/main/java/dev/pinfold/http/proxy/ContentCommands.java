@@ -74,7 +74,8 @@ final class ContentCommands {
     UploadCommand command =
         new UploadCommand(
             format,
-            Arguments.without(query, "pin", "pin-roots", "pin-name", "silent", "class", "timeout"),
+            Arguments.without(
+                query, "pin", "pin-roots", "pin-name", "silent", "class", "tier", "timeout"),
             pinned,
             Arguments.flag(query, false, "wrap-with-directory", "w"),
             query.first("cid-base") != null || query.first("upgrade-cidv0-in-output") != null);

@@ -10,6 +10,7 @@ import dev.pinfold.http.Query;
 import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.exchange.PinStreams;
+import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.idempotency.IdempotencyKey;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
@@ -83,15 +84,17 @@ final class PinCommands {
           .want(
               owner,
               some.stream()
-                  .map(cid -> Wish.of(cid, withClass(exchange, spec), true).as(operations.get()))
+                  .map(cid -> Wish.of(cid, withLabels(exchange, spec), true).as(operations.get()))
                   .toList())
           .forEach(Outcome::orThrow);
     }
     answer(exchange, cids);
   }
 
-  private static PinSpec withClass(Exchange exchange, PinSpec spec) {
-    return PlacementNotes.naming(spec, exchange.query().first("class"));
+  private static PinSpec withLabels(Exchange exchange, PinSpec spec) {
+    return PlacementNotes.naming(
+        PlacementNotes.namingTier(spec, ExtensionFields.tier(exchange.query())),
+        exchange.query().first("class"));
   }
 
   /// Supplies the idempotent operation for each CID of a request, in order.
@@ -127,7 +130,7 @@ final class PinCommands {
     if (!from.equals(to)) {
       PinSpec spec = new PinSpec.Builder().pinUpdate(from).build();
       translated(
-          service.want(owner, List.of(Wish.of(to, withClass(exchange, spec), true))).getFirst(),
+          service.want(owner, List.of(Wish.of(to, withLabels(exchange, spec), true))).getFirst(),
           "'from' cid was not recursively pinned already");
       if (Arguments.flag(exchange.query(), true, "unpin")) {
         service.release(owner, from);

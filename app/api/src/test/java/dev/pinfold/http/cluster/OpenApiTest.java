@@ -14,6 +14,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Priority;
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.StorageClass;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.documents.DocumentPinStore;
@@ -96,7 +97,11 @@ class OpenApiTest {
             new PinSpec.Builder().tags(List.of("a")).priority(Priority.HIGH).build(), "eu");
     Pin pin =
         Objects.requireNonNull(
-            service.want(owners.ensure("alice"), Wish.of(cid, spec, true)).pin());
+            service
+                .want(
+                    owners.ensure("alice"),
+                    Wish.of(cid, PlacementNotes.namingTier(spec, Tier.COLD), true))
+                .pin());
     assertEquals(members(ClusterJson.pin(pin)), description.members("Pin"));
     assertEquals(
         members(new PinInfo(peers, Set.of(), CLOCK.instant()).document(cid, pin)),

@@ -22,12 +22,15 @@ import org.jspecify.annotations.Nullable;
 record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String warning) {
 
   private static final String CLASSES = "classes";
+  private static final String TIERS = "tiers";
 
   /// The reports that only the ledger provides.
-  static final List<String> EXCLUSIVE = List.of(CLASSES, "egress", "daily-egress");
+  static final List<String> EXCLUSIVE = List.of(CLASSES, TIERS, "egress", "daily-egress");
 
   private static final Map<String, List<String>> COLUMNS =
       Map.of(
+          TIERS,
+          List.of("owner", "owner_id", "tier", "pins", "bytes", "byte_hours", "pin_hours"),
           CLASSES,
           List.of("owner", "owner_id", "class", "pins", "bytes", "byte_hours", "pin_hours"),
           "usage",
@@ -65,7 +68,9 @@ record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String 
     for (JsonNode page = head; ; ) {
       for (JsonNode owner : page.path("owners")) {
         Iterable<JsonNode> totals =
-            question.equals(CLASSES) ? owner.path("classes") : List.of(owner);
+            question.equals(CLASSES) || question.equals(TIERS)
+                ? owner.path(question)
+                : List.of(owner);
         for (JsonNode amounts : daily ? owner.path("days") : totals) {
           ObjectNode row = JsonNodeFactory.instance.objectNode();
           columns.forEach(name -> row.set(name, (amounts.has(name) ? amounts : owner).path(name)));
@@ -103,7 +108,7 @@ record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String 
       types.put(
           name,
           switch (name) {
-            case "owner", "class" -> "VARCHAR";
+            case "owner", "class", "tier" -> "VARCHAR";
             case "day" -> "DATE";
             case "byte_hours" -> "DECIMAL(38, 0)";
             case "pin_hours" -> "DECIMAL(21, 3)";

@@ -62,6 +62,7 @@ import picocli.CommandLine.Parameters;
       "  usage        pins and bytes per owner for the month, for billing",
       "  hours        byte-hours and pin-hours per owner for the month",
       "  classes      byte-hours per owner and storage class, from the ledger",
+      "  tiers        byte-hours per owner and tier, from the ledger",
       "  daily        pins and bytes per owner at the end of each day",
       "  egress       gateway bytes and requests per owner, from the ledger",
       "  daily-egress gateway bytes and requests per owner and day, from the ledger",
@@ -140,7 +141,7 @@ public final class ReportCommand implements Callable<Integer> {
     boolean inLedger = sql == null && from == null && LedgerReport.answers(asked);
     if (ledger && !inLedger) {
       throw common.usage(
-          "--ledger supports the reports usage, hours, daily, classes, egress and daily-egress, without --sql and --from");
+          "--ledger supports the reports usage, hours, daily, classes, tiers, egress and daily-egress, without --sql and --from");
     }
     if (inLedger && (ledger || onlyLedger || configuredFeeds().isEmpty())) {
       print(LedgerReport.read(server.admin(), asked, days.getFirst(), days.getLast()));

@@ -20,6 +20,7 @@ import dev.pinfold.content.kubo.ApiSecret;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.KuboTimeouts;
+import dev.pinfold.model.Tier;
 import dev.pinfold.node.LostThreads;
 import dev.pinfold.node.config.LogConfig;
 import dev.pinfold.node.log.Logs;
@@ -136,6 +137,12 @@ public final class AgentCommand implements Callable<Integer> {
   Map<String, String> tags = Map.of();
 
   @Option(
+      names = "--tier",
+      paramLabel = "TIER",
+      description = "The peer's tier: hot, warm or cold. Sets the tag `tier`.")
+  @Nullable String tier;
+
+  @Option(
       names = "--pins",
       paramLabel = "N",
       defaultValue = "10",
@@ -238,6 +245,16 @@ public final class AgentCommand implements Callable<Integer> {
     if (scrubSeconds < 0 || scrubSeconds > Integer.MAX_VALUE || SizeText.parse(scrubRate) < 1) {
       throw common.usage(
           "--scrub must be 0 or a number of seconds, and --scrub-rate a positive size such as 8MiB");
+    }
+    if (tier != null) {
+      if (Tier.of(tier).isEmpty()) {
+        throw common.usage("--tier must be hot, warm or cold");
+      }
+      if (!tags.getOrDefault(Tier.TAG, tier).equals(tier)) {
+        throw common.usage("--tier contradicts --tag tier=...; use only one of them");
+      }
+      tags = new HashMap<>(tags);
+      tags.put(Tier.TAG, tier);
     }
     if (reservePercent < 0 || reservePercent > 50) {
       throw common.usage("--reserve must be a percentage from 0 to 50");

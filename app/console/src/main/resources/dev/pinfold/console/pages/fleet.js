@@ -1,8 +1,8 @@
-// Capacity, repair, rebalancing and storage classes.
+// Capacity, repair, rebalancing, storage classes and tiers.
 
 import { html } from '../lit-html/lit-html.js'
 import { ask, change } from '../core/api.js'
-import { number, size, t } from '../core/text.js'
+import { number, size, t, word } from '../core/text.js'
 import { badge, button, card, chips, facts, heading, pairs, peerLink, quiet, reason, room, text, time } from '../parts/bits.js'
 import { obstacleTable, progress } from '../parts/fleet.js'
 import { dialog, field, tick } from '../parts/form.js'
@@ -69,9 +69,18 @@ const classes = page => table(page.classes, [
   [t('class.eligible'), one => t('part.of', { part: one.eligible_peers, whole: one.peers.length })]
 ], t('classes.none'))
 
+const tiers = page => table(page.tiers.some(one => one.name && one.peers.length) ? page.tiers : [], [
+  [t('tier'), one => word('tier', one.name ?? 'none')],
+  [t('class.eligible'), one => t('part.of', { part: one.eligible_peers, whole: one.peers.length })],
+  [t('storage.used'), one => size(one.pinned_bytes), 'figure'],
+  [t('tiers.incoming'), one => size(one.pending_bytes), 'figure'],
+  [t('tiers.free'), one => size(one.free_bytes), 'figure']
+], t('tiers.none'))
+
 export default () => html`
   ${heading(t('fleet'))}
   ${card(t('space.capacity'), live('capacity', capacity, { seconds: 10 }))}
   ${live('repair', repair)}
   ${live('rebalance', rebalance)}
-  ${card(t('classes'), live('classes', classes, { seconds: 10 }))}`
+  ${card(t('classes'), live('classes', classes, { seconds: 10 }))}
+  ${card(t('tiers'), live('tiers', tiers, { seconds: 10 }))}`

@@ -1,9 +1,9 @@
 import { html } from '../lit-html/lit-html.js'
 import { ask, change, path } from '../core/api.js'
 import { link } from '../core/place.js'
-import { t } from '../core/text.js'
+import { t, word } from '../core/text.js'
 import { button, card, chips, facts, heading, ownerLink, quiet, text, time } from '../parts/bits.js'
-import { choice, dialog, tick, typedDialog } from '../parts/form.js'
+import { choice, dialog, field, tick, typedDialog } from '../parts/form.js'
 import { live } from '../parts/live.js'
 import { ownerField } from '../parts/owner-field.js'
 import { retryingOf, statusTiles } from '../parts/summaries.js'
@@ -31,6 +31,18 @@ async function changeClass (owner) {
   })
 }
 
+const PERIODS = ['warm_after', 'cold_after']
+
+const changeTier = owner => dialog(t('tier'), [
+  choice('tier', t('tier'), owner.tier, ['', 'hot', 'warm', 'cold'].map(name => [name, word('tier', name || 'none')])),
+  PERIODS.map(name => field(name, word('tier', name), owner[name] ?? '')),
+  quiet(t('tier.hint'))
+], {
+  label: t('save'),
+  act: ({ tier, ...typed }) => change('PATCH', path`owners/${owner.name}`,
+    tier ? { tier, ...Object.fromEntries(PERIODS.map(name => [name, typed[name] ?? null])) } : { tier: null })
+})
+
 const remove = ({ name, requests }) => typedDialog(t('owner.remove'), html`
   <p>${t('owner.warning', { count: requests.total })}</p>
   ${ownerField('', { name: 'to', label: t('owner.heir') })}`, {
@@ -49,11 +61,14 @@ const view = ([owner, retrying]) => html`
     ...figures().map(([name, figure]) => [name, figure(owner)]),
     [t('class'), [text(owner.class || t('class.none')), owner.class_changing ? quiet(t('class.changing')) : '']],
     [t('class.allowed'), chips(owner.allowed_classes ?? [])],
+    [t('tier'), word('tier', owner.tier ?? 'none')],
+    ...PERIODS.map(name => [word('tier', name), owner[name]]),
     [t('created'), time(owner.created)],
     [t('owner.heir'), ownerLink(owner.departure?.to)]
   ]), owner.leaving ? '' : [
     button(t('action.change'), () => edit(owner), { right: 'administer' }),
     button(t('class.change'), () => changeClass(owner), { right: 'administer' }),
+    button(t('tier.change'), () => changeTier(owner), { right: 'administer' }),
     button(t('owner.remove'), () => remove(owner), { right: 'administer' })
   ])}`
 

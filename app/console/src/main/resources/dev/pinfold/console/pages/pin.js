@@ -27,6 +27,7 @@ const requestView = request => html`
       [t('expires'), request.expire_at && time(request.expire_at)],
       [t('copies'), copies(request)],
       [t('class'), request.class && text(request.class)],
+      [t('tier'), request.tier && word('tier', request.tier)],
       [t('obstacle'), request.waiting && text(request.waiting)],
       [t('priority'), word('priority', request.priority)],
       [t('tags'), chips(request.tags)],
@@ -60,6 +61,7 @@ function view (pin) {
         [t('health'), pin.health !== 'exempt' && badge(pin.health)],
         [t('size'), pin.size_bytes > 0 && size(pin.size_bytes)],
         [t('mode'), !pin.released && word('mode', pin.mode)],
+        [t('tiers'), chips(Object.entries(pin.tier_replicas ?? {}).filter(([, count]) => count).map(([name, count]) => `${word('tier', name)}: ${number(count)}`))],
         [t('updated'), ago(pin.updated)]
       ])}
     </section>

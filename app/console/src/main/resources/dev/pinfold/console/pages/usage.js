@@ -3,7 +3,7 @@
 import { html } from '../lit-html/lit-html.js'
 import { isOperator, query } from '../core/api.js'
 import { go, link } from '../core/place.js'
-import { dateAs, number, size, t } from '../core/text.js'
+import { dateAs, number, size, t, word } from '../core/text.js'
 import { command, heading, next, quiet, text } from '../parts/bits.js'
 import { choice, form, submit } from '../parts/form.js'
 import { live } from '../parts/live.js'
@@ -43,15 +43,19 @@ const byClass = ({ classes = [] }) => classes.some(one => one.class)
   ? classes.map(one => html`<br><small>${text(one.class ?? t('class.none'))}: ${number(one.byte_hours / GIB)}</small>`)
   : ''
 
+const byTier = ({ tiers = [] }, amount) => tiers.some(one => one.tier)
+  ? tiers.map(one => html`<br><small>${word('tier', one.tier ?? 'none')}: ${amount(one)}</small>`)
+  : ''
+
 const view = month => page => html`
   ${page.complete ? '' : html`<p class="notice">${t('usage.incomplete')}</p>`}
   ${page.owners[0]?.days ? dailyPlots(page, page.owners[0]) : ''}
   ${table(page.owners.map(row => ({ ...row, id: row.owner_id })), [
     [t('owner'), row => row.removed ? t('usage.removed', row) : html`<a href=${link('usage', { month: month.id, owner: row.owner })}>${row.owner}</a>`, 'wide'],
     [t('pins'), row => number(row.pins), 'figure'],
-    [t('storage.used'), row => size(row.bytes), 'figure'],
+    [t('storage.used'), row => [size(row.bytes), byTier(row, one => size(one.bytes))], 'figure'],
     [t('usage.peak'), row => size(row.peak_bytes), 'figure'],
-    [t('usage.byte_hours'), row => [number(row.byte_hours / GIB), byClass(row)], 'figure'],
+    [t('usage.byte_hours'), row => [number(row.byte_hours / GIB), byClass(row), byTier(row, one => number(one.byte_hours / GIB))], 'figure'],
     [t('usage.pin_hours'), row => number(row.pin_hours), 'figure'],
     [t('egress'), row => size(row.egress_bytes), 'figure']
   ], page.next ? t('usage.skipped') : next(t('usage.none', { since: page.ledger_since }), t('pins.first'), link('pins')))}

@@ -59,7 +59,7 @@ public final class EgressMeter {
     }
   }
 
-  private record PinReads(long count, long lastMillis) {}
+  private record PinReads(long count, long lastMillis, Map<Integer, Long> payers) {}
 
   private final String id = Long.toUnsignedString(UUID.randomUUID().getLeastSignificantBits(), 36);
   private final Consumer<EgressBatch> store;
@@ -91,7 +91,11 @@ public final class EgressMeter {
       if (before == null && duePins.size() >= PINS_MAX) {
         droppedReads++;
       } else {
-        duePins.put(pin.cid(), new PinReads(before == null ? 1 : before.count() + 1, now));
+        Map<Integer, Long> payers = before == null ? new TreeMap<>() : before.payers();
+        if (grant.payer() != 0) {
+          payers.merge(grant.payer(), 1L, Long::sum);
+        }
+        duePins.put(pin.cid(), new PinReads(before == null ? 1 : before.count() + 1, now, payers));
       }
     }
   }
@@ -190,7 +194,11 @@ public final class EgressMeter {
     while (!duePins.isEmpty() && reads.size() < BATCH_MAX) {
       Map.Entry<Cid, PinReads> pin = duePins.pollFirstEntry();
       reads.add(
-          new Reads(pin.getKey().toString(), pin.getValue().count(), pin.getValue().lastMillis()));
+          new Reads(
+              pin.getKey().toString(),
+              pin.getValue().count(),
+              pin.getValue().lastMillis(),
+              pin.getValue().payers()));
     }
     inFlightNanos = System.nanoTime();
     inFlight = new EgressBatch(id, sequence, charges, reads);

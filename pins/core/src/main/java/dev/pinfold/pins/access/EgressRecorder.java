@@ -25,6 +25,7 @@ public record EgressRecorder(Services services) implements Consumer<EgressBatch>
         services.registry(),
         new UsageLedger(services).progress().firstOpen(),
         services.clock().instant());
+    services.tierChanges().afterReads(batch.reads());
   }
 
   /// Deletes the access counts of removed pins in the background, and returns the action that stops

@@ -66,7 +66,8 @@ public final class Allocators {
         hints,
         given.leaving(),
         given.improving(),
-        given.outOfSpace());
+        given.outOfSpace(),
+        given.tier());
   }
 
   /// Adds a peer that has the content already, whether or not it is needed.

@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Topology;
@@ -14,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Allocates peers like IPFS Cluster's balanced allocator, within a storage class. It spreads
 /// replicas evenly over failure domains and prefers the most free space per queued pin.
@@ -102,7 +104,9 @@ public final class BalancedAllocator implements Allocator {
   public synchronized List<String> allocate(Demand demand, Constraints constraints) {
     Topology.Pool pool = candidates.topology().pool(constraints.storageClass());
     if (demand.max() < 0) {
-      return allMembers(pool, demand, constraints);
+      return constraints.tier() == null
+          ? allMembers(pool, demand, constraints)
+          : allInTier(pool, demand, constraints);
     }
     Selection selection = new Selection(candidates, demand, constraints, drawn, busy);
     Set<String> chosen = selection.choose();
@@ -122,6 +126,7 @@ public final class BalancedAllocator implements Allocator {
             constraints.bytes());
       }
     }
+    awaitTier(pool, chosen, constraints.tier());
     chosen.removeIf(peer -> !demand.current().contains(peer) && defer(peer));
     for (String peer : chosen) {
       if (!demand.current().contains(peer) && drawn.add(peer) && !dryRun) {
@@ -130,6 +135,41 @@ public final class BalancedAllocator implements Allocator {
       }
     }
     return ordered(demand, chosen, pool);
+  }
+
+  /// Awaits the peers of a tier that are down or not active. A tier can be full permanently, so new
+  /// room starts no scan of all pins; the visits of misplaced pins use it.
+  private void awaitTier(Topology.Pool pool, Set<String> chosen, @Nullable Tier tier) {
+    Topology topology = candidates.topology();
+    if (tier != null && !chosen.stream().allMatch(peer -> topology.isInTier(peer, tier))) {
+      candidates.missAbsent(
+          peer ->
+              pool.inTier(tier).contains(peer)
+                  && !(candidates.isAlive(peer) && topology.isActive(peer)),
+          0);
+    }
+  }
+
+  /// Returns all members of the tier. If too few of them can store the pin, other peers of the
+  /// class
+  /// provide its minimum.
+  private List<String> allInTier(Topology.Pool pool, Demand demand, Constraints constraints) {
+    Topology.Pool tier = pool.narrowed(constraints.tier(), demand.min());
+    Set<String> peers = new LinkedHashSet<>(allMembers(tier, demand, constraints));
+    Demand least =
+        new Demand(
+            demand.current(),
+            demand.pinned(),
+            demand.failed(),
+            demand.min(),
+            demand.min(),
+            List.of(),
+            false);
+    Selection selection = new Selection(candidates, least, constraints, drawn, busy);
+    if (peers.stream().filter(selection::isUsable).count() < demand.min()) {
+      peers.addAll(allocate(least, constraints));
+    }
+    return List.copyOf(peers);
   }
 
   /// Includes the members that are down or full, whose placements wait. A member that is not active

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.allocation;
 
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.hosts.PeerSpace;
@@ -99,6 +100,11 @@ public final class Candidates {
   /// Returns the peers that can receive new replicas of a class.
   public Set<String> eligible(String storageClass) {
     return Collections.unmodifiableSet(tree(storageClass).peers());
+  }
+
+  /// Counts the peers of a tier that can receive new replicas.
+  public int countEligible(Tier tier) {
+    return (int) eligible("").stream().filter(peer -> topology().isInTier(peer, tier)).count();
   }
 
   DomainTree tree(String storageClass) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Preferred peers come first. Each further step picks the peer with the best [Spread]. Among
 /// equals the order is: holders, other assigned peers, hints, the source of a directed move, new
 /// peers. An assigned peer thus yields only to a strictly better one, so the result is stable.
+/// Of two peers with the same spread, one in the pin's tier is strictly better.
 final class Selection {
 
   /// The most failures for lack of space that do not count towards the limit on substitutes.
@@ -160,8 +161,12 @@ final class Selection {
     best = best(best, present, peer -> peer.equals(leaving));
     if (mayAdd) {
       best = best(best, drawn, this::canReceive);
-      best = search(best, busy.negate());
-      best = search(best, busy);
+      if (constraints.tier() != null && (best == null || !isInTier(best) || !isVacant(best))) {
+        best = search(best, busy.negate().and(this::isInTier));
+        best = search(best, busy.and(this::isInTier));
+      }
+      best = isVacant(best) ? best : search(best, busy.negate());
+      best = isVacant(best) ? best : search(best, busy);
     }
     return best;
   }
@@ -178,16 +183,31 @@ final class Selection {
   }
 
   private @Nullable String search(@Nullable String leader, Predicate<String> usable) {
-    if (leader != null && spread.isVacant(pool.path(leader))) {
-      return leader;
-    }
+
     String found =
         tree.best(spread, peer -> usable.test(peer) && !chosen.contains(peer) && canReceive(peer));
     return found != null && beats(found, leader) ? found : leader;
   }
 
   private boolean beats(String peer, @Nullable String other) {
-    return other == null || spread.compare(pool.path(peer), pool.path(other)) < 0;
+    if (other == null) {
+      return true;
+    }
+    int order = spread.compare(pool.path(peer), pool.path(other));
+    return order < 0 || (order == 0 && isInTier(peer) && !isInTier(other));
+  }
+
+  private boolean isVacant(@Nullable String peer) {
+    return peer != null && spread.isVacant(pool.path(peer));
+  }
+
+  private boolean isInTier(String peer) {
+    return candidates.topology().isInTier(peer, constraints.tier());
+  }
+
+  /// Returns whether a peer keeps the pin or can receive it now.
+  boolean isUsable(String peer) {
+    return present.contains(peer) || canReceive(peer);
   }
 
   private boolean canReceive(String peer) {

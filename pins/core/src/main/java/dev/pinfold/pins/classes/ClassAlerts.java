@@ -1,6 +1,7 @@
 package dev.pinfold.pins.classes;
 
 import com.github.benmanes.caffeine.cache.Cache;
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.StorageClass;
@@ -21,11 +22,12 @@ public final class ClassAlerts {
 
   public static final String TAG_MISSING = "peer_tag_missing";
   public static final String SHORT_OF_PEERS = "class_short_of_peers";
+  public static final String TIER_SHORT_OF_PEERS = "tier_short_of_peers";
   public static final String UNDEFINED = "class_undefined";
 
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  /// A firing alert, whose subject is a peer id or a class name.
+  /// A firing alert, whose subject is a peer id, a class name or a tier.
   public record Alert(String name, String subject, String message) {}
 
   private final ClassRecords records;
@@ -58,11 +60,16 @@ public final class ClassAlerts {
       Candidates snapshot = candidates.get();
       used =
           records.usedClasses().stream()
-              .filter(name -> snapshot.eligible(name).size() < required(snapshot, name))
+              .filter(name -> eligible(snapshot, name) < required(snapshot, name))
               .filter(name -> inUse.get(name, this::isInUse))
               .toList();
     }
     return false;
+  }
+
+  private static int eligible(Candidates snapshot, String name) {
+    Tier tier = ClassRecords.tierOf(name);
+    return tier == null ? snapshot.eligible(name).size() : snapshot.countEligible(tier);
   }
 
   private int required(Candidates snapshot, String name) {
@@ -93,8 +100,16 @@ public final class ClassAlerts {
     }
     for (String name : used) {
       int min = required(snapshot, name);
-      int eligible = snapshot.eligible(name).size();
-      if (eligible < min) {
+      int eligible = eligible(snapshot, name);
+      Tier tier = ClassRecords.tierOf(name);
+      if (eligible < min && tier != null) {
+        alerts.add(
+            new Alert(
+                TIER_SHORT_OF_PEERS,
+                tier.word(),
+                "pins of the tier are stored on other peers: it has %d of %d required eligible peers; add a peer or free disk space"
+                    .formatted(eligible, min)));
+      } else if (eligible < min) {
         alerts.add(
             !topology.pool(name).isDefined()
                 ? new Alert(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.ClassLabel;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
@@ -11,6 +12,7 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.model.TierLabel;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
@@ -29,7 +31,7 @@ import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,7 +43,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Relabels the requests and retentions of the owners whose class has changed, and then asks the
+/// Relabels the requests and retentions of owners whose class or tier has changed, then asks the
 /// reconciler to move their replicas. Progress is stored, so any server can continue.
 ///
 /// Another server can create requests with the former class behind the cursor. The pass is
@@ -177,11 +179,12 @@ public final class ClassChanges {
             progress.retentions() ? Retentions.queryOf(owner) : RequestQuery.of(owner),
             PAGE,
             after == null ? null : store.tokenBehind(after));
-    Map<RequestId, ClassLabel> applied = labelsOnPins(page.requests());
+    Set<RequestId> applied = labelledOnPins(page.requests());
     List<Submission> changes =
         page.requests().stream()
             .flatMap(
-                request -> Stream.ofNullable(relabel(owner, request, applied.get(request.id()))))
+                request ->
+                    Stream.ofNullable(relabel(owner, request, applied.contains(request.id()))))
             .toList();
     if (!changes.isEmpty() && !progress.relabelled()) {
       // Stored first, because a repeated page would find nothing and omit the visit.
@@ -228,44 +231,49 @@ public final class ClassChanges {
   }
 
   /// An older release drops a pin's labels when its leading request changes.
-  private Map<RequestId, ClassLabel> labelsOnPins(List<PinRequest> requests) {
-    Set<RequestId> ids = requests.stream().map(PinRequest::id).collect(Collectors.toSet());
-    Map<RequestId, ClassLabel> labels = new HashMap<>();
-    for (Pin pin :
-        PinBatches.abridged(store, requests.stream().map(PinRequest::cid).distinct().toList())) {
+  private Set<RequestId> labelledOnPins(List<PinRequest> requests) {
+    Map<Cid, List<PinRequest>> byCid =
+        requests.stream().collect(Collectors.groupingBy(PinRequest::cid));
+    Set<RequestId> labelled = new HashSet<>();
+    for (Pin pin : PinBatches.abridged(store, List.copyOf(byCid.keySet()))) {
       if (pin != null) {
-        PlacementNotes.labels(pin)
-            .forEach(
-                (id, label) -> {
-                  if (ids.contains(id)) {
-                    labels.put(id, label);
-                  }
-                });
+        Map<RequestId, ClassLabel> labels = PlacementNotes.labels(pin);
+        Map<RequestId, TierLabel> tiers = PlacementNotes.tiers(pin);
+        for (PinRequest request : byCid.getOrDefault(pin.cid(), List.of())) {
+          if (Objects.equals(labels.get(request.id()), PlacementNotes.label(request.spec()))
+              && Objects.equals(tiers.get(request.id()), PlacementNotes.tier(request.spec()))) {
+            labelled.add(request.id());
+          }
+        }
       }
     }
-    return labels;
+    return labelled;
   }
 
-  private @Nullable Submission relabel(int owner, PinRequest request, @Nullable ClassLabel onPin) {
+  private @Nullable Submission relabel(int owner, PinRequest request, boolean onPin) {
     PinSpec spec = classes.relabel(owner, request.spec());
-    if ((spec.equals(request.spec()) && Objects.equals(onPin, PlacementNotes.label(spec)))
-        || isRejected(request)) {
+    if ((spec.equals(request.spec()) && onPin) || isRejected(request)) {
       return null;
     }
+    return Submission.of(relabelling(request, spec, candidates.get()));
+  }
+
+  /// Returns the command that gives a request other labels. The caller must start a sweep
+  /// afterwards.
+  public static Command relabelling(PinRequest request, PinSpec spec, Candidates candidates) {
     // The reconciler copies stored content within its limits. Other pins get their peers now.
     boolean deferred = request.status() == PinStatus.PINNED && !request.id().isRetention();
     Allocator allocator =
         Allocators.importing(
-            new BalancedAllocator(candidates.get(), _ -> deferred, false), List.of(), false);
-    return Submission.of(
-        new Command.Want(
-            request.cid(),
-            request.id(),
-            request.keyed(),
-            spec,
-            request.created(),
-            allocator,
-            request.version()));
+            new BalancedAllocator(candidates, _ -> deferred, false), List.of(), false);
+    return new Command.Want(
+        request.cid(),
+        request.id(),
+        request.keyed(),
+        spec,
+        request.created(),
+        allocator,
+        request.version());
   }
 
   /// A write would admit such a request without a quota check. Its recovery relabels it instead.

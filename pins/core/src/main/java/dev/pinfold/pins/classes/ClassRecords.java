@@ -3,9 +3,12 @@ package dev.pinfold.pins.classes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.TierPolicy;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +19,12 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the owners' storage classes, and the accounts under which their usage is counted.
+/// Stores the owners' classes and tiers, and the accounts under which their usage is counted.
 ///
 /// ```
 /// 42          {"class": "eu", "allowed": ["ssd"], "accounts": {"eu": -7, "ssd": -8}}
+/// 43          {"tier": "hot", "warm_after": MILLIS, "cold_after": MILLIS, "revision": 1,
+///              "accounts": {"@hot": -5, "@cold": -6}}
 /// accounts    {"count": 8, "classes": {"eu": true, "ssd": true}, "rollback": MILLIS}
 /// ```
 ///
@@ -34,15 +39,31 @@ public final class ClassRecords {
   ///
   /// @param storageClass the class of the requests that name none; may be empty
   /// @param allowed the other classes that a request may name
-  /// @param accounts the account of each class that the owner has ever had
-  public record Setting(String storageClass, List<String> allowed, Map<String, Integer> accounts) {
-    static final Setting NONE = new Setting("", List.of(), Map.of());
+  /// @param accounts the account of each class and [tier][#key] that the owner has ever had
+  /// @param revision the number of changes of `policy`
+  public record Setting(
+      String storageClass,
+      List<String> allowed,
+      Map<String, Integer> accounts,
+      @Nullable TierPolicy policy,
+      int revision) {
+    static final Setting NONE = new Setting("", List.of(), Map.of(), null, 0);
   }
 
   private final Registry registry;
 
   public ClassRecords(Registry registry) {
     this.registry = registry;
+  }
+
+  /// Returns the name of a tier's accounts, which no class can have.
+  public static String key(Tier tier) {
+    return "@" + tier.word();
+  }
+
+  /// Returns the tier of an account's name, or null if the name is that of a class.
+  public static @Nullable Tier tierOf(String key) {
+    return key.startsWith("@") ? Tier.of(key.substring(1)).orElse(null) : null;
   }
 
   public Setting read(int owner) {
@@ -59,7 +80,26 @@ public final class ClassRecords {
     return new Setting(
         node.path("class").asText(),
         node.path("allowed").valueStream().map(JsonNode::asText).toList(),
-        accounts);
+        accounts,
+        TierPolicy.of(
+            Tier.of(node.path("tier").asText()).orElse(null),
+            Duration.ofMillis(node.path("warm_after").asLong()),
+            Duration.ofMillis(node.path("cold_after").asLong())),
+        node.path("revision").asInt());
+  }
+
+  void writePolicy(int owner, @Nullable TierPolicy policy) {
+    update(
+        Integer.toString(owner),
+        node -> {
+          node.put("revision", node.path("revision").asInt() + 1)
+              .remove(List.of("tier", "warm_after", "cold_after"));
+          if (policy != null) {
+            node.put("tier", policy.tier().word())
+                .put("warm_after", policy.warmAfter().toMillis())
+                .put("cold_after", policy.coldAfter().toMillis());
+          }
+        });
   }
 
   /// Changes an owner's classes. A null argument keeps the stored value.
@@ -107,7 +147,7 @@ public final class ClassRecords {
         -parse(RecordKind.OWNER_CLASSES.get(registry, ACCOUNTS)).path("count").asInt(), 0);
   }
 
-  /// Returns the classes that any owner has ever had.
+  /// Returns the classes and tier keys that any owner has ever had.
   List<String> usedClasses() {
     return parse(RecordKind.OWNER_CLASSES.get(registry, ACCOUNTS))
         .path("classes")

@@ -8,8 +8,11 @@ import dev.pinfold.model.ClassLabel;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
 import dev.pinfold.model.PlacementNotes;
+import dev.pinfold.model.Tier;
+import dev.pinfold.model.TierLabel;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.StorageClass;
+import dev.pinfold.pins.TierPolicy;
 import dev.pinfold.pins.classes.ClassRecords.Setting;
 import dev.pinfold.pins.records.RecordCache;
 import dev.pinfold.pins.records.RecordKind;
@@ -19,12 +22,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Sets the storage classes of owners, and labels each request with its class. Thread-safe.
+/// Sets the storage classes and tiers of owners, and labels each request with them. Thread-safe.
 public final class OwnerClasses {
 
   /// The time within which the other servers apply a change to new requests.
@@ -38,7 +42,7 @@ public final class OwnerClasses {
   private final SpecRules specs;
   private final Clock clock;
   private final Cache<Integer, Cached> settings = RecordCache.create();
-  private final Cache<String, Boolean> inUse = RecordCache.create();
+  private final Cache<String, List<String>> inUse = RecordCache.create();
 
   public OwnerClasses(
       Registry registry,
@@ -54,7 +58,7 @@ public final class OwnerClasses {
 
   /// Returns an owner's classes from the cache.
   public Setting of(int owner) {
-    if (defined.get().isEmpty() && !inUse.get("", _ -> !records.usedClasses().isEmpty())) {
+    if (defined.get().isEmpty() && used().isEmpty()) {
       return Setting.NONE;
     }
     Instant now = clock.instant();
@@ -63,6 +67,20 @@ public final class OwnerClasses {
       settings.invalidate(owner);
     }
     return settings.get(owner, _ -> new Cached(records.read(owner), now)).setting();
+  }
+
+  private List<String> used() {
+    return inUse.get("", _ -> records.usedClasses());
+  }
+
+  /// Returns whether any owner has ever had a tier. The result is cached.
+  public boolean usesTiers() {
+    return used().stream().anyMatch(key -> ClassRecords.tierOf(key) != null);
+  }
+
+  /// Reads an owner's setting from the store.
+  public Setting read(int owner) {
+    return records.read(owner);
   }
 
   /// Discards the cached classes of an owner.
@@ -120,6 +138,20 @@ public final class OwnerClasses {
     scheduleIf(storageClass != null, owner);
   }
 
+  /// Changes or removes an owner's tier policy. [ClassChanges] then relabels the existing requests.
+  public void setPolicy(int owner, @Nullable TierPolicy policy) {
+    if (Objects.equals(policy, records.read(owner).policy())) {
+      return;
+    }
+    if (policy != null) {
+      records.account(owner, ClassRecords.key(policy.tier()));
+    }
+    ClassChanges.schedule(registry, owner, clock.instant());
+    records.writePolicy(owner, policy);
+    invalidate(owner);
+    ClassChanges.schedule(registry, owner, clock.instant());
+  }
+
   private void scheduleIf(boolean needed, int owner) {
     if (needed) {
       ClassChanges.schedule(registry, owner, clock.instant());
@@ -130,10 +162,11 @@ public final class OwnerClasses {
   public void depart(int owner, @Nullable Integer heir) {
     boolean classed = !records.read(owner).accounts().isEmpty();
     if (heir != null) {
-      scheduleIf(classed || !records.read(heir).storageClass().isEmpty(), heir);
+      scheduleIf(classed || !records.read(heir).accounts().isEmpty(), heir);
     }
     if (classed) {
       records.write(owner, "", List.of());
+      records.writePolicy(owner, null);
     }
   }
 
@@ -166,7 +199,8 @@ public final class OwnerClasses {
   /// Labels a request with the class that it names, or else with its owner's class. The factors of
   /// the class apply where the request sets none.
   ///
-  /// @param stored the spec from which `spec` is derived. Its named class needs no new permission
+  /// @param stored the spec from which `spec` is derived. Its named class needs no new permission,
+  ///     and its stay in a tier continues
   /// @throws ProblemException `unknown_class`, `class_not_allowed`
   public PinSpec label(int owner, PinSpec spec, PinSpec stored) {
     String named = PlacementNotes.namedClass(spec);
@@ -174,15 +208,56 @@ public final class OwnerClasses {
       checkAllowed(owner, named);
     }
     Setting setting = of(owner);
+    TierLabel tier = tier(owner, setting, spec, stored);
     String name = named.isEmpty() ? setting.storageClass() : named;
     if (name.isEmpty()) {
-      return PlacementNotes.withLabel(spec, null);
+      return PlacementNotes.withLabels(spec, null, tier);
     }
     Integer account = setting.accounts().get(name);
     ClassLabel label =
         new ClassLabel(
             name, named.isEmpty(), owner, account == null ? records.account(owner, name) : account);
-    return withDefaults(PlacementNotes.withLabel(spec, label), name);
+    return withDefaults(PlacementNotes.withLabels(spec, label, tier), name);
+  }
+
+  private @Nullable TierLabel tier(int owner, Setting setting, PinSpec spec, PinSpec stored) {
+    Tier named = PlacementNotes.namedTier(spec);
+    if (named != null) {
+      return new TierLabel(named, false, owner, account(owner, setting, named), 0, Instant.EPOCH);
+    }
+    TierPolicy policy = setting.policy();
+    if (policy == null) {
+      return null;
+    }
+    TierLabel old = PlacementNotes.tier(stored);
+    // Reads are recorded per owner, so the idle time restarts after a hand-over.
+    TierPolicy.Stay stay =
+        old == null || !old.inherited()
+            ? new TierPolicy.Stay(policy.tier(), clock.instant())
+            : policy.adopt(
+                new TierPolicy.Stay(
+                    old.tier(), old.owner() == owner ? old.since() : clock.instant()));
+    return tierLabel(owner, setting, stay);
+  }
+
+  /// Returns the label of a request that follows its owner's policy.
+  public TierLabel tierLabel(int owner, Setting setting, TierPolicy.Stay stay) {
+    return new TierLabel(
+        stay.tier(),
+        true,
+        owner,
+        account(owner, setting, stay.tier()),
+        setting.revision(),
+        stay.since());
+  }
+
+  private int account(int owner, Setting setting, Tier tier) {
+    Integer account = setting.accounts().get(ClassRecords.key(tier));
+    if (account == null) {
+      account = records.account(owner, ClassRecords.key(tier));
+      invalidate(owner);
+    }
+    return account;
   }
 
   /// Returns a stored spec with its current label. Factors that equal the defaults of its former

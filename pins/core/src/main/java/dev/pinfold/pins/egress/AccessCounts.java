@@ -1,16 +1,23 @@
 package dev.pinfold.pins.egress;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.RecentReads;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +30,9 @@ public final class AccessCounts {
   private static final String ID = "pin-access";
 
   private static final int CHANGES_MAX = 1_000;
+
+  /// The most owners in one record. The one with the oldest read is dropped first.
+  private static final int PAYERS_MAX = 256;
 
   /// The reads of one pin.
   ///
@@ -44,6 +54,47 @@ public final class AccessCounts {
         record.has("last") ? Instant.ofEpochMilli(record.path("last").asLong()) : null);
   }
 
+  /// Returns the last reads of a pin by the number of the owner who paid for them.
+  public Map<Integer, RecentReads> recent(Cid cid) {
+    return payers(RecordJson.readOrEmpty(RecordKind.PIN_ACCESS.get(registry, cid.toString())));
+  }
+
+  private static Map<Integer, RecentReads> payers(ObjectNode record) {
+    Map<Integer, RecentReads> payers = new LinkedHashMap<>();
+    for (JsonNode entry : record.path("payers")) {
+      payers.put(
+          entry.path(0).asInt(),
+          new RecentReads(
+              entry
+                  .valueStream()
+                  .skip(1)
+                  .map(time -> Instant.ofEpochMilli(time.asLong()))
+                  .toList()));
+    }
+    return payers;
+  }
+
+  private static ObjectNode addPayers(ObjectNode record, EgressBatch.Reads reads, Instant now) {
+    Instant time = Instant.ofEpochMilli(Math.min(now.toEpochMilli(), reads.lastMillis()));
+    Map<Integer, RecentReads> payers = payers(record);
+    reads
+        .payers()
+        .forEach(
+            (owner, count) -> {
+              RecentReads old = Objects.requireNonNullElse(payers.remove(owner), RecentReads.NONE);
+              payers.put(owner, old.asOf(now).plus(count, time));
+            });
+    ArrayNode entries = record.putArray("payers");
+    payers.entrySet().stream()
+        .skip(Math.max(0, payers.size() - PAYERS_MAX))
+        .forEach(
+            payer -> {
+              ArrayNode entry = entries.addArray().add(payer.getKey());
+              payer.getValue().times().forEach(each -> entry.add(each.toEpochMilli()));
+            });
+    return record;
+  }
+
   /// Enables the cleanup, which a store without a gateway does not need.
   void markUsed() {
     if (RecordKind.SERVER.get(registry, ID) == null) {
@@ -60,7 +111,7 @@ public final class AccessCounts {
             mark.addOnce(
                 json,
                 record ->
-                    record
+                    addPayers(record, reads, mark.now())
                         .put("since", record.path("since").asLong(now))
                         .put("count", record.path("count").asLong() + reads.count())
                         .put(
@@ -90,7 +141,7 @@ public final class AccessCounts {
         RecordJson.readOrEmpty(RecordKind.PIN_ACCESS_CLEANUP.get(registry, ID))
             .path("after")
             .asLong(-1);
-    PinStore.Feed feed = changesAfter(position);
+    PinStore.Feed feed = PinBatches.changesAfter(store, position, CHANGES_MAX);
     if (feed == null) {
       long last = store.lastChange();
       RecordKind.PIN_ACCESS.forEach(
@@ -115,17 +166,6 @@ public final class AccessCounts {
     }
     return feed.changes().size() >= CHANGES_MAX
         || (feed.last() - position >= CHANGES_MAX && feed.last() < store.lastChange());
-  }
-
-  private PinStore.@Nullable Feed changesAfter(long position) {
-    try {
-      return position < 0 ? null : store.changes(position, CHANGES_MAX);
-    } catch (ProblemException e) {
-      if (e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
-        return null;
-      }
-      throw e;
-    }
   }
 
   private void remove(PinStore.PinChange removal) {

@@ -2,6 +2,7 @@ package dev.pinfold.pins.health;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Requirement;
+import dev.pinfold.model.Tier;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// row = length:2 health:1 cidLength:1 cid since:8 stage:1 min:2 max:2 holders fetchers policy
-/// policy = count:2 (classNumber:2 min:2 max:2)... preferring:1
+/// policy = count:2 (classNumber:2 min:2 max:2 tierNumber:2)... preferring:1
 /// holders, fetchers = count:2 peerNumber:2...
 /// ```
 ///
@@ -260,7 +261,12 @@ final class HealthTable implements AutoCloseable {
     Requirement[] all = new Requirement[buffer.getChar()];
     Arrays.setAll(
         all,
-        _ -> new Requirement(peers.get(buffer.getChar()), buffer.getShort(), buffer.getShort()));
+        _ ->
+            new Requirement(
+                peers.get(buffer.getChar()),
+                buffer.getShort(),
+                buffer.getShort(),
+                Tier.of(peers.get(buffer.getChar())).orElse(null)));
     return Arrays.asList(all);
   }
 
@@ -275,7 +281,7 @@ final class HealthTable implements AutoCloseable {
     Replicas replicas = row.replicas();
     int numbers =
         5
-            + 3 * replicas.requirements().size()
+            + 4 * replicas.requirements().size()
             + replicas.holders().size()
             + replicas.fetchers().size();
     byte[] encoded = new byte[CID_OFFSET + key.length + Long.BYTES + 2 + Character.BYTES * numbers];
@@ -295,10 +301,12 @@ final class HealthTable implements AutoCloseable {
     }
     out.putChar((char) replicas.requirements().size());
     for (Requirement each : replicas.requirements()) {
-      // Class names share the dictionary of the peer ids.
+      String tier = each.tier() == null ? "" : each.tier().word();
+      // Class and tier names share the dictionary of the peer ids.
       out.putChar((char) (int) peerNumbers.computeIfAbsent(each.storageClass(), this::addPeer))
           .putShort((short) Math.min(each.min(), Short.MAX_VALUE))
-          .putShort((short) Math.min(each.max(), Short.MAX_VALUE));
+          .putShort((short) Math.min(each.max(), Short.MAX_VALUE))
+          .putChar((char) (int) peerNumbers.computeIfAbsent(tier, this::addPeer));
     }
     out.put((byte) (replicas.preferring() ? 1 : 0));
     return encoded;

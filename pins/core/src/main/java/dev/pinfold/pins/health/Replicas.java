@@ -7,6 +7,7 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Requirement;
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
@@ -80,12 +81,36 @@ record Replicas(
     return expected > max
             || (topology.hasDegraded() && reliesOnDegraded(counted, topology))
             || count(holders, counted.and(peer -> topology.mustLeave(requirements, peer))) > 0
-            || (!preferring && topology.hasDomains() && isPoorlySpread(counted, topology))
+            || isOutsideTargets(counted, topology)
+            || (!preferring
+                && (topology.hasDomains() || isOffTier(topology))
+                && canImprove(counted, topology))
         ? PinHealth.MISPLACED
         : PinHealth.HEALTHY;
   }
 
-  private boolean isPoorlySpread(Predicate<String> counted, Topology topology) {
+  /// Returns whether a replica is outside the pin's tier.
+  boolean isOffTier(Topology topology) {
+    for (Requirement each : requirements) {
+      if (each.tier() != null
+          && count(holders, peer -> !topology.isInTier(peer, each.tier())) > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isOutsideTargets(Predicate<String> counted, Topology topology) {
+    return isOffTier(topology)
+        && holders.stream()
+            .filter(counted)
+            .anyMatch(
+                peer ->
+                    requirements.stream().noneMatch(each -> topology.targets(each).contains(peer)));
+  }
+
+  /// Returns whether another peer would give a better spread, or the same spread in the pin's tier.
+  private boolean canImprove(Predicate<String> counted, Topology topology) {
     for (Requirement requirement : requirements) {
       Topology.Pool pool = topology.pool(requirement.storageClass());
       List<String> peers = new ArrayList<>(holders);
@@ -95,7 +120,9 @@ record Replicas(
         // A peer that is down represents its domain until it has a substitute.
         peers.removeIf(counted.negate());
       }
-      if (peers.size() <= requirement.max() && pool.isPoorlySpread(peers)) {
+      Tier tier = requirement.tier();
+      if (peers.size() <= requirement.max()
+          && (pool.isPoorlySpread(peers) || (tier != null && pool.canEnter(tier, peers)))) {
         return true;
       }
     }

@@ -52,7 +52,7 @@ final class TableUpdater {
   private boolean needsPass;
   private boolean rescan;
 
-  /// Whether a pin without a row has had two replicas in one failure domain.
+  /// Whether a pin without a row has had two replicas in one domain, or one outside its tier.
   private boolean crowded;
 
   /// The next leaf of the pass that judges all rows again, or -1 between passes.
@@ -228,7 +228,7 @@ final class TableUpdater {
     if (!keepsHealthy
         && health == PinHealth.HEALTHY
         && replicas.health(_ -> true, topology) == health) {
-      crowded = crowded || replicas.sharesDomain(topology);
+      crowded = crowded || replicas.sharesDomain(topology) || replicas.isOffTier(topology);
       return null;
     }
     return new Row(

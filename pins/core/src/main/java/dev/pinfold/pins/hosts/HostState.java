@@ -3,6 +3,7 @@ package dev.pinfold.pins.hosts;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.Confirmations;
 import java.time.Duration;
 import java.time.Instant;
@@ -175,10 +176,10 @@ public record HostState(
 
   /// Returns whether a placement may replace another replica.
   private static boolean isLaterCopy(Pin pin, Placement placement) {
-    if (pin.replicationMax() < 0) {
+    if (pin.replicationMax() < 0 && Tier.hottest(pin) == null) {
       return false;
     }
-    return pin.allocations().size() > pin.replicationMax()
+    return (pin.replicationMax() >= 0 && pin.allocations().size() > pin.replicationMax())
         || pin.placements().values().stream()
             .anyMatch(
                 other ->

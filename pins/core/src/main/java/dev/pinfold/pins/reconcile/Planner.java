@@ -6,6 +6,7 @@ import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinImage;
@@ -100,10 +101,14 @@ final class Planner {
         .anyMatch(each -> each.status() == PlacementStatus.PINNED);
   }
 
-  /// Returns whether the transfer limits apply. They do not to a new pin, or to a pin on all peers,
-  /// whose placements also wait on peers that are down or full.
+  /// Returns whether the transfer limits apply. They do not to a new pin, or to a pin on all peers
+  /// without a tier, whose placements also wait on peers that are down or full.
   static boolean isLimited(Pin pin) {
-    return pin.replicationMax() > 0 && hasHolder(pin);
+    return canMove(pin) && hasHolder(pin);
+  }
+
+  static boolean canMove(Pin pin) {
+    return pin.replicationMax() > 0 || Tier.hottest(pin) != null;
   }
 
   /// Returns whether a sweep compares a pin with its policy.

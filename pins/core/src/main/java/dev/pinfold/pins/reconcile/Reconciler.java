@@ -195,7 +195,7 @@ public final class Reconciler {
   public synchronized Step advance() {
     lease.start();
     if (switched) {
-      queue.all().keySet().forEach(queue::begin);
+      queue.all().forEach((id, record) -> queue.begin(id, record.cids));
       discardMemory();
       switched = false;
     }

@@ -162,7 +162,7 @@ final class Sweep {
 
   /// Reads the next page, and returns false if it must be retried later.
   private boolean load(FleetState state) {
-    PinStore.PinPage page = id.read(context.store(), context.health(), record.cursor);
+    PinStore.PinPage page = id.read(context.store(), context.health(), record);
     // The sweep may be of another server, for a peer that has joined there.
     context.fleet().gracePeriod().refresh();
     List<Submission> corrections =

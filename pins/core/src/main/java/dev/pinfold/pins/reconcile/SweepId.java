@@ -10,6 +10,8 @@ import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /// The id of a sweep's record, which determines the pins that it visits.
 ///
@@ -20,6 +22,7 @@ record SweepId(Reason reason, String subject) {
   private static final String DRAIN = "drain ";
 
   private static final String OWNER = "owner ";
+  private static final String LISTED = "listed ";
   private static final int PAGE = 500;
 
   /// Peers that some pin needed are available again.
@@ -63,6 +66,15 @@ record SweepId(Reason reason, String subject) {
     return new SweepId(Reason.SHORT, OWNER + owner);
   }
 
+  static SweepId ofList() {
+    return new SweepId(Reason.SHORT, LISTED + UUID.randomUUID());
+  }
+
+  /// Returns whether the sweep's record lists its pins, which form one page.
+  boolean isListed() {
+    return subject.startsWith(LISTED);
+  }
+
   String stored() {
     return reason + " " + subject;
   }
@@ -94,9 +106,17 @@ record SweepId(Reason reason, String subject) {
     };
   }
 
-  /// @param cursor the token of the previous page, or empty
-  PinStore.PinPage read(PinStore store, HealthMonitor health, String cursor) {
-    String token = cursor.isEmpty() ? null : cursor;
+  /// Reads the page after the record's cursor.
+  PinStore.PinPage read(PinStore store, HealthMonitor health, SweepRecord record) {
+    if (isListed()) {
+      List<Cid> cids =
+          Stream.of(record.cids.split(" ", -1))
+              .filter(cid -> !cid.isEmpty())
+              .map(Cid::parse)
+              .toList();
+      return new PinStore.PinPage(Planner.read(store, cids), null);
+    }
+    String token = record.cursor.isEmpty() ? null : record.cursor;
 
     if (subject.startsWith(OWNER)) {
       PinStore.RequestPage page =

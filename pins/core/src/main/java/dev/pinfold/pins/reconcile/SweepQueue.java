@@ -29,8 +29,14 @@ final class SweepQueue {
 
   /// Starts or restarts a sweep.
   void begin(SweepId id) {
-    RecordKind.SWEEPS.put(
-        registry, id.stored(), new SweepRecord(UUID.randomUUID().toString()).encode(id));
+    begin(id, "");
+  }
+
+  /// @param cids see [SweepRecord#cids]
+  void begin(SweepId id, String cids) {
+    SweepRecord record = new SweepRecord(UUID.randomUUID().toString());
+    record.cids = cids;
+    RecordKind.SWEEPS.put(registry, id.stored(), record.encode(id));
   }
 
   /// Starts a sweep now, and restarts it once all servers know its cause. Until then, they can

@@ -63,6 +63,9 @@ final class SweepRecord {
   /// Changes when the sweep is restarted.
   final String run;
 
+  /// The CIDs of a [listed][SweepId#isListed] sweep, separated by spaces.
+  String cids = "";
+
   String cursor = "";
 
   /// The [Urgency] up to which this pass waits for each pin; 0 before the first pass.
@@ -99,6 +102,9 @@ final class SweepRecord {
             .put("level", level)
             .put("postponed", postponed)
             .put("parked", parked);
+    if (!cids.isEmpty()) {
+      json.put("cids", cids);
+    }
     pass.write(json.putObject("pass"));
     if (result != null) {
       result.write(json.putObject("result"));
@@ -110,6 +116,7 @@ final class SweepRecord {
     JsonNode json = RecordJson.read(stored);
     SweepRecord record = new SweepRecord(json.path("run").asText());
     record.cursor = json.path(id.isScan() ? "after" : "placed").asText();
+    record.cids = json.path("cids").asText();
     record.level = json.path("level").asInt();
     record.postponed = json.path("postponed").asInt();
     record.parked = json.path("parked").asBoolean();

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.reconcile;
 
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.PinStore;
@@ -9,9 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Starts the sweeps that changes of the peers and of the rules require. Thread-safe.
@@ -76,6 +79,17 @@ public final class SweepTriggers {
     queue.beginTwice(SweepId.ofOwner(owner));
     // The owner's replaced roots are in the list of the internal owner.
     queue.beginTwice(SweepId.ofOwner(RequestId.RETENTION_OWNER));
+  }
+
+  /// Visits one page of pins. The caller limits the number of such [visits][#pinVisits].
+  public void visitPins(Collection<Cid> cids) {
+    queue.begin(
+        SweepId.ofList(), cids.stream().map(Cid::toString).collect(Collectors.joining(" ")));
+  }
+
+  /// Counts the unfinished calls of [#visitPins].
+  public long pinVisits() {
+    return queue.all().keySet().stream().filter(SweepId::isListed).count();
   }
 
   public void visitAll() {

@@ -113,7 +113,7 @@ final class Transfers {
       do {
         PinStore.PinPage page = store.unsettled(peer.id(), statuses, ADOPTED_MAX, token);
         for (Pin pin : page.pins()) {
-          if (pin.replicationMax() > 0
+          if (Planner.canMove(pin)
               && isRunning(pin, peer.id(), state)
               && WorkGroup.isCopy(pin, Objects.requireNonNull(pin.placements().get(peer.id())))) {
             start(pin, peer.id(), state);

@@ -158,6 +158,13 @@ public enum RecordKind {
       "pin-access-cleanup",
       Transfer.omitted("It is a position in the change feed of this particular store."),
       "AccessCounts"),
+  TIER_DUE("tier-due", Transfer.omitted("One scan of the pins rebuilds the index."), "DueIndex"),
+  TIER_PROGRESS(
+      "tier-progress",
+      Transfer.omitted(
+          "It has positions in the change feed and the index of this particular store."),
+      "DueIndex",
+      "TierSchedule"),
   ROSTERS("rosters", Transfer.omitted("Running servers register again within seconds."), "Roster"),
   SELFTEST("selftest", Transfer.omitted("Only the CQL self-test reads it."), "Scenarios"),
   SESSIONS(

@@ -304,8 +304,7 @@ public final class PinRules {
     Topology topology = confirmations == null ? Topology.NONE : confirmations.topology();
     return !pin.isSharded()
         && Requirement.of(pin).stream()
-            .anyMatch(
-                each -> each.isEverywhere() && topology.pool(each.storageClass()).allows(peer));
+            .anyMatch(each -> each.isEverywhere() && topology.targets(each).allows(peer));
   }
 
   // ---- changes and refusals

@@ -191,7 +191,8 @@ public final class PlacementRules {
                       List.of(),
                       leaving,
                       improving,
-                      peers(pin, NoSpace::hasFailed).size())));
+                      peers(pin, NoSpace::hasFailed).size(),
+                      requirement.tier())));
     }
     List<String> retained =
         confirmations == null
@@ -201,7 +202,9 @@ public final class PlacementRules {
     Requirement first = requirements.getFirst();
     return new Allocation(
         peers,
-        first.storageClass().isEmpty() && first.isEverywhere() ? List.of() : peers,
+        first.storageClass().isEmpty() && first.isEverywhere() && first.tier() == null
+            ? List.of()
+            : peers,
         confirmations == null || retained.isEmpty()
             ? List.of()
             : SurplusRule.toReconfirm(pin, chosen, retained, confirmations),
@@ -295,7 +298,8 @@ public final class PlacementRules {
 
   private static boolean needsReview(Pin pin, @Nullable Confirmations confirmations) {
     List<Requirement> requirements = Requirement.of(pin);
-    boolean counted = !requirements.stream().allMatch(Requirement::isEverywhere);
+    boolean counted =
+        requirements.stream().anyMatch(each -> !each.isEverywhere() || each.tier() != null);
     if (counted && pin.allocations().size() > pin.replicationMax()) {
       return true;
     }

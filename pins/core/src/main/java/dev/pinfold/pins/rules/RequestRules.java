@@ -82,7 +82,7 @@ final class RequestRules {
         id.equals(RequestRef.leading(refs))
             ? found.withRequests(refs, spec, want.created())
             : found.withRequests(refs, found.spec(), found.created());
-    wanted = PlacementNotes.carry(found, wanted, id, PlacementNotes.label(spec));
+    wanted = PlacementNotes.carry(found, wanted, id, spec);
     PinEvent.Kind kind = before == null ? PinEvent.Kind.REQUESTED : PinEvent.Kind.CHANGED;
     events.add(PinEvent.by(id.owner(), kind, now));
     // A new request is a reason to retry only if it names a source that was not tried yet, or if
@@ -192,7 +192,7 @@ final class RequestRules {
       PinRequest next = Objects.requireNonNull(requests.apply(lead));
       left = pin.withRequests(refs, next.spec(), next.created());
     }
-    left = PlacementNotes.carry(pin, left, mine.id(), null);
+    left = PlacementNotes.carry(pin, left, mine.id(), PinSpec.DEFAULT);
     if (left.isReleased() && left.mode() != pin.mode()) {
       // The mode now comes from a rejected request, and no longer says what was measured.
       left = left.withSize(0);
@@ -238,10 +238,7 @@ final class RequestRules {
     PinRequest leading = lead.equals(id) ? request : Objects.requireNonNull(requests.apply(lead));
     Pin after =
         PlacementNotes.carry(
-                pin,
-                pin.withRequests(refs, leading.spec(), leading.created()),
-                id,
-                PlacementNotes.label(request.spec()))
+                pin, pin.withRequests(refs, leading.spec(), leading.created()), id, request.spec())
             .with(pin.placements(), pin.status(), now, version);
     PinRequest made =
         new PinRequest(

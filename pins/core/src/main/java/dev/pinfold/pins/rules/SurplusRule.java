@@ -230,9 +230,12 @@ public final class SurplusRule {
           !requirement.isEverywhere()
               && keepers.stream().filter(peer -> canReplace(pool, peer, leaving)).count()
                   >= requirement.max();
+      // A replica that leaves only because of a tier waits for the replicas in that tier.
+      Topology.Pool successors =
+          pool.allows(leaving) ? confirmations.topology().targets(requirement) : pool;
       boolean evacuated =
           (requirement.isEverywhere() || !pool.allows(leaving))
-              && keepers.stream().filter(pool::allows).count()
+              && keepers.stream().filter(successors::allows).count()
                   >= attainable(pin, requirement, confirmations);
       if (!pool.isDefined() || !(replaced || evacuated)) {
         return false;
@@ -249,7 +252,7 @@ public final class SurplusRule {
   /// Returns the number of replicas that a class needs before a peer that has to leave is released.
   /// It is below the maximum if the class has fewer peers, but never below the minimum.
   private static long attainable(Pin pin, Requirement requirement, Confirmations confirmations) {
-    Topology.Pool pool = confirmations.topology().pool(requirement.storageClass());
+    Topology.Pool pool = confirmations.topology().targets(requirement);
     return Math.max(
         requirement.min(),
         requirement.isEverywhere()

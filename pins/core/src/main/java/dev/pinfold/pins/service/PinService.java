@@ -13,6 +13,7 @@ import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Operation;
@@ -359,7 +360,7 @@ public final class PinService {
     return own == null ? PinSpec.DEFAULT : own.spec();
   }
 
-  /// @param replaced a spec whose named class applies unless the request names another one
+  /// @param replaced a spec whose named class and tier apply unless the request names others
   private Submission submission(
       Owner owner, Wish wish, Instant now, Allocator allocator, PinSpec replaced) {
     PinSpec spec = wish.spec();
@@ -382,6 +383,12 @@ public final class PinService {
     spec =
         PlacementNotes.naming(
             spec, named.isEmpty() ? PlacementNotes.namedClass(predecessor) : named);
+    Tier tier = PlacementNotes.namedTier(wish.spec());
+    spec =
+        PlacementNotes.namingTier(
+            spec, tier == null ? PlacementNotes.namedTier(predecessor) : tier);
+    // New content does not inherit the idle time of the content that it replaces.
+    predecessor = PlacementNotes.withTier(predecessor, null);
     return new Submission(
         new Command.Want(
             wish.cid(),

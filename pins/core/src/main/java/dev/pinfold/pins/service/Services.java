@@ -8,6 +8,8 @@ import dev.pinfold.pins.classes.ClassChanges;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.classes.PolicyWatch;
 import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.tiers.TierChanges;
+import dev.pinfold.pins.tiers.TierSchedule;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -87,6 +89,18 @@ public record Services(
     return pins.wiring().classes();
   }
 
+  /// Returns the service that moves requests between tiers.
+  public TierChanges tierChanges() {
+    return new TierChanges(
+        classes(),
+        store(),
+        registry,
+        pins.wiring().writer(),
+        peers::candidates,
+        sweeps.reconciler().triggers(),
+        clock);
+  }
+
   /// Returns the alerts about storage classes and failure domains.
   public ClassAlerts classAlerts() {
     return pins.wiring().classAlerts();
@@ -125,6 +139,7 @@ public record Services(
         new PolicyWatch(registry, settings.allocateBy(), peers::topology, sweeps::visitAll, clock)
             ::step,
         classAlerts()::step,
+        new TierSchedule(tierChanges(), store(), registry, clock)::step,
         history::step,
         health()::step);
   }

@@ -1,7 +1,9 @@
 package dev.pinfold.pins.service;
 
 import dev.pinfold.base.PeriodicTask;
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.classes.ClassRecords;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.egress.EgressLedger;
 import dev.pinfold.pins.service.LedgerRecords.Progress;
@@ -18,6 +20,7 @@ import java.time.LocalDate;
 import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -89,18 +92,31 @@ public final class UsageLedger {
     return days(owner, first, last, progress, clock.instant());
   }
 
-  /// An owner's days in total and per storage class. The rest of the total has no class.
-  public record Breakdown(List<UsageDay> total, SortedMap<String, List<UsageDay>> classes) {}
+  /// An owner's days in total, per storage class and per tier. Some usage may have neither.
+  public record Breakdown(
+      List<UsageDay> total,
+      SortedMap<String, List<UsageDay>> classes,
+      Map<Tier, List<UsageDay>> tiers) {}
 
-  /// Returns an owner's days in total and per storage class, all up to the same instant.
+  /// Returns an owner's days in total, per class and per tier, all up to the same instant.
   public Breakdown breakdown(int owner, LocalDate first, LocalDate last, Progress progress) {
     Instant now = clock.instant();
     SortedMap<String, List<UsageDay>> byClass = new TreeMap<>();
+    Map<Tier, List<UsageDay>> byTier = new EnumMap<>(Tier.class);
     classes
         .of(owner)
         .accounts()
-        .forEach((name, account) -> byClass.put(name, days(account, first, last, progress, now)));
-    return new Breakdown(days(owner, first, last, progress, now), byClass);
+        .forEach(
+            (name, account) -> {
+              List<UsageDay> days = days(account, first, last, progress, now);
+              Tier tier = ClassRecords.tierOf(name);
+              if (tier == null) {
+                byClass.put(name, days);
+              } else {
+                byTier.put(tier, days);
+              }
+            });
+    return new Breakdown(days(owner, first, last, progress, now), byClass, byTier);
   }
 
   private List<UsageDay> days(

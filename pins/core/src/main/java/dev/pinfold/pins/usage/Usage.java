@@ -44,7 +44,7 @@ public record Usage(long pins, long bytes) {
     return subtract(before, after, Charges::of);
   }
 
-  /// Returns the [#differences] of the owners together with those of their storage class accounts,
+  /// Returns the [#differences] of the owners and those of their class and tier accounts,
   /// which have negative numbers. A store counts both alike.
   public static Map<Integer, Usage> counterDifferences(@Nullable Pin before, @Nullable Pin after) {
     Map<Integer, Usage> owners = differences(before, after);
@@ -53,6 +53,7 @@ public record Usage(long pins, long bytes) {
       return owners;
     }
     Map<Integer, Usage> all = subtract(before, after, Charges::ofAccounts);
+    all.putAll(subtract(before, after, Charges::ofTiers));
     all.putAll(owners);
     return all;
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Requirement;
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.health.HealthTable.Row;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ class HealthTableTest {
             3,
             holders,
             PEERS.subList(997, 1_000),
-            List.of(new Requirement("eu", 2, 3), new Requirement("", 1, -1)),
+            List.of(new Requirement("eu", 2, 3, Tier.COLD), new Requirement("", 1, -1, null)),
             true),
         PinHealth.values()[random.nextInt(PinHealth.values().length)],
         random.nextLong());

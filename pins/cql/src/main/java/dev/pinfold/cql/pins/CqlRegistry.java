@@ -44,6 +44,7 @@ public final class CqlRegistry implements Registry {
           RecordKind.CONTENT_MANIFESTS.storedName(),
           RecordKind.EGRESS.storedName(),
           RecordKind.PIN_ACCESS.storedName(),
+          RecordKind.TIER_DUE.storedName(),
           RecordKind.USAGE.storedName());
 
   /// Number of partitions for each of those kinds.

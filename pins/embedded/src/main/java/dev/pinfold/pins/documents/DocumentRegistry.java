@@ -23,7 +23,10 @@ public final class DocumentRegistry implements Registry {
 
   /// Kinds of which there can be many. Their records have their ids in a member, which is indexed.
   private static final Set<String> ORDERED =
-      Set.of(RecordKind.AUDIT.storedName(), RecordKind.CONTENT_PACKS.storedName());
+      Set.of(
+          RecordKind.AUDIT.storedName(),
+          RecordKind.CONTENT_PACKS.storedName(),
+          RecordKind.TIER_DUE.storedName());
 
   private static final String BY_ID = "by-id";
 

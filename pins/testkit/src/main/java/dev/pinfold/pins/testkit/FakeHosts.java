@@ -7,6 +7,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.Placement;
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
@@ -60,6 +61,8 @@ final class FakeHosts implements AutoCloseable {
     final String rack;
     final Set<Cid> content = new LinkedHashSet<>();
     boolean up = true;
+    String tier = "";
+    long capacity = 100_000;
     boolean working = true;
     boolean syncing = true;
     @Nullable PoolReport pool;
@@ -77,7 +80,7 @@ final class FakeHosts implements AutoCloseable {
   private final Map<Services, Housekeeping> servers = new LinkedHashMap<>();
   private final Registry registry;
   private final RepairLimits limits;
-  private final Owner owner;
+  final Owner owner;
   Services services;
 
   /// The number of replicas that hosts have copied since the last call of [#pin].
@@ -120,6 +123,18 @@ final class FakeHosts implements AutoCloseable {
   void join(String rack, String... ids) {
     Stream.of(ids).forEach(id -> hosts.put(id, new Host(rack)));
     run(2);
+  }
+
+  void join(Tier tier, String rack, String... ids) {
+    for (String id : ids) {
+      hosts.computeIfAbsent(id, _ -> new Host(rack)).tier = tier.word();
+    }
+    run(2);
+  }
+
+  /// Returns the hosts that have some content, by id.
+  List<String> holders(Cid cid) {
+    return hosts.keySet().stream().filter(id -> host(id).content.contains(cid)).toList();
   }
 
   void stop(String... ids) {
@@ -199,9 +214,9 @@ final class FakeHosts implements AutoCloseable {
             id,
             List.of(),
             "",
-            100_000 - used,
+            host.capacity - used,
             used,
-            Map.of("rack", host.rack),
+            Map.of("rack", host.rack, Tier.TAG, host.tier),
             "1",
             clock.instant(),
             clock.instant()),

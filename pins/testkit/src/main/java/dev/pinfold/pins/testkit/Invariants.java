@@ -81,7 +81,8 @@ public final class Invariants {
     if (pin.isReleased()) {
       assertEquals(Set.of(), held, () -> "nobody is to hold what nobody wants: " + pin);
     } else if (pin.replicationMin() < 0
-        && Requirement.of(pin).getFirst().storageClass().isEmpty()) {
+        && Requirement.of(pin).getFirst().storageClass().isEmpty()
+        && Requirement.of(pin).getFirst().tier() == null) {
       assertEquals(List.of(), pin.allocations(), "none is chosen where all are wanted");
     } else {
       assertEquals(
@@ -219,6 +220,8 @@ public final class Invariants {
     assertTrue(request.version() <= pin.version(), what);
     assertEquals(
         PlacementNotes.label(request.spec()), PlacementNotes.labels(pin).get(ref.id()), what);
+    assertEquals(
+        PlacementNotes.tier(request.spec()), PlacementNotes.tiers(pin).get(ref.id()), what);
     if (ref.id().equals(pin.lead())) {
       assertEquals(
           request.spec(),

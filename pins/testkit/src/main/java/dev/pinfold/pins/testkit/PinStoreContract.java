@@ -135,6 +135,13 @@ public abstract class PinStoreContract {
   }
 
   @Nested
+  class Tiers extends TiersContract {
+    Tiers() {
+      super(PinStoreContract.this);
+    }
+  }
+
+  @Nested
   class Health extends HealthContract {
     Health() {
       super(PinStoreContract.this);

@@ -8,12 +8,13 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.time.LocalDate;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Writes an owner's usage per storage class. Each class is the difference between two rounded
-/// running sums, so the classes add up to exactly the owner's rounded total.
+/// Writes an owner's usage per class and per tier. Each part is the difference between two rounded
+/// running sums, so the parts add up to exactly the owner's rounded total.
 final class ClassUsageJson {
 
   private static final BigDecimal HOUR_SECONDS = BigDecimal.valueOf(3_600);
@@ -21,16 +22,28 @@ final class ClassUsageJson {
   private ClassUsageJson() {}
 
   static void write(UsageLedger.Breakdown usage, LocalDate last, JsonWriter json) {
+    Map<String, List<UsageDay>> tiers = new LinkedHashMap<>();
+    usage.tiers().forEach((tier, days) -> tiers.put(tier.word(), days));
+    writeParts("class", usage.classes(), usage.total(), last, json.beginArray("classes"));
+    writeParts("tier", tiers, usage.total(), last, json.beginArray("tiers"));
+  }
+
+  /// Writes the items of an open array, and closes it.
+  private static void writeParts(
+      String field,
+      Map<String, List<UsageDay>> parts,
+      List<UsageDay> whole,
+      LocalDate last,
+      JsonWriter json) {
     UsageDay before = new UsageDay(last, Usage.ZERO, 0, BigInteger.ZERO);
-    UsageDay total = plus(before, usage.total());
-    json.beginArray("classes");
-    for (Map.Entry<String, List<UsageDay>> each : usage.classes().entrySet()) {
+    UsageDay total = plus(before, whole);
+    for (Map.Entry<String, List<UsageDay>> each : parts.entrySet()) {
       // A concurrent command can be included in only one of the readings.
       UsageDay after = min(plus(before, each.getValue()), total);
-      writeDifference(each.getKey(), before, after, json);
+      writeDifference(field, each.getKey(), before, after, json);
       before = after;
     }
-    writeDifference(null, before, total, json);
+    writeDifference(field, null, before, total, json);
     json.endArray();
   }
 
@@ -61,11 +74,11 @@ final class ClassUsageJson {
   }
 
   private static void writeDifference(
-      @Nullable String name, UsageDay before, UsageDay after, JsonWriter json) {
+      String field, @Nullable String name, UsageDay before, UsageDay after, JsonWriter json) {
     if (!after.equals(before)) {
       Usage end = after.end().minus(before.end());
       json.beginObject()
-          .text("class", name)
+          .text(field, name)
           .number("pins", end.pins())
           .number("bytes", end.bytes())
           .name("byte_hours")

@@ -15,6 +15,7 @@ import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.TierPolicy;
 import dev.pinfold.pins.classes.ClassRecords;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.service.AuditEvent;
@@ -63,7 +64,16 @@ public final class OwnersResource {
 
   public void create(Exchange exchange) {
     Members body = Members.body(exchange);
-    body.only("name", "pins_max", "bytes_max", "requests_per_second", "class", "allowed_classes");
+    body.only(
+        "name",
+        "pins_max",
+        "bytes_max",
+        "requests_per_second",
+        "class",
+        "allowed_classes",
+        "tier",
+        "warm_after",
+        "cold_after");
     String name = body.required("name", NAME_CHARS_MAX);
     if (name.equals(".") || name.equals("..")) {
       // Checked here and not in Owners, so that a backup with such an owner can still be restored.
@@ -76,11 +86,12 @@ public final class OwnersResource {
     }
     long bytesMax = body.number("bytes_max", 0, 0, BYTES_MAX);
     classes.check(storageClass(body), allowedClasses(body));
+    TierPolicy policy = TierPolicyJson.read(body, null);
     Owner owner = owners.create(name, quota(body, Quota.UNLIMITED));
     if (bytesMax > 0) {
       byteQuotas.set(owner, bytesMax);
     }
-    List<String> classChanges = setClasses(owner, body);
+    List<String> classChanges = setClasses(owner, body, policy);
     audit.note(
         exchange,
         AuditEvent.Kind.OWNER_CREATED,
@@ -129,7 +140,15 @@ public final class OwnersResource {
   public void change(Exchange exchange) {
     Members body = Members.body(exchange);
     body.only(
-        "pins_max", "bytes_max", "requests_per_second", "suspended", "class", "allowed_classes");
+        "pins_max",
+        "bytes_max",
+        "requests_per_second",
+        "suspended",
+        "class",
+        "allowed_classes",
+        "tier",
+        "warm_after",
+        "cold_after");
     Owner changed = change(exchange, body);
     exchange.json(Json.document(json -> whole(changed, json)));
   }
@@ -140,13 +159,14 @@ public final class OwnersResource {
     long hadBytes = byteQuotas.max(owner);
     long bytesMax = body.number("bytes_max", -1, 0, BYTES_MAX);
     classes.check(storageClass(body), allowedClasses(body));
+    TierPolicy policy = TierPolicyJson.read(body, classes.read(owner.number()).policy());
     Owner changed =
         owners.change(
             owner.name(), quota(body, owner.quota()), body.bool("suspended", owner.suspended()));
     if (bytesMax >= 0) {
       byteQuotas.set(owner, bytesMax);
     }
-    List<String> classChanges = setClasses(owner, body);
+    List<String> classChanges = setClasses(owner, body, policy);
     audit.note(
         exchange,
         AuditEvent.Kind.OWNER_CHANGED,
@@ -166,9 +186,13 @@ public final class OwnersResource {
     return body.has("allowed_classes") ? PinSpecJson.texts(body, "allowed_classes") : null;
   }
 
-  /// Applies the class fields of a body, and describes the changes for the audit log.
-  private List<String> setClasses(Owner owner, Members body) {
+  /// Applies the class and tier fields of a body, and describes the changes for the audit log.
+  private List<String> setClasses(Owner owner, Members body, @Nullable TierPolicy policy) {
     List<String> changes = new ArrayList<>();
+    if (TierPolicyJson.isPresent(body)) {
+      classes.setPolicy(owner.number(), policy);
+      changes.add(TierPolicyJson.describe(policy));
+    }
     if (storageClass(body) != null || allowedClasses(body) != null) {
       ClassRecords.Setting before = classes.of(owner.number());
       classes.set(owner.number(), storageClass(body), allowedClasses(body));
@@ -254,7 +278,7 @@ public final class OwnersResource {
 
   private JsonWriter print(Owner owner, JsonWriter json) {
     ClassRecords.Setting setting = classes.of(owner.number());
-    return json.text("name", owner.name())
+    json.text("name", owner.name())
         .number("id", owner.number())
         .number("pins_max", owner.quota().pinsMax())
         .number("bytes_max", byteQuotas.max(owner))
@@ -264,6 +288,8 @@ public final class OwnersResource {
         .bool("suspended", owner.suspended())
         .bool("leaving", owner.leaving())
         .text("created", Rfc3339.format(owner.created()));
+    TierPolicyJson.write(setting.policy(), json);
+    return json;
   }
 
   /// Writes the number of the owner's requests, by status and in total.

@@ -11,12 +11,14 @@ import dev.pinfold.http.admin.support.PinSpecJson;
 import dev.pinfold.http.admin.support.Scope;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.error.FailureException;
+import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.idempotency.IdempotencyKey;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.service.Owner;
@@ -34,14 +36,26 @@ public record RequestsResource(Services services, EditJson edits) {
   /// Creates the owner's keyed request, unless it already exists.
   public void add(Exchange exchange) {
     Scope scope = scope(exchange);
-    Members body = Members.body(exchange).only("owner", "cid", "change", "class");
+    Members body = Members.body(exchange).only("owner", "cid", "change", "class", "tier");
     Owner owner = scope.owner(body.required("owner", OwnersResource.NAME_CHARS_MAX));
     PinSpec spec =
         PlacementNotes.naming(
             edits.within(body, scope).apply(PinSpec.DEFAULT),
             body.text("class", "", OwnersResource.NAME_CHARS_MAX));
+    Tier tier =
+        ExtensionFields.tier(
+            body.object(),
+            (value, allowed) ->
+                Members.invalid(
+                    value.place(), value.asText(), ExtensionFields.listed(allowed, "or")));
     Operation operation = IdempotencyKey.relayed(exchange, owner.number(), 0);
-    Wish wish = new Wish(PinSpecJson.cid(body, "cid"), spec, true, operation, 0L);
+    Wish wish =
+        new Wish(
+            PinSpecJson.cid(body, "cid"),
+            PlacementNotes.namingTier(spec, tier),
+            true,
+            operation,
+            0L);
     Outcome outcome = services.pins().want(owner, List.of(wish)).getFirst();
     if (outcome instanceof Outcome.Refused(Problem problem)
         && problem.code().equals(ErrorCodes.VERSION_CONFLICT)) {

@@ -47,7 +47,8 @@ public record UploadsResource(
             "cid-version",
             "length",
             "file-names",
-            "class");
+            "class",
+            "tier");
     String format = Objects.requireNonNullElse(parameters.text("format"), "unixfs");
     if (!format.equals("unixfs") && !format.equals("car")) {
       throw Parameters.invalid("format", format, "unixfs or car");

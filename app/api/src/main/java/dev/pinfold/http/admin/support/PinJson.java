@@ -13,10 +13,12 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Rfc3339;
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.Tally;
+import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Owners;
@@ -185,6 +187,7 @@ public final class PinJson {
         .number("replication_min", pin.replicationMin())
         .number("replication_max", pin.replicationMax())
         .texts("allocations", pin.allocations());
+    replicasByTier(pin, json);
     placements(pin, outages, scrubs, json);
     json.number("request_count", pin.requests().size()).beginArray("requests");
     requests.forEach(
@@ -196,6 +199,22 @@ public final class PinJson {
           }
         });
     json.endArray().endObject();
+  }
+
+  private void replicasByTier(Pin pin, JsonWriter json) {
+    Topology topology = peers.topology();
+    json.beginObject("tier_replicas");
+    for (Tier tier : Tier.values()) {
+      json.number(
+          tier.word(),
+          pin.placements().entrySet().stream()
+              .filter(
+                  each ->
+                      each.getValue().status() == PlacementStatus.PINNED
+                          && topology.isInTier(each.getKey(), tier))
+              .count());
+    }
+    json.endObject();
   }
 
   /// Writes a pin with its first matching placement and the number of matching placements.

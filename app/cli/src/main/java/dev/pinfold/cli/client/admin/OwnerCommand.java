@@ -99,6 +99,11 @@ public final class OwnerCommand {
       if (!owner.path("allowed_classes").isEmpty()) {
         table.remark("allowed classes: " + ClassCommand.joined(owner.path("allowed_classes")));
       }
+      for (String field : List.of("tier", "warm_after", "cold_after")) {
+        if (owner.hasNonNull(field)) {
+          table.remark(field.replace('_', ' ') + ": " + owner.path(field).asText());
+        }
+      }
       List<String> counts = new ArrayList<>();
       owner
           .path("requests")
@@ -143,7 +148,7 @@ public final class OwnerCommand {
     } while (page.path("owners").size() == PAGE);
   }
 
-  /// Mixin with an owner's quotas and storage classes.
+  /// Mixin with an owner's quotas, storage classes and tier policy.
   static final class QuotaOptions {
     @Option(
         names = "--pins-max",
@@ -175,6 +180,24 @@ public final class OwnerCommand {
         description = "Other storage classes that a pin request may name; '' for none.")
     @Nullable String allowedClasses;
 
+    @Option(
+        names = "--tier",
+        paramLabel = "TIER",
+        description = "The tier in which the owner's pins start: hot, warm or cold; '' for none.")
+    @Nullable String tier;
+
+    @Option(
+        names = "--warm-after",
+        paramLabel = "TIME",
+        description = "Move content that is unread this long to the warm tier; 0 for never.")
+    @Nullable String warmAfter;
+
+    @Option(
+        names = "--cold-after",
+        paramLabel = "TIME",
+        description = "Move content that is unread this long to the cold tier; 0 for never.")
+    @Nullable String coldAfter;
+
     Map<String, Object> body(CommonOptions common) {
       Map<String, Object> body = new LinkedHashMap<>();
       Long pins = pinsMax;
@@ -199,6 +222,15 @@ public final class OwnerCommand {
         body.put(
             "allowed_classes",
             allowedClasses.isEmpty() ? List.of() : List.of(allowedClasses.split(",", -1)));
+      }
+      if (tier != null) {
+        body.put("tier", tier);
+      }
+      if (warmAfter != null) {
+        body.put("warm_after", warmAfter);
+      }
+      if (coldAfter != null) {
+        body.put("cold_after", coldAfter);
       }
       return body;
     }
@@ -284,8 +316,13 @@ public final class OwnerCommand {
   /// `pinfold owner set`.
   @Command(
       name = "set",
-      description = "Changes an owner's quotas, storage class or suspension.",
-      footer = {"", "Example:", "  pinfold owner set alice --suspend"})
+      description = "Changes an owner's quotas, storage class, tier or suspension.",
+      footer = {
+        "",
+        "Examples:",
+        "  pinfold owner set alice --suspend",
+        "  pinfold owner set alice --tier hot --cold-after 90d"
+      })
   static final class Set implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin ServerOptions server = new ServerOptions();
@@ -308,7 +345,7 @@ public final class OwnerCommand {
       }
       if (body.isEmpty() || (suspend && resume)) {
         throw common.usage(
-            "specify --pins-max, --bytes-max, --requests-per-second, --class, --allow-classes, or one of --suspend and --resume");
+            "specify --pins-max, --bytes-max, --requests-per-second, --class, --allow-classes, --tier, --warm-after, --cold-after, or one of --suspend and --resume");
       }
       JsonNode changed =
           server.admin().ask("PATCH", "/v1/owners/" + ApiClient.segment(owner), Json.text(body));

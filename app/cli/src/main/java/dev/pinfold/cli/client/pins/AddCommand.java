@@ -68,6 +68,12 @@ public final class AddCommand implements Callable<Integer> {
       description = "The storage class (default: the owner's class).")
   @Nullable String storageClass;
 
+  @Option(
+      names = "--tier",
+      paramLabel = "TIER",
+      description = "A fixed tier: hot, warm or cold (default: follow the owner's policy).")
+  @Nullable String tier;
+
   @Option(names = "--car", description = "Import CAR files, and pin their roots.")
   boolean car;
 
@@ -136,6 +142,7 @@ public final class AddCommand implements Callable<Integer> {
       Map<String, @Nullable Object> query = new LinkedHashMap<>();
       query.put("owner", owner);
       query.put("class", storageClass);
+      query.put("tier", tier);
       query.put("name", name == null ? file : name);
       query.put("format", car ? "car" : "unixfs");
       query.put("wrap", wrap);

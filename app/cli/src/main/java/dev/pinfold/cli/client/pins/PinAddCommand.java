@@ -81,6 +81,12 @@ final class PinAddCommand implements Callable<Integer> {
   @Nullable String storageClass;
 
   @Option(
+      names = "--tier",
+      paramLabel = "TIER",
+      description = "A fixed tier: hot, warm or cold (default: follow the owner's policy).")
+  @Nullable String tier;
+
+  @Option(
       names = "--expire-in",
       paramLabel = "TIME",
       description = "TTL: unpin automatically after this duration, such as 72h.")
@@ -132,6 +138,7 @@ final class PinAddCommand implements Callable<Integer> {
     options.put("origins", origins);
     options.put("tag", tags);
     options.put("class", storageClass);
+    options.put("tier", tier);
     options.put("priority", priority);
     metadata.forEach((key, value) -> options.put("meta-" + key, value));
     return options;

@@ -77,6 +77,7 @@ public final class PinPrinter {
     add(words, "tags ", tags(pin));
     add(words, "priority ", pin.path("priority").asText());
     add(words, "class ", pin.path("class").asText());
+    add(words, "tier ", pin.path("tier").asText());
     add(words, "", pin.path("waiting").asText());
   }
 

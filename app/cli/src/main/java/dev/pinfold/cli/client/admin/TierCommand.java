@@ -1,0 +1,123 @@
+package dev.pinfold.cli.client.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.Column;
+import dev.pinfold.cli.command.CommandGroup;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.SizeText;
+import dev.pinfold.cli.command.Subcommands;
+import dev.pinfold.cli.command.Table;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/// `pinfold tier`.
+public final class TierCommand {
+
+  public static final String NAME = "tier";
+
+  private TierCommand() {}
+
+  /// Builds the group from the arguments after its name.
+  public static CommandLine commandLine(List<String> arguments) {
+    return CommandGroup.commandLine(
+        NAME,
+        new Subcommands().with("ls", Ls::new).with("show", Show::new),
+        arguments,
+        "Shows the hot, warm and cold tiers.",
+        "",
+        "Example:",
+        "  pinfold tier ls");
+  }
+
+  /// `pinfold tier ls`.
+  @Command(
+      name = "ls",
+      description = "Lists the tiers with their peers and stored bytes.",
+      footer = {"", "Example:", "  pinfold tier ls"})
+  static final class Ls implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Override
+    public Integer call() {
+      JsonNode response = Objects.requireNonNull(server.admin().ask("GET", "/v1/tiers", null));
+      try (Table table =
+          common
+              .output()
+              .table(
+                  Column.whole("TIER"),
+                  Column.number("PEERS"),
+                  Column.number("ELIGIBLE"),
+                  Column.number("STORED"),
+                  Column.number("INCOMING"),
+                  Column.number("FREE"))) {
+        for (JsonNode each : response.path("tiers")) {
+          table.row(
+              each,
+              each.path("name").asText("none"),
+              Integer.toString(each.path("peers").size()),
+              each.path("eligible_peers").asText(),
+              SizeText.of(each.path("pinned_bytes").asLong()),
+              SizeText.of(each.path("pending_bytes").asLong()),
+              SizeText.of(each.path("free_bytes").asLong()));
+        }
+      }
+      return ExitCode.DONE.number();
+    }
+  }
+
+  /// `pinfold tier show`.
+  @Command(
+      name = "show",
+      description = "Shows a pin's requested tiers and its replicas in each tier.",
+      footer = {"", "Example:", "  pinfold tier show CID"})
+  static final class Show implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Parameters(paramLabel = "CID", description = "A pinned CID.")
+    String cid = "";
+
+    @Override
+    public Integer call() {
+      JsonNode pin =
+          Objects.requireNonNull(
+              server.admin().ask("GET", "/v1/pins/" + ApiClient.segment(cid), null));
+      JsonNode replicas = pin.path("tier_replicas");
+      try (Table table =
+          common
+              .output()
+              .table(
+                  Column.whole("CID"),
+                  Column.number("HOT"),
+                  Column.number("WARM"),
+                  Column.number("COLD"),
+                  Column.whole("HEALTH"))) {
+        table.row(
+            pin,
+            cid,
+            replicas.path("hot").asText(),
+            replicas.path("warm").asText(),
+            replicas.path("cold").asText(),
+            pin.path("health").asText());
+        for (JsonNode request : pin.path("requests")) {
+          table.remark(
+              "request of "
+                  + request.path("owner").asText()
+                  + ": "
+                  + request.path("tier").asText("no tier")
+                  + (request.path("tier_inherited").asBoolean(true) ? "" : " (fixed)"));
+        }
+      }
+      return ExitCode.DONE.number();
+    }
+  }
+}
