@@ -91,6 +91,12 @@ enum Mutant {
   CLASS_IGNORED(Patch.returning("pins.Topology$Pool", "contains", true)),
   /// No bytes are billed to a storage class.
   CLASS_NOT_BILLED(Patch.assuming("pins.classes.OwnerClasses", "label", "intValue", 0)),
+  /// The allocator ignores tiers.
+  TIER_IGNORED(Patch.returning("pins.allocation.Selection", "isInTier", true)),
+  /// Repeated reads promote nothing.
+  NO_PROMOTION(Patch.returning("pins.RecentReads", "isRepeatedAfter", false)),
+  /// Content is demoted before its period has ended.
+  NO_MINIMUM_STAY(Patch.assuming("pins.TierPolicy", "hasEnded", "compareTo", 0)),
   /// A rebalance also makes the moves that do not improve the balance.
   ENDLESS_REBALANCE(Patch.returning("pins.reconcile.Balance", "helps", true)),
   /// The return of a rack revisits no pins.

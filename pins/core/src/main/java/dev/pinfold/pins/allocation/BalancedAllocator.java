@@ -150,9 +150,8 @@ public final class BalancedAllocator implements Allocator {
     }
   }
 
-  /// Returns all members of the tier. If too few of them can store the pin, other peers of the
-  /// class
-  /// provide its minimum.
+  /// Returns all members of the tier. If too few of them can store the pin, or only degraded ones,
+  /// other peers of the class provide its minimum.
   private List<String> allInTier(Topology.Pool pool, Demand demand, Constraints constraints) {
     Topology.Pool tier = pool.narrowed(constraints.tier(), demand.min());
     Set<String> peers = new LinkedHashSet<>(allMembers(tier, demand, constraints));
@@ -166,7 +165,8 @@ public final class BalancedAllocator implements Allocator {
             List.of(),
             false);
     Selection selection = new Selection(candidates, least, constraints, drawn, busy);
-    if (peers.stream().filter(selection::isUsable).count() < demand.min()) {
+    List<String> usable = peers.stream().filter(selection::isUsable).toList();
+    if (usable.size() < demand.min() || candidates.topology().areAllDegraded(usable)) {
       peers.addAll(allocate(least, constraints));
     }
     return List.copyOf(peers);

@@ -134,6 +134,20 @@ public final class Generator {
           "suspend-pool|hang-zfs $p; " + PIN + "; wait 45|100; heal $p",
           "corrupt $p $block; wait $time; replace-device $p");
 
+  private static final String POLICY =
+      "tier $owner hot,0,60|hot,0,60|hot,60,120|warm,0,60|hot,0,0|cold,0,0";
+
+  /// The episodes of the seeds whose hosts have tiers.
+  private static final List<String> TIER_EPISODES =
+      List.of(
+          POLICY,
+          "wait 70; read $c; wait $time",
+          "wait 70; read $c; wait 0.02|0.2|1; power-off|wipe $p; start $p",
+          "wait 70; read $c; failover 0|60");
+
+  /// One in this many seeds has tiers.
+  private static final int TIERS_EVERY = 8;
+
   /// One in this many seeds has ZFS pools.
   private static final int POOLS_EVERY = 8;
 
@@ -164,7 +178,11 @@ public final class Generator {
     List<String> episodes = generator.episodes();
     if (seed % POOLS_EVERY == 3) {
       steps.replaceAll(step -> step.replace(" local", " zfs"));
-      generator.insertPoolFaults(episodes);
+      generator.insert(POOL_EPISODES, episodes);
+    }
+    if (seed % TIERS_EVERY == 5) {
+      generator.addTiers(steps);
+      generator.insert(TIER_EPISODES, episodes);
     }
     steps.addAll(episodes);
     return new Scenario(seed, steps);
@@ -221,11 +239,25 @@ public final class Generator {
     return steps;
   }
 
+  private void addTiers(List<String> setUp) {
+    for (int i = 0; i < setUp.size(); i++) {
+      String step = setUp.get(i);
+      if (step.startsWith("join ")) {
+        setUp.set(
+            i,
+            step
+                + (operated ? " " : " r1 eu ")
+                + pick(List.of("hot", "hot", "warm", "cold", "cold")));
+      }
+    }
+    setUp.addAll(0, expand("tier alice hot 0 60; " + POLICY + "; " + POLICY));
+  }
+
   /// Runs after the other draws, and so does not change them.
-  private void insertPoolFaults(List<String> steps) {
+  private void insert(List<String> templates, List<String> steps) {
     for (int left = 3; left > 0; left--) {
       int position = random.nextInt(steps.size());
-      for (String step : expand(pick(POOL_EPISODES))) {
+      for (String step : expand(pick(templates))) {
         steps.add(position, step);
         position = Math.min(steps.size(), position + random.nextInt(1, 4));
       }

@@ -97,6 +97,7 @@ final class Accounts {
       requests.forEach(request -> world.clients.inherit(heir, request));
     }
     world.classes.ownerRemoved(owner);
+    world.tiers.ownerRemoved(owner);
     create(owner);
   }
 

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The invariants that must come to hold once the faults have stopped.
@@ -93,6 +94,7 @@ final class Convergence {
   /// Throws the violation of the first invariant that does not hold yet.
   void check() {
     world.operator.checkFinished();
+    world.tiers.checkIdle();
     for (Block root : Contents.ROOTS) {
       Block target = target(root);
       checkReplicated(target);
@@ -180,7 +182,7 @@ final class Convergence {
 
   private void checkReplicated(Block root) {
     Layout layout = Layout.of(world, root, active(root));
-    for (Layout.Need need : layout.needs()) {
+    for (Layout.Need need : layout.needs().stream().flatMap(Layout.Need::withFallback).toList()) {
       long possible =
           need.among(layout.hosts()).stream()
               .filter(
@@ -244,12 +246,20 @@ final class Convergence {
         "class",
         root,
         "stays outside " + layout.needs());
+    boolean preferring =
+        keeping(root).anyMatch(request -> !PlacementNotes.preferred(request.spec()).isEmpty());
+    Predicate<Host> usable = host -> canReceive(host, root) && !cannotTakeOver(host, root);
+    require(
+        preferring
+            || !layout.canEnterTier(world.settings.racks(), usable)
+            || !Layout.of(world, root, active(root)).canEnterTier(world.settings.racks(), usable),
+        "tier",
+        root,
+        "stays outside the tier " + layout.tier());
     require(
         !world.settings.racks()
-            || keeping(root)
-                .anyMatch(request -> !PlacementNotes.preferred(request.spec()).isEmpty())
-            || !Layout.of(world, root, active(root))
-                .isPoorlySpread(host -> canReceive(host, root) && !cannotTakeOver(host, root)),
+            || preferring
+            || !Layout.of(world, root, active(root)).isPoorlySpread(usable),
         "spread",
         root,
         "could be in more racks");
@@ -366,6 +376,7 @@ final class Convergence {
             case EXEMPT -> copies == 0 && active(root).findAny().isEmpty();
             case MISPLACED ->
                 (most.hasClasses() && !canBeKeptBy(most.hosts(), root.whole()))
+                    || most.canEnterTier(world.settings.racks(), host -> cannotTakeOver(host, root))
                     || (world.settings.racks()
                         && least.isPoorlySpread(host -> cannotTakeOver(host, root)));
           };

@@ -3,11 +3,13 @@ package dev.pinfold.fleet.world;
 import java.util.Map;
 
 /// The tags of a host.
-record Location(String rack, String region) {
-  static final Location DEFAULT = new Location("r1", "eu");
+record Location(String rack, String region, String tier) {
+  static final Location DEFAULT = new Location("r1", "eu", "");
 
   Map<String, String> tags() {
-    return Map.of("rack", rack, "region", region);
+    return tier.isEmpty()
+        ? Map.of("rack", rack, "region", region)
+        : Map.of("rack", rack, "region", region, "tier", tier);
   }
 
   /// Each storage class is named after its region. The empty name stands for no class.

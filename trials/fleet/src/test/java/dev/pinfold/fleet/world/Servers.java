@@ -210,6 +210,9 @@ final class Servers {
     if (clockOffset != 0) {
       closeDays();
     }
+    if (clockOffset != offsetNanos) {
+      world.tiers.endStays();
+    }
     clockOffset = offsetNanos;
   }
 

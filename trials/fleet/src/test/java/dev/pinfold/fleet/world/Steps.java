@@ -51,6 +51,8 @@ final class Steps {
 
       case "quota" -> world.accounts.setQuota(word(), number());
       case "class" -> world.classes.set(word(), optionalWord());
+      case "tier" -> world.tiers.set(word(), word(), number(), number());
+      case "read" -> world.tiers.read(block());
       case "hand-over" -> world.accounts.removeOwner(word(), true);
       case "remove-owner" -> world.accounts.removeOwner(word(), false);
       case "deny" -> world.takedowns.deny(block());
@@ -61,7 +63,7 @@ final class Steps {
           world.join(
               word(),
               Host.Kind.valueOf(word().toUpperCase(Locale.ROOT).replace('-', '_')),
-              hasWord() ? new Location(word(), word()) : Location.DEFAULT);
+              hasWord() ? new Location(word(), word(), optionalWord()) : Location.DEFAULT);
       case "start" -> onHost(Host::start);
       case "second-agent" -> onHost(host -> host.startAgent(host.secondPeer()));
       case "stop-agent" -> onHost(Host::stopAgent);
@@ -103,6 +105,7 @@ final class Steps {
         world.accounts.backUp();
         world.readers.backUp();
         world.classes.backUp();
+        world.tiers.backUp();
       }
       case "restore" ->
           servers.restore(
@@ -111,6 +114,7 @@ final class Steps {
                 world.accounts.restore();
                 world.readers.restore();
                 world.classes.restore();
+                world.tiers.restore();
                 world.uploader.restored();
                 world.convergence.restored();
                 world.hosts.values().forEach(host -> host.space.restored());

@@ -54,6 +54,7 @@ public final class World {
   final Accounts accounts = new Accounts(this);
   final Takedowns takedowns = new Takedowns(this);
   final StorageClasses classes = new StorageClasses(this);
+  final Tiers tiers = new Tiers(this);
   final Movement movement = new Movement(this);
   final Operator operator = new Operator(this);
   final ContentBackups contentBackups = new ContentBackups(this);
@@ -83,6 +84,7 @@ public final class World {
   void storeChanged() {
     safety.storeChanged();
     lies.recordUncontested();
+    tiers.checkStays();
     clients.poll();
   }
 
