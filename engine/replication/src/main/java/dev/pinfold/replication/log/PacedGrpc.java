@@ -1,5 +1,6 @@
 package dev.pinfold.replication.log;
 
+import java.util.function.LongUnaryOperator;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -54,6 +55,7 @@ public final class PacedGrpc implements RpcType {
     /// The last index of the probe, once that has been sent.
     private long probeEnd = NONE;
 
+    private long probeStart = NONE;
     private long probeNanos;
 
     /// Whether Ratis has stopped tracking the probe, and so does not notice if it is lost.
@@ -78,9 +80,19 @@ public final class PacedGrpc implements RpcType {
       return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
     }
 
+    /// A broken stream has lost the probe.
+    @Override
+    protected synchronized LongUnaryOperator getNextIndexForError(long newNextIndex) {
+      probeEnd = NONE;
+      return super.getNextIndexForError(newNextIndex);
+    }
+
     private synchronized boolean awaitsProbe() {
+      // Ratis applies a rejection after it has asked for the index, possibly after the probe is
+      // sent.
+      boolean rewound = getFollower().getNextIndex() == probeStart;
       return getFollower().getMatchIndex() < probeEnd
-          && (untracked
+          && (untracked || rewound
               ? System.nanoTime() - probeNanos < RaftSettings.REQUEST_TIMEOUT.toNanos()
               : hasPendingDataRequests());
     }
@@ -100,16 +112,17 @@ public final class PacedGrpc implements RpcType {
       }
       AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, false);
       if (request != null && request.getEntriesCount() > 0) {
-        sending(request.getEntriesList().getLast().getIndex());
+        sending(request.getEntries(0).getIndex(), request.getEntriesList().getLast().getIndex());
       }
       return request;
     }
 
-    private synchronized void sending(long lastIndex) {
+    private synchronized void sending(long firstIndex, long lastIndex) {
       if (probeEnd != NONE && getFollower().getMatchIndex() >= probeEnd) {
         wanted = NONE;
       }
       probeEnd = wanted == NONE ? NONE : lastIndex;
+      probeStart = firstIndex;
       probeNanos = System.nanoTime();
       untracked = false;
     }
