@@ -35,6 +35,11 @@ class FleetTest {
     }
   }
 
+  @Test
+  void spread_backoffEndsJustAfterAVisit_retriesBeforeTheNextVisit() {
+    assertPasses(Generator.draw(9342));
+  }
+
   static List<Path> sequences() throws IOException {
     try (Stream<Path> files = Files.walk(SEQUENCES)) {
       return files.filter(Files::isRegularFile).sorted().toList();

@@ -134,7 +134,12 @@ public final class HealthMonitor implements AutoCloseable {
   }
 
   /// Does a limited amount of work, and returns whether more is waiting.
-  public synchronized boolean step() {
+  public boolean step() {
+    return step(new Throttle(() -> false));
+  }
+
+  /// Does the work of [#step()], and throttles the part that a change of the peers causes.
+  public synchronized boolean step(Throttle throttle) {
     if (!enabled) {
       return false;
     }
@@ -143,7 +148,7 @@ public final class HealthMonitor implements AutoCloseable {
     }
     backingOff = false;
     try {
-      return advance();
+      return advance(throttle);
     } catch (ProblemException e) {
       if (e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
         close();
@@ -163,7 +168,7 @@ public final class HealthMonitor implements AutoCloseable {
     }
   }
 
-  private boolean advance() {
+  private boolean advance(Throttle throttle) {
     Set<String> live = counted.get();
     String active = history.get();
     TableUpdater running = updater;
@@ -173,7 +178,7 @@ public final class HealthMonitor implements AutoCloseable {
       updater = running;
       followedHistory = active;
     }
-    boolean more = running.step(counted.get(), topology.get());
+    boolean more = running.step(counted.get(), topology.get(), throttle);
     Map<PinHealth, Long> pins = running.isScanned() ? count(running) : Map.of();
     Instant misplacedSince =
         pins.getOrDefault(PinHealth.MISPLACED, 0L) == 0

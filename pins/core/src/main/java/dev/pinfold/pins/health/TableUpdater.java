@@ -87,7 +87,7 @@ final class TableUpdater {
   ///
   /// @param peers the peers whose replicas count now
   /// @throws dev.pinfold.base.ProblemException `changes_gone` if a new table is needed
-  boolean step(Set<String> peers, Topology next) {
+  boolean step(Set<String> peers, Topology next, Throttle throttle) {
     if (!next.equals(topology)) {
       adopt(next);
     }
@@ -100,9 +100,9 @@ final class TableUpdater {
       counted = peers;
       needsPass = true;
     }
-    judgeLeaves();
+    judgeLeaves(throttle);
     boolean behind = followFeed();
-    listDepartedPeer();
+    listDepartedPeer(throttle);
     boolean unscanned = scan();
     if (keepsHealthy && table.count(PinHealth.HEALTHY) > healthyMax) {
       keepsHealthy = false;
@@ -135,7 +135,7 @@ final class TableUpdater {
   }
 
   /// A pass ends before the next one starts, so a flapping peer cannot starve the last leaves.
-  private void judgeLeaves() {
+  private void judgeLeaves(Throttle throttle) {
     if (nextLeaf < 0 && needsPass) {
       needsPass = false;
       nextLeaf = 0;
@@ -143,6 +143,7 @@ final class TableUpdater {
     for (int i = 0; i < LEAVES_PER_STEP && nextLeaf >= 0; i++) {
       table.updateLeaf(nextLeaf, row -> judge(row.cid(), row.replicas(), row));
       nextLeaf = nextLeaf + 1 < table.leaves() ? nextLeaf + 1 : -1;
+      throttle.pause();
     }
   }
 
@@ -167,15 +168,20 @@ final class TableUpdater {
     return full;
   }
 
-  private void listDepartedPeer() {
+  private void listDepartedPeer(Throttle throttle) {
     Map.Entry<String, Optional<Cid>> peer = departed.firstEntry();
     if (peer == null) {
       return;
     }
     PinStore.PinPage page =
-        store.placed(
-            peer.getKey(), PinDigests.allBuckets(), peer.getValue().orElse(null), PEER_PAGE);
-    page.pins().forEach(this::put);
+        throttle.read(
+            (after, max) -> store.placed(peer.getKey(), PinDigests.allBuckets(), after, max),
+            peer.getValue().orElse(null),
+            PEER_PAGE);
+    for (Pin pin : page.pins()) {
+      put(pin);
+      throttle.pause();
+    }
     if (page.next() == null) {
       departed.remove(peer.getKey());
     } else {

@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 final class FailedMoves {
 
   /// Shorter than the first interval between the visits of misplaced pins. It doubles with each
-  /// failure, so that such moves cannot fill a transfer window permanently.
+  /// failed retry, so that such moves cannot fill a transfer window permanently.
   private static final Duration BACKOFF = Duration.ofMinutes(8);
 
   private static final int DOUBLINGS_MAX = 6;
@@ -20,15 +20,20 @@ final class FailedMoves {
 
   private record Move(Cid cid, String target) {}
 
-  private record Failure(Instant time, int doublings) {}
+  private record Failure(Instant time, int doublings) {
+    Duration backoff() {
+      return BACKOFF.multipliedBy(1L << doublings);
+    }
+  }
 
   private final LinkedHashMap<Move, Failure> failures = new LinkedHashMap<>();
 
   synchronized void add(Cid cid, String target, Instant now) {
     Move move = new Move(cid, target);
     Failure last = failures.get(move);
-    failures.putLast(
-        move, new Failure(now, last == null ? 0 : Math.min(DOUBLINGS_MAX, last.doublings() + 1)));
+    // A repair ignores the backoff, so its failure does not show that the backoff was too short.
+    int doublings = last == null ? 0 : last.doublings() + (isBackingOff(cid, target, now) ? 0 : 1);
+    failures.putLast(move, new Failure(now, Math.min(DOUBLINGS_MAX, doublings)));
     if (failures.size() > ENTRIES_MAX) {
       failures.pollFirstEntry();
     }
@@ -40,7 +45,15 @@ final class FailedMoves {
 
   synchronized boolean isBackingOff(Cid cid, String target, Instant now) {
     Failure last = failures.get(new Move(cid, target));
-    return last != null
-        && !Reconciler.hasElapsed(BACKOFF.multipliedBy(1L << last.doublings()), last.time(), now);
+    return last != null && !Reconciler.hasElapsed(last.backoff(), last.time(), now);
+  }
+
+  /// Returns when the first of the current backoffs ends, or [Instant#MAX] if there is none.
+  synchronized Instant nextExpiry(Instant now) {
+    return failures.values().stream()
+        .map(failure -> failure.time().plus(failure.backoff()))
+        .filter(now::isBefore)
+        .min(Instant::compareTo)
+        .orElse(Instant.MAX);
   }
 }

@@ -49,9 +49,14 @@ final class Pacer {
     this.sampledAt = now;
   }
 
+  /// Returns whether clients have been writing recently.
+  synchronized boolean isLoaded() {
+    return load >= LOAD_MIN;
+  }
+
   /// Returns the most peers that one step may assign copies to. Larger steps cost less per copy.
   synchronized int targetsPerStep() {
-    return load < LOAD_MIN ? Integer.MAX_VALUE : TARGETS_UNDER_LOAD;
+    return isLoaded() ? TARGETS_UNDER_LOAD : Integer.MAX_VALUE;
   }
 
   /// Records a step, and schedules the rest that follows it.

@@ -4,6 +4,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.health.Throttle;
 import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Duration;
@@ -103,6 +104,7 @@ public final class Reconciler {
             transfers,
             modes,
             pacer,
+            new Throttle(pacer::isLoaded),
             new FailedMoves());
     this.rebalancer = new Rebalancer(context, registry, this::wake);
     this.lease = new ReconcilerLease(registry, this::discardMemory);
@@ -191,6 +193,11 @@ public final class Reconciler {
     return step != Step.IDLE;
   }
 
+  /// Runs a step of the health counts at the pace of the sweeps, and returns whether more is ready.
+  public boolean countHealth() {
+    return context.health().step(new Throttle(pacer::isLoaded));
+  }
+
   /// Does the work of [#step] without resting.
   public synchronized Step advance() {
     lease.start();
@@ -200,7 +207,7 @@ public final class Reconciler {
       switched = false;
     }
     triggers.checkScans();
-    triggers.checkMisplaced(context.health().counts().misplacedSince());
+    triggers.checkMisplaced(context.health().counts().misplacedSince(), context.failedMoves());
     Map<SweepId, SweepRecord> all = queue.all();
     if (queue.mergeJoined(all)) {
       all = queue.all();

@@ -8,6 +8,7 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.health.Throttle;
 import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Duration;
@@ -54,6 +55,7 @@ final class Sweep {
       Transfers transfers,
       ModeChanges modes,
       Pacer pacer,
+      Throttle throttle,
       FailedMoves failedMoves) {}
 
   private final SweepId id;
@@ -115,6 +117,9 @@ final class Sweep {
             && targets.size() < context.pacer().targetsPerStep()
             && (review || misses < MISSES_MAX);
         left--) {
+      if (plans.isEmpty()) {
+        context.throttle().pause();
+      }
       int before = waiting.size();
       Planner.Plan plan = visit(waiting.removeFirst(), state);
       if (plan != null) {
@@ -162,7 +167,7 @@ final class Sweep {
 
   /// Reads the next page, and returns false if it must be retried later.
   private boolean load(FleetState state) {
-    PinStore.PinPage page = id.read(context.store(), context.health(), record);
+    PinStore.PinPage page = id.read(context.store(), context.health(), context.throttle(), record);
     // The sweep may be of another server, for a peer that has joined there.
     context.fleet().gracePeriod().refresh();
     List<Submission> corrections =

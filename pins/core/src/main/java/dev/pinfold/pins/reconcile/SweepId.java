@@ -9,9 +9,11 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.health.Throttle;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The id of a sweep's record, which determines the pins that it visits.
 ///
@@ -107,7 +109,8 @@ record SweepId(Reason reason, String subject) {
   }
 
   /// Reads the page after the record's cursor.
-  PinStore.PinPage read(PinStore store, HealthMonitor health, SweepRecord record) {
+  PinStore.PinPage read(
+      PinStore store, HealthMonitor health, Throttle throttle, SweepRecord record) {
     if (isListed()) {
       List<Cid> cids =
           Stream.of(record.cids.split(" ", -1))
@@ -135,10 +138,14 @@ record SweepId(Reason reason, String subject) {
       return new PinStore.PinPage(
           Planner.read(store, page.cids()), next == null ? null : next.toString());
     }
+    return throttle.read((from, max) -> page(store, from, max), after, PAGE);
+  }
+
+  private PinStore.PinPage page(PinStore store, @Nullable Cid after, int max) {
     if (!isScan()) {
-      return store.placed(target(), PinDigests.allBuckets(), after, PAGE);
+      return store.placed(target(), PinDigests.allBuckets(), after, max);
     }
-    List<Pin> pins = PinBatches.page(store, after, PAGE);
+    List<Pin> pins = PinBatches.page(store, after, max);
     boolean more = !pins.isEmpty() && !store.page(pins.getLast().cid(), 1).isEmpty();
     return new PinStore.PinPage(
         pins.stream().map(Pin::abridged).toList(), more ? pins.getLast().cid().toString() : null);

@@ -44,6 +44,9 @@ public final class SweepTriggers {
 
   private volatile @Nullable Instant revisited;
 
+  /// The time of one additional visit, for the moves that were backing off at the last regular one.
+  private volatile Instant followUp = Instant.MAX;
+
   SweepTriggers(PinStore store, Registry registry, Fleet fleet, SweepQueue queue) {
     this.store = store;
     this.registry = registry;
@@ -184,9 +187,10 @@ public final class SweepTriggers {
   /// failed fetch that has sent a replica to a worse failure domain.
   ///
   /// @param since the time since which some pin has been misplaced, or null
-  void checkMisplaced(@Nullable Instant since) {
+  void checkMisplaced(@Nullable Instant since, FailedMoves failedMoves) {
     if (since == null) {
       revisited = null;
+      followUp = Instant.MAX;
       return;
     }
     Instant last = Objects.requireNonNullElse(revisited, since);
@@ -197,10 +201,15 @@ public final class SweepTriggers {
             REVISIT_MAX.toSeconds());
     Instant now = fleet.now();
     if (Reconciler.hasElapsed(Duration.ofSeconds(delay), last, now)) {
-      if (queue.get(SweepId.MISPLACED) == null) {
-        queue.begin(SweepId.MISPLACED);
-      }
       revisited = now;
+      followUp = failedMoves.nextExpiry(now);
+    } else if (now.isAfter(followUp)) {
+      followUp = Instant.MAX;
+    } else {
+      return;
+    }
+    if (queue.get(SweepId.MISPLACED) == null) {
+      queue.begin(SweepId.MISPLACED);
     }
   }
 

@@ -216,7 +216,9 @@ public final class Peers {
   }
 
   private Duration silence() {
-    return settings.heartbeat().multipliedBy(3);
+    // Duration.multipliedBy allocates BigDecimals, and this runs for every peer after each
+    // heartbeat.
+    return settings.heartbeat().plus(settings.heartbeat()).plus(settings.heartbeat());
   }
 
   /// The write waits for the next heartbeat, and other servers read it up to half an interval

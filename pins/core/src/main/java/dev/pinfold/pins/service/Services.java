@@ -141,6 +141,6 @@ public record Services(
         classAlerts()::step,
         new TierSchedule(tierChanges(), store(), registry, clock)::step,
         history::step,
-        health()::step);
+        sweeps.reconciler()::countHealth);
   }
 }

@@ -22,6 +22,7 @@ import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.health.Throttle;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -175,6 +176,17 @@ class HealthMonitorTest {
 
     assertEquals(misplaced, count(PinHealth.MISPLACED));
     assertEquals(expectedScans, scans);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2000", "0"})
+  void step_throttled_countsEveryPinOfALostPeer(long cached) {
+    start(PINS, cached);
+    counted = Set.of("b");
+    while (monitor.step(new Throttle(() -> true))) {
+      assertFalse(monitor.counts().current());
+    }
+    assertEquals(PINS, monitor.counts().of(PinHealth.UNAVAILABLE));
   }
 
   private static Topology racks(Map<String, String> racks) {
