@@ -218,6 +218,7 @@ public final class ErrorCodes {
   public static final String KEY_FILE_MISSING = "key_file_missing";
   public static final String KEY_FILE_OPEN_TO_OTHERS = "key_file_open_to_others";
   public static final String KEY_FORMAT = "key_format";
+  public static final String KEY_ROTATION_FAILED = "key_rotation_failed";
   public static final String KEYSPACE_IN_USE = "keyspace_in_use";
   public static final String LAST_COPY = "last_copy";
   public static final String LINE_TOO_LONG = "line_too_long";

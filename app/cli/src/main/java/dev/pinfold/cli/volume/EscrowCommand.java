@@ -12,8 +12,6 @@ import dev.pinfold.volumes.keys.KeyReader;
 import dev.pinfold.volumes.tool.DatasetName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,13 +67,19 @@ final class EscrowCommand implements Callable<Integer> {
       description = "Read the passphrase from the first line of FILE; - for standard input.")
   String passphraseFile = "";
 
+  @Option(
+      names = "--source",
+      paramLabel = "DATASET",
+      description = "The dataset named in the escrow file, when testing it on a replica.")
+  @Nullable String source;
+
   @Override
   public Integer call() {
     if ((out == null) == (test == null) || (restore != null && test == null)) {
       throw common.usage("specify either --out, or --test with an optional --restore");
     }
     DatasetName dataset = shard.dataset();
-    char[] passphrase = passphrase();
+    char[] passphrase = Escrow.passphrase(read(passphraseFile));
     try {
       if (out != null) {
         write(dataset, passphrase, out);
@@ -102,7 +106,8 @@ final class EscrowCommand implements Callable<Integer> {
 
   private void test(DatasetName dataset, char[] passphrase, String file) {
     String escrow = new String(read(file), StandardCharsets.UTF_8);
-    try (KeyBytes key = Escrow.unwrap(dataset, escrow, passphrase)) {
+    DatasetName named = source == null ? dataset : new DatasetName(source);
+    try (KeyBytes key = Escrow.unwrap(named, escrow, passphrase)) {
       KeyCommands.keys().test(dataset, key);
       if (restore != null) {
         byte[] bytes = key.copy();
@@ -114,20 +119,6 @@ final class EscrowCommand implements Callable<Integer> {
       }
     }
     common.output().note("the escrow file unlocks " + dataset);
-  }
-
-  private char[] passphrase() {
-    byte[] read = read(passphraseFile);
-    CharBuffer text = StandardCharsets.UTF_8.decode(ByteBuffer.wrap(read));
-    Arrays.fill(read, (byte) 0);
-    int length = 0;
-    while (length < text.length() && text.charAt(length) != '\n' && text.charAt(length) != '\r') {
-      length++;
-    }
-    char[] passphrase = new char[length];
-    text.get(passphrase);
-    Arrays.fill(text.array(), '\0');
-    return passphrase;
   }
 
   private byte[] read(String name) {

@@ -55,8 +55,14 @@ public final class Delegation {
   }
 
   /// Adds a step if the user lacks something on `root`.
-  public void plan(DatasetName root, String user, List<Step> steps) {
-    Set<String> missing = missing(root, user, needed());
+  ///
+  /// @param rotatesKeys whether the server rotates keys on a schedule
+  public void plan(DatasetName root, String user, boolean rotatesKeys, List<Step> steps) {
+    Set<String> needed = new TreeSet<>(needed());
+    if (rotatesKeys) {
+      needed.add("change-key");
+    }
+    Set<String> missing = missing(root, user, needed);
     if (!missing.isEmpty()) {
       steps.add(
           Step.of(

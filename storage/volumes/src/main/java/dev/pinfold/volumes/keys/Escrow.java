@@ -4,6 +4,8 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.tool.DatasetName;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
@@ -57,6 +59,20 @@ public final class Escrow {
       List.of(VERSION, "dataset", "kdf", "iterations", "salt", "cipher", "nonce", KEY);
 
   private Escrow() {}
+
+  /// Returns the first line of a passphrase file, and zeroes the given content.
+  public static char[] passphrase(byte[] read) {
+    CharBuffer text = StandardCharsets.UTF_8.decode(ByteBuffer.wrap(read));
+    Arrays.fill(read, (byte) 0);
+    int length = 0;
+    while (length < text.length() && text.charAt(length) != '\n' && text.charAt(length) != '\r') {
+      length++;
+    }
+    char[] passphrase = new char[length];
+    text.get(passphrase);
+    Arrays.fill(text.array(), '\0');
+    return passphrase;
+  }
 
   /// Wraps a key.
   ///

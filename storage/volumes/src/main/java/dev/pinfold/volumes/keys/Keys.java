@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.keys;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -11,6 +12,7 @@ import dev.pinfold.volumes.tool.Property;
 import dev.pinfold.volumes.tool.Tool;
 import dev.pinfold.volumes.tool.Zfs;
 import dev.pinfold.volumes.tool.ZfsCommand;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -67,15 +69,51 @@ public final class Keys {
     return !status.isEncrypted() || status.isLoaded();
   }
 
-  /// Loads a key, unless it is loaded already.
+  /// Loads a key, unless it is loaded already. If a key file has the wrong key, its other
+  /// [versions][KeyVersions] are tried.
   ///
   /// @throws ProblemException `zfs_key_unavailable` if it is another, and as [KeyReader#read]
   public void load(DatasetName dataset, KeySource source) {
     if (isLoaded(dataset)) {
       return;
     }
-    try (KeyBytes key = KeyReader.read(source)) {
+    try (KeyBytes key = KeyReader.read(matching(dataset, source))) {
       hand(loading(dataset, false), format(dataset, key));
+    }
+  }
+
+  /// Returns the version of a key file that opens the dataset, or else the source itself.
+  private KeySource matching(DatasetName dataset, KeySource source) {
+    if (!(source instanceof KeySource.InFile file)) {
+      return source;
+    }
+    try (KeyBytes current = KeyReader.read(source)) {
+      if (opens(dataset, current)) {
+        return source;
+      }
+      for (KeySource version : new KeyVersions(file.file()).list()) {
+        try (KeyBytes key = KeyReader.read(version)) {
+          if (opens(dataset, key)) {
+            return version;
+          }
+        }
+      }
+      return source;
+    } catch (IOException e) {
+      throw Disk.failure(e, "list the versions of " + file.file());
+    }
+  }
+
+  /// Returns whether a key is the dataset's current key.
+  boolean opens(DatasetName dataset, KeyBytes key) {
+    try {
+      test(dataset, key);
+      return true;
+    } catch (ProblemException e) {
+      if (!e.problem().code().equals(ErrorCodes.ZFS_KEY_UNAVAILABLE)) {
+        throw e;
+      }
+      return false;
     }
   }
 
@@ -148,7 +186,7 @@ public final class Keys {
     };
   }
 
-  private static byte[] hex(byte[] key) {
+  static byte[] hex(byte[] key) {
     byte[] digits = new byte[2 * key.length];
     for (int i = 0; i < key.length; i++) {
       digits[2 * i] = (byte) Character.forDigit(key[i] >> 4 & 15, 16);

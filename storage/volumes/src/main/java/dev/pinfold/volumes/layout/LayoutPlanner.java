@@ -6,6 +6,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.access.Delegation;
 import dev.pinfold.volumes.plan.Plan;
 import dev.pinfold.volumes.plan.Step;
+import dev.pinfold.volumes.spec.KeySource;
 import dev.pinfold.volumes.spec.ShardSpec;
 import dev.pinfold.volumes.spec.VolumesSpec;
 import dev.pinfold.volumes.tool.Dataset;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Plans the changes that make the shards' datasets match the volumes file: it creates missing
 /// datasets, sets properties that differ, and delegates permissions to the server's user. Only
@@ -39,7 +41,7 @@ public final class LayoutPlanner {
   private static final String CIPHER = "aes-256-gcm";
   private static final String OFF = "off";
   private static final long SMALL_RECORD = 128 << 10;
-  private static final String POOL_GUID = "guid";
+  static final String POOL_GUID = "guid";
 
   /// Features of a pool that something needs, by name.
   private static final List<String> FEATURES =
@@ -62,7 +64,7 @@ public final class LayoutPlanner {
     for (ShardSpec shard : spec.shards().values()) {
       asked.addAll(Properties.of(shard).keySet());
     }
-    Map<String, String> pool = pool();
+    Map<String, String> pool = pool(zfs, spec.root());
     Map<DatasetName, Dataset> tree = zfs.tree(spec.root(), asked);
     if (!tree.containsKey(spec.root())) {
       throw new ProblemException(
@@ -76,7 +78,7 @@ public final class LayoutPlanner {
     List<String> notes = new ArrayList<>();
     for (ShardSpec shard : spec.shards().values()) {
       Map<String, String> properties = Properties.of(shard);
-      verifyFeatures(shard, properties, pool);
+      verifyFeatures(spec.dataset(shard), properties, shard.key() != null, pool);
       Dataset there = tree.get(spec.dataset(shard));
       if (there == null) {
         create(shard, properties, steps, notes);
@@ -86,7 +88,8 @@ public final class LayoutPlanner {
     }
     strangers(tree.keySet(), notes);
     if (spec.user() != null) {
-      new Delegation(zfs).plan(spec.root(), spec.user(), steps);
+      boolean rotates = spec.shards().values().stream().anyMatch(one -> one.rotation() != null);
+      new Delegation(zfs).plan(spec.root(), spec.user(), rotates, steps);
     }
     return new Plan(spec.root(), pool.getOrDefault(POOL_GUID, ""), steps, notes);
   }
@@ -142,14 +145,18 @@ public final class LayoutPlanner {
         : removal(shard);
   }
 
-  private Map<String, String> pool() {
+  /// Returns the GUID and the features of a dataset's pool.
+  static Map<String, String> pool(Zfs zfs, DatasetName dataset) {
     List<String> facts = new ArrayList<>(FEATURES);
     facts.add(POOL_GUID);
-    return zfs.pool(spec.root().pool(), facts);
+    return zfs.pool(dataset.pool(), facts);
   }
 
-  private void verifyFeatures(
-      ShardSpec shard, Map<String, String> properties, Map<String, String> pool) {
+  static void verifyFeatures(
+      DatasetName dataset,
+      Map<String, String> properties,
+      boolean encrypted,
+      Map<String, String> pool) {
     List<String> needed = new ArrayList<>();
     if (Long.parseLong(properties.getOrDefault("recordsize", "0")) > SMALL_RECORD) {
       needed.add("feature@large_blocks");
@@ -157,18 +164,18 @@ public final class LayoutPlanner {
     if (properties.getOrDefault("compression", "").startsWith("zstd")) {
       needed.add("feature@zstd_compress");
     }
-    if (shard.key() != null) {
+    if (encrypted) {
       needed.add("feature@encryption");
     }
     for (String feature : needed) {
       if (pool.getOrDefault(feature, "disabled").equals("disabled")) {
         throw FailureType.FEATURE_MISSING.failure(
             "create",
-            spec.dataset(shard).text(),
+            dataset.text(),
             "the pool needs "
                 + feature
                 + "; \"zpool upgrade "
-                + spec.root().pool()
+                + dataset.pool()
                 + "\" enables it, after which older versions of ZFS cannot import the pool");
       }
     }
@@ -185,10 +192,17 @@ public final class LayoutPlanner {
 
   private static Step creation(
       ShardSpec shard, DatasetName dataset, Map<String, String> properties) {
+    List<String> settings = Properties.changes(properties, Map.of());
+    settings.add(SHARD + "=" + shard.name());
+    return creation("create the dataset for shard " + shard.name(), dataset, settings, shard.key());
+  }
+
+  /// Returns the step that creates a dataset with settings of the form `name=value`.
+  static Step creation(
+      String what, DatasetName dataset, List<String> settings, @Nullable KeySource key) {
     List<Object> arguments = new ArrayList<>();
-    List<String> all = new ArrayList<>(Properties.changes(properties, Map.of()));
-    all.add(SHARD + "=" + shard.name());
-    if (shard.key() != null) {
+    List<String> all = new ArrayList<>(settings);
+    if (key != null) {
       all.addAll(List.of("encryption=" + CIPHER, "keyformat=raw", "keylocation=prompt"));
     }
     for (String property : all) {
@@ -196,11 +210,7 @@ public final class LayoutPlanner {
       arguments.add(property);
     }
     arguments.add(dataset);
-    return new Step(
-        "create the dataset for shard " + shard.name(),
-        ZfsCommand.zfs(dataset, "create", arguments),
-        false,
-        shard.key());
+    return new Step(what, ZfsCommand.zfs(dataset, "create", arguments), false, key);
   }
 
   private void create(
@@ -241,17 +251,7 @@ public final class LayoutPlanner {
                       + ", which cannot be changed in place: define another shard and move the data to it")
               .with("dataset", dataset.text()));
     }
-    Map<String, String> values = new HashMap<>();
-    there
-        .properties()
-        .forEach(
-            (property, value) -> {
-              // Inherited values may change with their source; what matters is said here.
-              if (value.isLocal() || !isVital(property)) {
-                values.put(property, plain(value));
-              }
-            });
-    List<String> changes = Properties.changes(properties, values);
+    List<String> changes = Properties.changes(properties, values(there));
     if (!there.property(SHARD).value().equals(shard.name())) {
       changes.add(SHARD + "=" + shard.name());
     }
@@ -277,6 +277,21 @@ public final class LayoutPlanner {
               + " apply to new writes only; existing data is unchanged until it is"
               + " rewritten by compaction or by pinfold zfs move");
     }
+  }
+
+  /// Returns a dataset's properties in the form that [Properties#changes] compares.
+  static Map<String, String> values(Dataset there) {
+    Map<String, String> values = new HashMap<>();
+    there
+        .properties()
+        .forEach(
+            (property, value) -> {
+              // Inherited values may change with their source; what matters is said here.
+              if (value.isLocal() || !isVital(property)) {
+                values.put(property, plain(value));
+              }
+            });
+    return values;
   }
 
   private static boolean isVital(String property) {

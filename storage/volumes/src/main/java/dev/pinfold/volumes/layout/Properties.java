@@ -46,15 +46,16 @@ final class Properties {
 
   private static final List<Refusal> REFUSALS =
       List.of(
+          refusal("recordsize", "(?!\\d{1,9}[KMkm]?$).*", "expected a size such as 128K or 1M"),
           refusal(
               "sync",
               "disabled",
-              "commits would be acknowledged seconds before they reach the disk, and be lost in a"
+              "writes would be acknowledged seconds before they reach the disk, and be lost in a"
                   + " power failure; add a log device to make sync=standard fast"),
           refusal(
               "dedup",
               "(?!off$).*",
-              "pin records are unique, so no space is saved, while the deduplication table needs"
+              "pin records and blocks are unique, so no space is saved, while the deduplication table needs"
                   + " 1.25 GiB of memory per TiB and can only be removed by rewriting all data"),
           refusal(
               "checksum",
@@ -72,11 +73,11 @@ final class Properties {
           refusal(
               "readonly",
               "on",
-              "the database must be writable; replicas are made read-only automatically"),
+              "the dataset must be writable; replicas are made read-only automatically"),
           refusal(
               "(mountpoint|quota|refquota|reservation|encryption|keyformat|keylocation|canmount)",
               ".*",
-              "it is set by a dedicated key in the volumes file, or managed by Pinfold"));
+              "it is set by a dedicated option or key, or managed by Pinfold"));
 
   private Properties() {}
 
@@ -88,15 +89,11 @@ final class Properties {
   ///
   /// @throws ProblemException `unsafe_property`
   static Map<String, String> of(ShardSpec shard) {
-    Map<String, String> wanted = new TreeMap<>(BASE);
-    wanted.putAll(shard.tier().properties());
-    shard
-        .properties()
-        .forEach(
-            (property, value) -> {
-              refuse(shard, property, value);
-              wanted.put(property, plain(value));
-            });
+    Map<String, String> wanted =
+        of(
+            shard.tier().properties(),
+            shard.properties(),
+            "shards." + shard.name() + ".properties.");
     wanted.put("quota", Long.toString(shard.quota()));
     wanted.put("reservation", Long.toString(shard.reservation()));
     if (shard.mountpoint() != null) {
@@ -105,7 +102,23 @@ final class Properties {
     return wanted;
   }
 
-  private static void refuse(ShardSpec shard, String property, String value) {
+  /// Returns the shared properties, a tier's, and the operator's overrides.
+  ///
+  /// @param field the prefix with which an error names an override
+  /// @throws ProblemException `unsafe_property`
+  static Map<String, String> of(
+      Map<String, String> tier, Map<String, String> overrides, String field) {
+    Map<String, String> wanted = new TreeMap<>(BASE);
+    wanted.putAll(tier);
+    overrides.forEach(
+        (property, value) -> {
+          refuse(field, property, value);
+          wanted.put(property, plain(value));
+        });
+    return wanted;
+  }
+
+  private static void refuse(String field, String property, String value) {
     for (Refusal refusal : REFUSALS) {
       if (property.matches(refusal.property()) && refusal.values().matcher(value).matches()) {
         throw new ProblemException(
@@ -113,7 +126,7 @@ final class Properties {
                     Problem.Kind.INVALID,
                     ErrorCodes.UNSAFE_PROPERTY,
                     property + "=" + value + " is not allowed: " + refusal.why())
-                .with("field", "shards." + shard.name() + ".properties." + property)
+                .with("field", field + property)
                 .with("value", value));
       }
     }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param mountpoint the mountpoint, or null to inherit it
 /// @param key the key source, or null if the dataset is not encrypted
 /// @param properties the ZFS properties that override those of the tier
+/// @param rotation the schedule of a key file, or null if the key is rotated only manually
 public record ShardSpec(
     String name,
     Tier tier,
@@ -19,7 +20,8 @@ public record ShardSpec(
     long reservation,
     @Nullable Path mountpoint,
     @Nullable KeySource key,
-    Map<String, String> properties) {
+    Map<String, String> properties,
+    @Nullable RotationSpec rotation) {
 
   public ShardSpec {
     properties = Map.copyOf(properties);

@@ -91,6 +91,7 @@ public final class SpecFile {
             replicas(fields.objects("replicas")),
             WatchFields.read(fields.object("watch")));
     fields.end();
+    RotationFields.verify(spec);
     return spec;
   }
 
@@ -142,6 +143,8 @@ public final class SpecFile {
   }
 
   private static ShardSpec shard(String name, Fields fields, Path base) {
+    Fields key = fields.object("key");
+    RotationSpec rotation = RotationFields.read(key, base);
     ShardSpec shard =
         new ShardSpec(
             name,
@@ -153,8 +156,9 @@ public final class SpecFile {
             fields.parsed("quota", SIZES, "0", SpecFile::size),
             fields.parsed("reservation", SIZES, "0", SpecFile::size),
             fields.optional("mountpoint", "an absolute path", SpecFile::absolute),
-            key(fields.object("key"), base),
-            fields.map("properties", "a ZFS property value"));
+            key(key, base),
+            fields.map("properties", "a ZFS property value"),
+            rotation);
     for (String property : shard.properties().keySet()) {
       if (!PROPERTY.matcher(property).matches()) {
         throw Fields.wrong("shards." + name + ".properties", property, "ZFS property names");

@@ -81,12 +81,24 @@ class DelegationOnZfsTest {
   }
 
   @Test
+  void changingAKeyIsDelegatedOnlyForScheduledRotation() {
+    String options = " -o keyformat=raw -o keylocation=prompt " + root + "/secret";
+    Commands.run("sh", "-c", "printf %032d 1 | zfs create -o encryption=on" + options);
+    for (boolean rotates : List.of(false, true)) {
+      List<Step> steps = new ArrayList<>();
+      new Delegation(zfs).plan(root, USER, rotates, steps);
+      steps.forEach(step -> zfs.tool().run(step.command()));
+      assertEquals(rotates, may("sh", "-c", "printf %032d 2 | zfs change-key" + options));
+    }
+  }
+
+  @Test
   @DisplayName(
       "with what is planned all of it works, and without any one of them something does not")
   void exactMinimum() {
     List<Step> steps = new ArrayList<>();
     Delegation delegation = new Delegation(zfs);
-    delegation.plan(root, USER, steps);
+    delegation.plan(root, USER, false, steps);
     assertEquals(1, steps.size());
     zfs.tool().run(steps.getFirst().command());
     assertEquals(Set.of(), delegation.missing(root, USER, Delegation.needed()));
@@ -114,7 +126,7 @@ class DelegationOnZfsTest {
   @DisplayName("nothing is allowed outside of the root")
   void outside() {
     List<Step> steps = new ArrayList<>();
-    new Delegation(zfs).plan(root, USER, steps);
+    new Delegation(zfs).plan(root, USER, false, steps);
     zfs.tool().run(steps.getFirst().command());
     Commands.run("zfs", "create", pool.name() + "/other");
     assertEquals(false, may("zfs", "snapshot", pool.name() + "/other@a"));

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PropertiesTest {
 
   private static ShardSpec shard(Tier tier, Map<String, String> properties) {
-    return new ShardSpec("main", tier, 0, 0, null, null, properties);
+    return new ShardSpec("main", tier, 0, 0, null, null, properties, null);
   }
 
   @ParameterizedTest

@@ -88,6 +88,11 @@ class SpecFileTest {
         "{root: tank, shards: {main: {mountpoint: here}}} | shards.main.mountpoint",
         "{root: tank, shards: {main: {mountpoint: /a/../b}}} | shards.main.mountpoint",
         "{root: tank, shards: {main: {key: {}}}} | key",
+        "{root: t, shards: {a: {key: {command: [x], rotate: {every: 1d}}}}} | shards.a.key",
+        "{root: t, shards: {a: {key: {file: k, rotate: {every: 0s}}}}} | shards.a.key.rotate.every",
+        "{root: t, shards: {a: {key: {file: k, rotate: {every: 1d, escrow: e}}}}} | shards.a.key.rotate.passphrase-file",
+        "{root: t, shards: {a: {key: {file: k, rotate: {every: 1d}}}, b: {key: {file: ./k}}}} | shards.a.key.file",
+        "{root: t, shards: {a: {key: {file: k, rotate: {every: 1d}}}}, replicas: [{name: r, root: r}]} | shards.a.key.rotate.escrow",
         "{root: tank/-x, shards: {main: {}}} | root",
         "{root: tank, user: Root!, shards: {main: {}}} | user",
         "{root: tank, shards: {main: {}}, replicas: [{name: a, root: b, host: -oProxyCommand=x}]}"
