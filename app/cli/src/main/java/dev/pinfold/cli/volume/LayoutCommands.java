@@ -35,7 +35,8 @@ final class LayoutCommands {
         .with("plan", PlanCommand::new)
         .with("apply", Apply::new)
         .with("move", Move::new)
-        .with("destroy", Destroy::new);
+        .with("destroy", Destroy::new)
+        .with("ipfs", IpfsCommand::new);
   }
 
   /// The ZFS of this machine.

@@ -1,4 +1,4 @@
-/// Creates datasets and sets their properties to match the volumes file.
+/// Creates datasets and sets their properties for the volumes file or for a Kubo repository.
 @NullMarked
 package dev.pinfold.volumes.layout;
 
