@@ -41,6 +41,7 @@ import dev.pinfold.node.role.ServerProcess;
 import dev.pinfold.node.shards.ShardMetrics;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.UnfinishedRestore;
+import dev.pinfold.node.volume.LocalVolume;
 import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.access.ServicesReader;
 import dev.pinfold.pins.documents.DocumentPinStore;
@@ -64,6 +65,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster member. Its listeners stay open for the life of the process and relay requests to the
@@ -87,6 +90,7 @@ final class ClusterMember implements Deployment, Tenant {
   private final Readiness readiness = new Readiness();
   private final StandbyChecks checks;
   private final SearchIndex index;
+  private final @Nullable LocalVolume volume;
   private final ClusterPort port;
   private final Member member;
   private final ReplicaReader replica = new ReplicaReader();
@@ -101,10 +105,15 @@ final class ClusterMember implements Deployment, Tenant {
   private volatile @Nullable Running<Follower> reading;
   private volatile Gateway.@Nullable Fleet fleet;
 
-  private ClusterMember(ServerProcess process, ReplicatedConfig replicated, Closing closing) {
+  private ClusterMember(
+      ServerProcess process,
+      ReplicatedConfig replicated,
+      @Nullable LocalVolume volume,
+      Closing closing) {
     this.process = process;
     this.config = process.config();
     this.admitted = config;
+    this.volume = volume;
     this.checks = new StandbyChecks(config, Parts.ALL);
     this.index = new SearchIndex(config);
     this.port = new ClusterPort(replicated.listen().socketAddress(), replicated.tls());
@@ -138,9 +147,11 @@ final class ClusterMember implements Deployment, Tenant {
 
   /// Starts the listeners and then joins the cluster, which starts the roles through [#begin].
   static ClusterMember start(ServerProcess process, Closing closing) {
+    LocalVolume volume = LocalVolume.mount(process.config(), closing);
     verifyFitToFound(process.config());
     ClusterMember node =
-        new ClusterMember(process, Objects.requireNonNull(process.config().replicated()), closing);
+        new ClusterMember(
+            process, Objects.requireNonNull(process.config().replicated()), volume, closing);
     closing.add("member metrics", process.metrics().offer(new MemberMetrics(node.member::status)));
     node.readiness.check("member", () -> node.member.status().unready());
     Listener.startAll(node.listeners, closing);
@@ -149,6 +160,10 @@ final class ClusterMember implements Deployment, Tenant {
     node.serveDocuments(closing);
     closing.add("part checks", node.checks::close);
     node.checks.start();
+    if (volume != null) {
+      closing.add(
+          "volume metrics", process.metrics().offer(volume.start(process.clock(), closing)));
+    }
     closing.add("lead", node::retire);
     return node;
   }
@@ -237,7 +252,7 @@ final class ClusterMember implements Deployment, Tenant {
         Leader leader =
             Leader.start(
                 process,
-                Parts.of(membership, index, this::fleet),
+                Parts.of(membership, index, volume, this::fleet),
                 backends,
                 () -> documents,
                 scratch,
@@ -271,7 +286,10 @@ final class ClusterMember implements Deployment, Tenant {
 
   @Override
   public String warning() {
-    return checks.warning();
+    return Stream.concat(
+            Stream.of(checks.warning()), volume == null ? Stream.empty() : volume.warnings())
+        .filter(warning -> !warning.isEmpty())
+        .collect(Collectors.joining("; "));
   }
 
   @Override

@@ -14,6 +14,7 @@ import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.member.ReplicationPart;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.node.shards.ShardsPart;
+import dev.pinfold.node.volume.LocalVolume;
 import dev.pinfold.node.volume.VolumesPart;
 import dev.pinfold.node.webhooks.WebhooksPart;
 import dev.pinfold.pins.service.Services;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Parts {
 
   /// The parts of a process that is not a running cluster member.
-  public static final List<Part> ALL = of(null, null, () -> null);
+  public static final List<Part> ALL = of(null, null, null, () -> null);
 
   private Parts() {}
 
@@ -36,9 +37,10 @@ public final class Parts {
   static List<Part> of(
       @Nullable Membership membership,
       @Nullable SearchIndex index,
+      @Nullable LocalVolume volume,
       Supplier<Gateway.@Nullable Fleet> fleet) {
     return List.of(
-        new VolumesPart(),
+        new VolumesPart(volume),
         new ReplicationPart(membership),
         new ShardsPart(),
         new BackupPart(),

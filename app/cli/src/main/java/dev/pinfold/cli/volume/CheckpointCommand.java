@@ -8,11 +8,11 @@ import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
-import dev.pinfold.documents.Database;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.volume.Volume;
 import dev.pinfold.volumes.checkpoint.Checkpoint;
 import dev.pinfold.volumes.checkpoint.Checkpoints;
+import dev.pinfold.volumes.offline.OfflineDatabase;
 import java.time.Clock;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,8 @@ import picocli.CommandLine.Mixin;
     name = "checkpoint",
     description = {
       "Creates a checkpoint of the database.",
-      "If a server has the database open, the server creates it; otherwise this command does."
+      "If a server has the database open, the server creates it; otherwise this command does.",
+      "In a running cluster, the leader creates it on its own dataset."
     },
     footer = {
       "",
@@ -47,30 +48,27 @@ final class CheckpointCommand implements Callable<Integer> {
     if (made != null) {
       print(made, output);
     } else {
-      ask(output);
+      ask(output, config.member() != null);
     }
     return ExitCode.DONE.number();
   }
 
   /// Makes it without a server; null if there is one.
   private static @Nullable Checkpoint alone(NodeConfig config, Volume volume) {
-    Database opened;
     try {
-      opened =
-          Database.open(
-              volume.place().database(volume.mountpoint()), config.database().existingOnly());
+      return OfflineDatabase.read(
+          volume.place().database(volume.mountpoint()),
+          config.database(),
+          new Checkpoints(volume.zfs(), volume.place(), Clock.systemUTC())::make);
     } catch (ProblemException e) {
       if (e.problem().code().equals(ErrorCodes.DIRECTORY_IN_USE)) {
         return null;
       }
       throw e;
     }
-    try (Database database = opened) {
-      return new Checkpoints(volume.zfs(), volume.place(), Clock.systemUTC()).make(database);
-    }
   }
 
-  private void ask(Output output) {
+  private void ask(Output output, boolean isMember) {
     JsonNode made = server.admin().ask("POST", "/v1/checkpoints", null);
     if (made == null) {
       throw new ProblemException(
@@ -83,7 +81,8 @@ final class CheckpointCommand implements Callable<Integer> {
       output.json(made);
     } else {
       output.line(made.path("name").asText());
-      output.note("commit " + made.path("sequence").asLong() + ", created by the running server");
+      String creator = isMember ? "the leader, on its own dataset" : "the running server";
+      output.note("commit " + made.path("sequence").asLong() + ", created by " + creator);
     }
   }
 

@@ -5,6 +5,8 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.db.DatabaseCommand;
+import dev.pinfold.documents.DatabaseOptions;
+import dev.pinfold.documents.Replica;
 import dev.pinfold.node.volume.Volume;
 import dev.pinfold.volumes.checkpoint.Catalogue;
 import dev.pinfold.volumes.checkpoint.Checkpoint;
@@ -56,6 +58,10 @@ final class InspectCommand implements Callable<Integer> {
     Volume volume = options.volume();
     Checkpoint one = new Catalogue(volume.zfs().tool()).find(volume.place().dataset(), checkpoint);
     try (Clones.Open open = new Clones(volume.zfs(), volume.place()).open(one)) {
+      if (Replica.isIn(open.directory())) {
+        // The db commands reject a member's database. Only the temporary clone is converted.
+        Replica.release(open.directory(), DatabaseOptions.DEFAULT, _ -> {});
+      }
       if (!command.isEmpty()) {
         return run(open);
       }

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold zfs restore pinfold_20261121T203105Z_s123456 old --mountpoint /srv/old",
       "",
       "To use the copy, add it to the volumes file as a shard, and set the server's data directory",
-      "to its mountpoint."
+      "to its mountpoint. The copy of a cluster member first needs \"pinfold cluster recover\"."
     })
 final class RestoreCommand implements Callable<Integer> {
 

@@ -5,6 +5,7 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.node.backup.PendingRestoreMark;
+import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.volume.Volume;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.volumes.checkpoint.Catalogue;
@@ -28,7 +29,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Rolls a stopped database back to a checkpoint, in place.",
       "All later commits, snapshots and bookmarks are LOST; the command lists them, and changes",
-      "nothing without --yes. \"pinfold zfs restore\" is the non-destructive alternative."
+      "nothing without --yes. \"pinfold zfs restore\" is the non-destructive alternative.",
+      "A cluster member cannot be rolled back."
     },
     footer = {
       "",
@@ -56,7 +58,11 @@ final class RollbackCommand implements Callable<Integer> {
       throw common.usage("--dry-run and --yes cannot be used together");
     }
     Output output = common.output();
-    Volume volume = options.volume();
+    NodeConfig config = options.config();
+    Volume volume = VolumeOptions.volume(config);
+    if (config.member() != null) {
+      throw Rollback.memberRefusal(volume.place().dataset());
+    }
     Checkpoint one = new Catalogue(volume.zfs().tool()).find(volume.place().dataset(), checkpoint);
     Rollback rollback = new Rollback(volume.zfs(), volume.place(), one);
     Rollback.Loss loss = rollback.loss();

@@ -91,13 +91,7 @@ public record ReplicatedConfig(
               + " replicated.plaintext: true");
     }
     config.checkClusterPort(reader, own.listen, ReplicatedSettings.MEMBERS, own.self.toString());
-    if (config.volumes().file() != null) {
-      reader.wrong(
-          Settings.VOLUMES_FILE,
-          "is not supported on a cluster member, which must never be rolled back to a"
-              + " checkpoint",
-          "null; the data directory may still be on ZFS");
-    }
+
     if (config.backup() != null && config.backup().restoreIfEmpty()) {
       reader.wrong(
           BackupSettings.RESTORE_IF_EMPTY,

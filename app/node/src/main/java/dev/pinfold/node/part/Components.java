@@ -82,7 +82,7 @@ public final class Components implements MultiCollector {
   }
 
   /// Describes a failure for an alert.
-  static String reason(Exception failure) {
+  public static String reason(Exception failure) {
     return failure instanceof ProblemException known
         ? known.problem().message()
         : failure.toString();

@@ -48,15 +48,10 @@ final class VolumeMonitor implements AutoCloseable {
   }
 
   /// Starts monitoring.
-  /// @param replicator retries a send when a repair requests it; null without replicas
-  /// @param checkpointing prunes checkpoints when a repair requests it
+  /// @param work supplies the leader's work, or null while this server is a follower
   /// @return null if this server does not monitor
   static @Nullable VolumeMonitor start(
-      Volume volume,
-      Path data,
-      @Nullable Replicator replicator,
-      CheckpointScheduler checkpointing,
-      Clock clock) {
+      Volume volume, Path data, Supplier<@Nullable VolumeWork> work, Clock clock) {
     WatchSpec spec = volume.spec().watch();
     if (spec.every().isZero()) {
       return null;
@@ -72,10 +67,11 @@ final class VolumeMonitor implements AutoCloseable {
           new Healer(
               volume.zfs().tool(),
               measuring,
-              new Others(replicator, checkpointing),
+              new Others(volume, work, clock),
               Journal.in(spec.state()),
               clock);
-      Watcher watcher = new Watcher(spec, measuring, lags(replicator, clock), healer);
+      Watcher watcher =
+          new Watcher(spec, measuring, () -> lags(work.get(), clock.instant()), healer);
       watcher.start();
       return new VolumeMonitor(watcher, lock);
     } catch (RuntimeException e) {
@@ -123,30 +119,28 @@ final class VolumeMonitor implements AutoCloseable {
     }
   }
 
-  /// Supplies the lag of each replica. For a replica with no data yet, that is the time since
-  /// startup.
-  private static Supplier<Map<String, Duration>> lags(
-      @Nullable Replicator replicator, Clock clock) {
-    Instant start = clock.instant();
-    return () -> {
-      Map<String, Duration> lags = new TreeMap<>();
-      Instant now = clock.instant();
-      if (replicator != null) {
-        for (ReplicaStatus one : replicator.statuses()) {
-          lags.put(
-              one.replica() + "/" + one.shard(), one.lag(now).orElse(Duration.between(start, now)));
-        }
+  /// Returns the lag of each replica. For a replica with no data yet, that is the time since
+  /// replication started.
+  private static Map<String, Duration> lags(@Nullable VolumeWork work, Instant now) {
+    Map<String, Duration> lags = new TreeMap<>();
+    if (work != null) {
+      for (ReplicaStatus one : work.replicas()) {
+        lags.put(
+            one.replica() + "/" + one.shard(),
+            one.lag(now).orElse(Duration.between(work.started(), now)));
       }
-      return lags;
-    };
+    }
+    return lags;
   }
 
   /// The repair actions that other server components provide.
-  private record Others(@Nullable Replicator replicator, CheckpointScheduler checkpointing)
+  private record Others(Volume volume, Supplier<@Nullable VolumeWork> work, Clock clock)
       implements Healer.Others {
 
     @Override
     public void resumeSend() {
+      VolumeWork leading = work.get();
+      Replicator replicator = leading == null ? null : leading.replicator();
       if (replicator == null) {
         throw new ProblemException(
             Problem.of(
@@ -157,7 +151,13 @@ final class VolumeMonitor implements AutoCloseable {
 
     @Override
     public String prune() {
-      return checkpointing.pruneNow() + " bytes reclaimed";
+      VolumeWork leading = work.get();
+      // A follower still has the checkpoints from its terms as the leader.
+      CheckpointScheduler checkpoints =
+          leading == null
+              ? new CheckpointScheduler(volume, () -> null, new CheckpointMetrics(), clock)
+              : leading.checkpoints();
+      return checkpoints.pruneNow() + " bytes reclaimed";
     }
 
     @Override

@@ -7,11 +7,21 @@ import dev.pinfold.node.doctor.Finding;
 import dev.pinfold.node.doctor.RunningServer;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.part.Part;
+import io.prometheus.metrics.model.registry.MultiCollector;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The ZFS dataset under the data directory, with its checkpoints, replicas and monitoring.
 public final class VolumesPart implements Part {
+
+  private final @Nullable LocalVolume memberVolume;
+
+  /// @param memberVolume the volume that a cluster member has already mounted and started, or null
+  public VolumesPart(@Nullable LocalVolume memberVolume) {
+    this.memberVolume = memberVolume;
+  }
 
   @Override
   public Routes<?> routes() {
@@ -20,23 +30,27 @@ public final class VolumesPart implements Part {
 
   @Override
   public Starter prepare(NodeConfig config, Closing closing) {
-    Volume volume = Volume.of(config);
+    LocalVolume volume = memberVolume == null ? LocalVolume.mount(config, closing) : memberVolume;
     if (volume == null) {
       return context ->
           new Running(
               VolumesResource.ROUTES.bind(new VolumesResource(null, null, context.audit())),
               List::of);
     }
-    closing.add("volume key", VolumeMount.prepare(volume, config.data())::release);
+
     return context -> {
       CheckpointMetrics metrics = new CheckpointMetrics();
-      VolumeWork work = VolumeWork.start(volume, context.store(), metrics, context.closing());
+      VolumeWork work = volume.lead(context.store(), metrics, context.closing());
+      List<MultiCollector> collectors = new ArrayList<>(List.of(metrics));
+      if (memberVolume == null) {
+        // Monitoring stops first, so that it does not report or repair the shutdown's effects.
+        collectors.add(volume.start(context.store().services().clock(), context.closing()));
+      }
       return new Running(
           VolumesResource.ROUTES.bind(
-              new VolumesResource(work::status, work.checkpoints(), context.audit())),
-          work::alerts,
-          metrics,
-          new VolumeMetrics(work::watched, work::replicas, context.store().services().clock()));
+              new VolumesResource(volume::status, work.checkpoints(), context.audit())),
+          volume::alerts,
+          collectors);
     };
   }
 

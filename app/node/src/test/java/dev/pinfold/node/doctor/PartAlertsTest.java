@@ -64,7 +64,7 @@ class PartAlertsTest {
       NodeConfig config = NodeConfig.read(null, all, Map.of());
       RunningServer server =
           new RunningServer(new HttpProbe(10_000), config.admin(), true, new ArrayList<>());
-      return Stream.of(new VolumesPart(), new ShardsPart())
+      return Stream.of(new VolumesPart(null), new ShardsPart())
           .flatMap(part -> part.examine(config, server, Instant.now()).stream())
           .map(finding -> finding.status() + " " + finding.subject() + ": " + finding.found())
           .toList();

@@ -45,9 +45,8 @@ class VolumeMonitorTest {
 
   private @Nullable VolumeMonitor start(Volume volume) throws IOException {
     Path data = Files.createDirectories(directory.resolve("data"));
-    CheckpointScheduler checkpointing =
-        new CheckpointScheduler(volume, () -> null, new CheckpointMetrics(), CLOCK);
-    return VolumeMonitor.start(volume, data, null, checkpointing, CLOCK);
+
+    return VolumeMonitor.start(volume, data, () -> null, CLOCK);
   }
 
   @Test

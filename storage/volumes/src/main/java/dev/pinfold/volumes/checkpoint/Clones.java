@@ -3,8 +3,7 @@ package dev.pinfold.volumes.checkpoint;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.documents.Database;
-import dev.pinfold.documents.DatabaseOptions;
+import dev.pinfold.volumes.offline.OfflineDatabase;
 import dev.pinfold.volumes.tool.Dataset;
 import dev.pinfold.volumes.tool.DatasetName;
 import dev.pinfold.volumes.tool.Zfs;
@@ -161,13 +160,14 @@ public final class Clones {
   /// Looks whether a directory holds what a checkpoint should.
   static Verification verify(
       Checkpoint checkpoint, Path directory, boolean checksums, LongConsumer progress) {
-    try (Database database = Database.open(directory, DatabaseOptions.DEFAULT.existingOnly())) {
-      return Verification.of(
-          checkpoint,
-          database.sequence(),
-          database.identity(),
-          database.check(checksums, progress));
-    }
+    return OfflineDatabase.read(
+        directory,
+        database ->
+            Verification.of(
+                checkpoint,
+                database.sequence(),
+                database.identity(),
+                database.check(checksums, progress)));
   }
 
   /// Destroys clones that ended processes of this host left behind.

@@ -5,6 +5,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
+import dev.pinfold.documents.Replica;
 import dev.pinfold.volumes.plan.Execution;
 import dev.pinfold.volumes.plan.Plan;
 import dev.pinfold.volumes.plan.Step;
@@ -79,10 +80,27 @@ public final class Rollback {
 
   /// Says what would be lost.
   ///
-  /// @throws ProblemException `directory_in_use` if a server has the database open
+  /// @throws ProblemException `directory_in_use` if a server has the database open, or
+  ///     `database_replicated`
   public Loss loss() {
+    if (Replica.isIn(directory())) {
+      throw memberRefusal(volume.dataset());
+    }
     Long sequence = ClosedDatabase.sequence(directory());
     return facts(sequence);
+  }
+
+  /// Returns the error for an attempt to roll back a cluster member.
+  public static ProblemException memberRefusal(DatasetName dataset) {
+    return new ProblemException(
+        Problem.of(
+                Problem.Kind.CONFLICT,
+                ErrorCodes.DATABASE_REPLICATED,
+                "cannot roll back a cluster member: it would forget Raft votes and commits that it"
+                    + " acknowledged, so the cluster could lose writes. To repair this member, restart it"
+                    + " on an empty dataset. To return the whole cluster to a checkpoint, run"
+                    + " `pinfold zfs restore` and then `pinfold cluster recover` on the copy")
+            .with("dataset", dataset.text()));
   }
 
   /// Returns the directory of the database. Its dataset must be mounted.

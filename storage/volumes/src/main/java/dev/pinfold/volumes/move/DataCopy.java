@@ -5,7 +5,9 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
+import dev.pinfold.documents.Replica;
 import dev.pinfold.documents.transaction.Check;
+import dev.pinfold.volumes.offline.OfflineDatabase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
@@ -52,9 +54,9 @@ final class DataCopy {
     Map<String, Long> sequences = new TreeMap<>();
     try (var paths = Files.walk(directory)) {
       for (Path database : paths.filter(Database::isIn).toList()) {
-        try (Database open = open(database)) {
-          sequences.put(directory.relativize(database).toString(), open.sequence());
-        }
+        sequences.put(
+            directory.relativize(database).toString(),
+            OfflineDatabase.read(database, Database::sequence));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -62,25 +64,28 @@ final class DataCopy {
     return sequences;
   }
 
-  private static Database open(Path directory) {
-    return Database.open(directory, DatabaseOptions.DEFAULT.existingOnly());
+  /// Returns whether a directory contains the database of a Raft member.
+  static boolean hasReplica(Path directory) {
+    try (var paths = Files.walk(directory)) {
+      return paths.anyMatch(Replica::isIn);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// @throws ProblemException `copy_differs`
   private static void verify(Path copy, long sequence) {
-    try (Database database = open(copy)) {
-      Check.Report report = database.check(true, _ -> {});
-      if (!report.isClean() || report.sequence() != sequence) {
-        throw new ProblemException(
-            Problem.of(
-                    Problem.Kind.CORRUPT,
-                    ErrorCodes.COPY_DIFFERS,
-                    "the copy differs from the source; the source was not modified")
-                .with("directory", copy.toString())
-                .with("findings", report.findings().toString())
-                .with("sequence", report.sequence())
-                .with("expected", sequence));
-      }
+    Check.Report report = OfflineDatabase.read(copy, database -> database.check(true, _ -> {}));
+    if (!report.isClean() || report.sequence() != sequence) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.CORRUPT,
+                  ErrorCodes.COPY_DIFFERS,
+                  "the copy differs from the source; the source was not modified")
+              .with("directory", copy.toString())
+              .with("findings", report.findings().toString())
+              .with("sequence", report.sequence())
+              .with("expected", sequence));
     }
   }
 
@@ -100,14 +105,20 @@ final class DataCopy {
       if (Database.isIn(directory)) {
         // The engine creates the target directory, which must not exist yet.
         Path made = place.toString().isEmpty() ? copy.resolve(".copy") : copy;
-        long sequence;
-        try (Database database = open(directory)) {
-          progress.accept("copying the database " + directory);
-          database.checkpoint(made);
-          sequence = database.sequence();
-        }
+        long sequence =
+            OfflineDatabase.read(
+                directory,
+                database -> {
+                  progress.accept("copying the database " + directory);
+                  database.checkpoint(made);
+                  return database.sequence();
+                });
         if (!made.equals(copy)) {
           moveUp(made, copy);
+        }
+        if (Replica.isIn(directory)) {
+          // An engine checkpoint lacks the replica marker, which opening it as a replica creates.
+          new Replica(copy, DatabaseOptions.DEFAULT, 0).close();
         }
         progress.accept("checking the copy " + copy);
         verify(copy, sequence);

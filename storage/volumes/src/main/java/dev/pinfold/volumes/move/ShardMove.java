@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.layout.LayoutPlanner;
+import dev.pinfold.volumes.offline.MemberBinding;
 import dev.pinfold.volumes.plan.Execution;
 import dev.pinfold.volumes.plan.Plan;
 import dev.pinfold.volumes.plan.Step;
@@ -103,8 +104,11 @@ public final class ShardMove {
     }
     Path from = Path.of(source.property(MOUNTPOINT).value());
     Dataset copy = tree.get(next);
+    // A Raft member may have voted since the copy, which its last commit does not show.
     boolean isCopied =
-        copy != null && copy.property(COPIED).value().equals(DataCopy.sequences(from).toString());
+        copy != null
+            && !DataCopy.hasReplica(from)
+            && copy.property(COPIED).value().equals(DataCopy.sequences(from).toString());
     if (!isCopied) {
       copy(source, copy, from);
     }
@@ -131,6 +135,7 @@ public final class ShardMove {
     Path to = Path.of(from + NEXT);
     new Execution(tool, keys, _ -> {}).run(LayoutPlanner.creation(shard, next, to));
     Map<String, Long> sequences = new DataCopy(from, to, progress).run();
+    MemberBinding.transfer(zfs, current, next, to);
     // What was copied is on disk when this returns.
     tool.run(ZfsCommand.zpool(spec.root().pool(), "sync", spec.root().pool()));
     tool.run(ZfsCommand.zfs(next, "set", COPIED + "=" + sequences, next));

@@ -2,8 +2,8 @@ package dev.pinfold.volumes.replica;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
-import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.transaction.Check;
+import dev.pinfold.volumes.offline.OfflineDatabase;
 import dev.pinfold.volumes.tool.Dataset;
 import dev.pinfold.volumes.tool.DatasetName;
 import dev.pinfold.volumes.tool.FailureType;
@@ -134,9 +134,7 @@ public final class ReplicaCheck {
     Matcher named = SEQUENCE.matcher(last.name().name());
     Check.@Nullable Report report = null;
     for (Path directory : databases) {
-      try (Database database = Database.open(directory, DatabaseOptions.DEFAULT.existingOnly())) {
-        report = database.check(true, _ -> {});
-      }
+      report = OfflineDatabase.read(directory, database -> database.check(true, _ -> {}));
       findings.addAll(report.findings());
       if (databases.size() == 1
           && named.find()

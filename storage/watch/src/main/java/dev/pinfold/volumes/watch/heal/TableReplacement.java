@@ -3,8 +3,8 @@ package dev.pinfold.volumes.watch.heal;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.documents.Database;
 import dev.pinfold.documents.transaction.Check;
+import dev.pinfold.volumes.offline.OfflineDatabase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -165,8 +165,9 @@ public final class TableReplacement {
 
   private static void verify(Path directory, Path table, Path damaged) throws IOException {
     List<String> problems;
-    try (Database database = Database.open(directory)) {
-      Check.Report report = database.check(true, _ -> {});
+    try {
+      Check.Report report =
+          OfflineDatabase.read(directory, database -> database.check(true, _ -> {}));
       problems = report.findings();
     } catch (ProblemException e) {
       problems = List.of(e.problem().code() + ": " + e.problem().message());
