@@ -207,7 +207,7 @@ final class KeyCommands {
         "",
         "Examples:",
         "  pinfold zfs key rotate main --old /etc/pinfold/main.key.old",
-        "  pinfold zfs key rotate tank/ipfs --key-file /etc/pinfold/ipfs.key --older-than 90d"
+        "  pinfold zfs key rotate tank/ipfs --key-file ipfs.key --older-than 90d"
       })
   static final class Rotate implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
