@@ -84,15 +84,20 @@ public record TierPolicy(Tier tier, Duration warmAfter, Duration coldAfter) {
         stay.tier() != Tier.HOT && !warmAfter.isZero() ? Tier.WARM : tier, stay.since());
   }
 
+  /// Returns whether reads justify a promotion, or precedence when a full tier has room again.
+  public boolean isPopular(RecentReads reads, Instant now) {
+    return reads.asOf(now).isRepeatedAfter(now.minus(firstPeriod()));
+  }
+
   /// Returns the state that a request should have now.
   public Stay next(Stay stay, RecentReads reads, Instant now) {
     Tier current = adopt(stay).tier();
-    RecentReads valid = reads.asOf(now);
-    if (current != tier && valid.isRepeatedAfter(now.minus(firstPeriod()))) {
+
+    if (current != tier && isPopular(reads, now)) {
       return new Stay(tier, now);
     }
     Instant since = stay.since().isAfter(now.plus(Placement.AHEAD_MAX)) ? now : stay.since();
-    Duration idle = Duration.between(valid.idleSince(since), now);
+    Duration idle = Duration.between(reads.asOf(now).idleSince(since), now);
     if (hasEnded(coldAfter, idle)) {
       return new Stay(Tier.COLD, since);
     }

@@ -9,6 +9,7 @@ import dev.pinfold.model.PinType;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.model.Tier;
 import dev.pinfold.model.TierLabel;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
@@ -18,6 +19,7 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.TierPolicy;
 import dev.pinfold.pins.TierPolicy.Stay;
+import dev.pinfold.pins.allocation.BalancedAllocator;
 import dev.pinfold.pins.allocation.Candidates;
 import dev.pinfold.pins.classes.ClassChanges;
 import dev.pinfold.pins.classes.ClassRecords.Setting;
@@ -25,6 +27,7 @@ import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.egress.AccessCounts;
 import dev.pinfold.pins.egress.EgressBatch;
 import dev.pinfold.pins.reconcile.SweepTriggers;
+import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
 import java.time.Duration;
@@ -58,7 +61,12 @@ public final class TierChanges {
   private record Move(RequestId request, TierLabel from, Setting setting, Stay to) {}
 
   /// @param due the next time at which a request can move down, or null
-  private record Review(List<Move> moves, @Nullable Instant due) {}
+  /// @param popular whether some owner's readers use the pin repeatedly
+  private record Review(List<Move> moves, @Nullable Instant due, boolean popular) {
+    boolean promotes() {
+      return moves.stream().anyMatch(move -> move.to().tier().isHotterThan(move.from().tier()));
+    }
+  }
 
   private final OwnerClasses classes;
   private final PinStore store;
@@ -95,7 +103,8 @@ public final class TierChanges {
     return sweeps.pinVisits() >= DEMOTION_BACKLOG;
   }
 
-  /// Promotes the requests that a stored batch of reads has qualified. Other reads write nothing.
+  /// Promotes the requests that a stored batch of reads has qualified. Popular pins that have
+  /// waited for room in their tier get it before the others. Other reads write nothing.
   public void afterReads(List<EgressBatch.Reads> reads) {
     List<Cid> cids =
         reads.stream()
@@ -106,20 +115,39 @@ public final class TierChanges {
             .map(each -> Cid.parse(each.cid()))
             .toList();
     Instant now = clock.instant();
-    Map<Cid, Review> reviews = review(read(cids), now);
-    reviews
-        .values()
-        .removeIf(
-            review ->
-                review.moves().stream()
-                    .noneMatch(move -> move.to().tier().isHotterThan(move.from().tier())));
-    if (reviews.isEmpty()) {
+    List<Pin> pins = read(cids);
+    Map<Cid, Review> reviews = review(pins, now);
+    reviews.values().removeIf(review -> !review.popular());
+    List<Cid> entering =
+        pins.stream()
+            .filter(pin -> reviews.containsKey(pin.cid()) && canEnterTier(pin))
+            .map(Pin::cid)
+            .toList();
+    reviews.values().removeIf(review -> !review.promotes());
+    if (reviews.isEmpty() && entering.isEmpty()) {
       return;
     }
     if (sweeps.pinVisits() < PROMOTION_BACKLOG) {
-      relabel(reviews, now);
+      visit(Stream.concat(entering.stream(), relabel(reviews, now).stream()).toList());
     } else {
       remind(reviews, now);
+    }
+  }
+
+  private boolean canEnterTier(Pin pin) {
+    Candidates snapshot = candidates.get();
+    Tier tier = Tier.hottest(pin);
+    return !pin.allocations().stream()
+            .allMatch(peer -> snapshot.confirmations().topology().isInTier(peer, tier))
+        && !pin.allocations()
+            .containsAll(
+                PlacementRules.preview(pin, new BalancedAllocator(snapshot, _ -> false, true))
+                    .allocations());
+  }
+
+  private void visit(List<Cid> cids) {
+    if (!cids.isEmpty()) {
+      sweeps.visitPins(cids.stream().distinct().toList());
     }
   }
 
@@ -147,7 +175,7 @@ public final class TierChanges {
   /// Makes the changes that are due, and schedules the unchanged pins for a time after `now`.
   void apply(List<Cid> cids, Instant now) {
     Map<Cid, Review> reviews = review(read(cids), now);
-    relabel(reviews, now);
+    visit(relabel(reviews, now));
     reviews.values().removeIf(review -> !review.moves().isEmpty());
     remind(reviews, now);
   }
@@ -182,6 +210,7 @@ public final class TierChanges {
     Map<Integer, RecentReads> reads = null;
     List<Move> moves = new ArrayList<>();
     Instant earliest = null;
+    boolean popular = false;
     for (RequestRef ref : pin.requests()) {
       TierLabel label = labels.get(ref.id());
       if (label == null
@@ -197,6 +226,7 @@ public final class TierChanges {
       }
       reads = reads == null ? counts.recent(pin.cid()) : reads;
       RecentReads own = reads.getOrDefault(label.owner(), RecentReads.NONE);
+      popular |= policy.isPopular(own, now);
       Stay stay = new Stay(label.tier(), label.since());
       Stay next = policy.next(stay, own, now);
       if (!next.equals(stay) && moves.size() < WRITES_MAX) {
@@ -205,10 +235,11 @@ public final class TierChanges {
       Instant due = policy.due(next, own, now);
       earliest = earliest == null || (due != null && due.isBefore(earliest)) ? due : earliest;
     }
-    return new Review(moves, earliest);
+    return new Review(moves, earliest, popular);
   }
 
-  private void relabel(Map<Cid, Review> reviews, Instant now) {
+  /// Returns the pins that may have changed.
+  private List<Cid> relabel(Map<Cid, Review> reviews, Instant now) {
     List<Move> moves =
         reviews.values().stream().flatMap(review -> review.moves().stream()).toList();
     List<Cid> written = new ArrayList<>();
@@ -227,10 +258,8 @@ public final class TierChanges {
         }
       }
     }
-    if (!written.isEmpty()) {
-      sweeps.visitPins(written.stream().distinct().toList());
-    }
     index.add(retries);
+    return written;
   }
 
   /// Returns null if the request has changed since the review, which schedules another review.

@@ -10,7 +10,9 @@ import dev.pinfold.model.Tier;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.TierPolicy;
+import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.classes.ClassAlerts;
+import dev.pinfold.pins.egress.EgressBatch;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.records.RecordKind;
@@ -113,6 +115,28 @@ class TierMovesTest {
     assertEquals(PinHealth.MISPLACED, health(cid));
     fleet.host("hot").capacity = 100_000;
     assertOnAfter(600, cid, "hot");
+  }
+
+  @Test
+  void read_fullTierHasRoomAgain_movesThePopularPinFirst() {
+    joinHotAndCold();
+    setPolicy(Tier.HOT, 60);
+    fleet.host("hot").capacity = 0;
+    fleet.run(2);
+    List<Cid> cids = fleet.pin(2, 1);
+    fleet.run(40);
+    EgressBatch.Reads reads =
+        new EgressBatch.Reads(
+            cids.getLast().toString(), 3, clock.millis(), Map.of(fleet.owner.number(), 3L));
+    EgressRecorder recorder = new EgressRecorder(fleet.services);
+    recorder.accept(new EgressBatch("meter", 1, List.of(), List.of(reads)));
+    assertEquals(0, fleet.services.sweeps().reconciler().triggers().pinVisits());
+
+    fleet.host("hot").capacity = 100_000;
+    fleet.run(2);
+    recorder.accept(new EgressBatch("meter", 2, List.of(), List.of(reads)));
+    assertOnAfter(10, cids.getLast(), "hot");
+    assertOnAfter(0, cids.getFirst(), "cold");
   }
 
   @Test

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /// A hot tier of limited size under one [TierPolicy]. As on a server, a pin is reviewed when it is
-/// read or due, and a hot pin without room waits for a visit of the misplaced pins.
+/// read or due, and a hot pin without room waits for repeated reads or a visit of misplaced pins.
 final class HotTier {
 
   final TierPolicy policy;
@@ -32,6 +32,7 @@ final class HotTier {
   private final BitSet waiting = new BitSet();
   private final NavigableMap<Instant, List<Integer>> due = new TreeMap<>();
   private long room;
+  private long smallestWaiting = Long.MAX_VALUE;
 
   /// All pins start as hot, and the first ones fill the tier.
   HotTier(TierPolicy policy, long[] sizes, RecentReads[] reads, long capacity, Instant start) {
@@ -52,7 +53,12 @@ final class HotTier {
   /// Serves the reads of one step from the pin's old place, and then promotes it if it qualifies.
   void read(int pin, int count, Instant now) {
     served += stored.get(pin) ? count : 0;
-    if (stays[pin].tier() != Tier.HOT) {
+    if (stored.get(pin) || !policy.isPopular(reads[pin], now)) {
+      return;
+    }
+    if (waiting.get(pin)) {
+      place(pin);
+    } else {
       Stay next = policy.next(stays[pin], reads[pin], now);
       if (next.tier() == Tier.HOT) {
         stays[pin] = next;
@@ -65,11 +71,14 @@ final class HotTier {
   }
 
   void finishStep(Instant now) {
+    if (room >= smallestWaiting) {
+      smallestWaiting = Long.MAX_VALUE;
+      for (int pin = waiting.nextSetBit(0); pin >= 0; pin = waiting.nextSetBit(pin + 1)) {
+        place(pin);
+      }
+    }
     while (!due.isEmpty() && !due.firstKey().isAfter(now)) {
       due.pollFirstEntry().getValue().forEach(pin -> review(pin, now));
-    }
-    for (int pin = waiting.nextSetBit(0); pin >= 0; pin = waiting.nextSetBit(pin + 1)) {
-      place(pin);
     }
   }
 
@@ -102,6 +111,8 @@ final class HotTier {
       stored.set(pin);
       room -= sizes[pin];
       bytesUp += sizes[pin];
+    } else {
+      smallestWaiting = Math.min(smallestWaiting, sizes[pin]);
     }
   }
 }

@@ -7,7 +7,6 @@ import dev.pinfold.pins.TierPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -39,7 +38,7 @@ public final class TiersBenchmark {
     RecentReads[] reads = new RecentReads[PINS];
     Arrays.fill(reads, RecentReads.NONE);
     List<HotTier> tiers =
-        Stream.of(7, 14, 30, 90)
+        Stream.of(10, 14, 30, 90)
             .map(days -> new TierPolicy(Tier.HOT, Duration.ZERO, Duration.ofDays(days)))
             .map(policy -> new HotTier(policy, sizes, reads, bytes / 5, START))
             .toList();
@@ -76,13 +75,14 @@ public final class TiersBenchmark {
     int[] counts = new int[PINS];
     for (int step = 1; step <= STEPS; step++) {
       Instant now = START.plus(Duration.ofDays(step).dividedBy(STEPS_PER_DAY));
-      BitSet touched = new BitSet(PINS);
+      IntStream.Builder touched = IntStream.builder();
       for (int i = 0; i < perStep; i++) {
         int pin = (int) ((zipf.next(random) + 1) * STRIDE % PINS);
-        counts[pin]++;
-        touched.set(pin);
+        if (counts[pin]++ == 0) {
+          touched.add(pin);
+        }
       }
-      for (int pin = touched.nextSetBit(0); pin >= 0; pin = touched.nextSetBit(pin + 1)) {
+      for (int pin : touched.build().toArray()) {
         reads[pin] = reads[pin].plus(counts[pin], now);
         for (HotTier tier : tiers) {
           tier.read(pin, counts[pin], now);

@@ -251,6 +251,7 @@ final class Convergence {
     Predicate<Host> usable = host -> canReceive(host, root) && !cannotTakeOver(host, root);
     require(
         preferring
+            || !layout.hasMinimum()
             || !layout.canEnterTier(world.settings.racks(), usable)
             || !Layout.of(world, root, active(root)).canEnterTier(world.settings.racks(), usable),
         "tier",
