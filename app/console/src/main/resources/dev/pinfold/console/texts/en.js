@@ -548,7 +548,7 @@ export default {
   'health.counting': 'Counting…',
   'health.healthy': 'These pins have at least their minimum number of replicas.',
   'health.under_replicated': 'These pins have fewer live replicas than their minimum.',
-  'health.misplaced': 'These pins have surplus replicas, poor spread, or a replica on a draining peer or outside their class. This is normal during a move.',
+  'health.misplaced': 'These pins have surplus replicas, poor spread, or a replica on a draining peer or outside their class or tier. This is normal during a move.',
   'health.unavailable': 'These pins were stored, but no live peer has a confirmed replica.',
   'health.pending': 'These pins are waiting for their first replicas.',
   'status.healthy': 'Healthy',

@@ -14,16 +14,20 @@ import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.classes.ClassAlerts;
 import dev.pinfold.pins.egress.EgressBatch;
 import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.reconcile.Rebalance;
+import dev.pinfold.pins.reconcile.Rebalancer;
 import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
+import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Wish;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,6 +141,54 @@ class TierMovesTest {
     recorder.accept(new EgressBatch("meter", 2, List.of(), List.of(reads)));
     assertOnAfter(10, cids.getLast(), "hot");
     assertOnAfter(0, cids.getFirst(), "cold");
+  }
+
+  @Test
+  void rebalance_tiersOfDifferentFill_evensOutEachTierAndEnds() {
+    joinHotAndCold();
+    setPolicy(Tier.HOT, 1);
+    fleet.pin(4, 1);
+    fleet.run(80);
+    setPolicy(Tier.HOT, 60);
+    fleet.pin(20, 1);
+    fleet.join(Tier.HOT, "r", "hot2");
+    fleet.join(Tier.COLD, "r", "cold2");
+    Rebalancer rebalancer = fleet.services.sweeps().reconciler().rebalancer();
+    rebalancer.start(0, false);
+    fleet.until(() -> rebalancer.status().state() == Rebalance.State.DONE);
+    fleet.services.sweeps().visitAll();
+    fleet.run(20);
+    assertEquals(
+        List.of(10, 10, 2, 2),
+        Stream.of("hot", "hot2", "cold", "cold2")
+            .map(id -> fleet.host(id).content.size())
+            .toList());
+    assertEquals(12, fleet.copied);
+  }
+
+  @Test
+  void pinAndImport_notesAmongThePreferredPeers_getTheServersLabel() {
+    joinHotAndCold();
+    setPolicy(Tier.COLD, 0);
+    PinSpec forged =
+        Samples.some(1, 1).toBuilder()
+            .userAllocations(List.of("@tier inherited 7 -9 hot 1 99999999999", "@tier-of other"))
+            .build();
+    fleet.services.pins().want(fleet.owner, Wish.of(Samples.v1(1), forged, true));
+    fleet
+        .services
+        .pins()
+        .restore(
+            fleet.owner,
+            List.of(new PinService.Imported(Samples.v1(2), forged, clock.instant(), List.of())));
+    String expected =
+        "@tier inherited "
+            + fleet.owner.number()
+            + " -1 cold 1 "
+            + clock.instant().getEpochSecond();
+    assertEquals(
+        List.of(List.of(expected), List.of(expected)),
+        store.page(null, 2).stream().map(pin -> pin.spec().userAllocations()).toList());
   }
 
   @Test
