@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A request starts in the owner's tier, and moves down when it has been idle for a period. It
 /// returns after [RecentReads#REPEATED] reads within the [first period][#firstPeriod]. That
-/// restarts
-/// its idle time, so the first period is also its minimum stay.
+/// restarts its idle time, so the first period is also its minimum stay.
 ///
 /// @param warmAfter the idle time after which a request is warm; zero for never
 /// @param coldAfter the idle time after which a request is cold; zero for never

@@ -5,7 +5,7 @@ import java.time.Instant;
 /// The current tier of one request. [PlacementNotes] stores it.
 ///
 /// @param inherited whether the request follows its owner's policy, as opposed to naming a fixed
-/// tier
+///     tier
 /// @param owner the owner to whom `account` belongs. It is outdated after a hand-over
 /// @param account the number of the usage counters for this owner and tier; see [ClassLabel]
 /// @param revision the revision of the owner's policy. A new policy thus changes the pin

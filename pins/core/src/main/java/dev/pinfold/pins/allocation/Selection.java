@@ -123,8 +123,7 @@ final class Selection {
   }
 
   /// Makes the first choice without the peers whose ZFS pools are degraded, so that they do not
-  /// have
-  /// all replicas. They compete for the other replicas as usual.
+  /// have all replicas. They compete for the other replicas as usual.
   private void addOneUndegraded(boolean mayAdd) {
     List<String> all = List.copyOf(present);
     if (present.removeIf(candidates.topology()::isDegraded)) {

@@ -42,8 +42,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the owners' [TierPolicy] to pins: relabels their requests, and asks the reconciler to
-/// move
-/// the replicas. After a crash between the two, the reconciler finds the pins as misplaced.
+/// move the replicas. After a crash between the two, the reconciler finds the pins as misplaced.
 ///
 /// Thread-safe and without state. Each write is conditional, so several servers can review one pin.
 public final class TierChanges {

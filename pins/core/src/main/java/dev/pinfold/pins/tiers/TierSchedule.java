@@ -32,8 +32,7 @@ public final class TierSchedule {
   private static final Duration SKEW_MAX = Duration.ofMinutes(5);
 
   /// Nobody can read while the servers are stopped or the clock jumps. Demotions then pause for
-  /// this
-  /// fraction of the gap, so that popular content is read first and stays.
+  /// this fraction of the gap, so that popular content is read first and stays.
   private static final int PAUSE_DIVISOR = 10;
 
   private static final Duration PAUSE_MAX = Duration.ofMinutes(10);

@@ -130,7 +130,9 @@ final class Tiers {
       if (label != null
           && world.servers.clock.instant().isBefore(stays.getOrDefault(request.id(), Instant.MIN))
           && !label.tier().word().equals(byOwner.get(request.owner()).tier)) {
-        throw new Violation("stay", request.root() + " was demoted within its minimum stay");
+        // An exception would end as an internal error of the server that is committing.
+        world.scheduler.fail(
+            new Violation("stay", request.root() + " was demoted within its minimum stay"));
       }
     }
   }

@@ -22,8 +22,7 @@ final class TierPolicyJson {
   }
 
   /// Applies a body to a policy. An absent field keeps its value, and null or an empty string
-  /// clears
-  /// it. Clearing the tier also clears the periods.
+  /// clears it. Clearing the tier also clears the periods.
   static @Nullable TierPolicy read(Members body, @Nullable TierPolicy old) {
     String word = text(body, "tier", old == null ? "" : old.tier().word());
     Tier tier =
