@@ -100,7 +100,9 @@ final class ZfsPool {
         && disk.hasCopy(root)
         && root.dag().stream()
             .anyMatch(block -> disk.file(block).durableAt() > world.scheduler.now())) {
-      throw new Violation("durable", host + " acknowledges " + root + ": " + disk.describe(root));
+      // The agent would catch an exception on its own thread.
+      world.scheduler.fail(
+          new Violation("durable", host + " acknowledges " + root + ": " + disk.describe(root)));
     }
   }
 }
