@@ -34,6 +34,7 @@ public final class Kubo implements Closeable {
   private final SystemProcess daemon = new SystemProcess(false);
   private final int swarmPort = Ports.free();
   private final int gatewayPort;
+  private Path repository = daemon.data();
   private volatile String id = "";
 
   /// @param gatewayPort 0 for a daemon without a gateway
@@ -51,6 +52,14 @@ public final class Kubo implements Closeable {
   /// Like [#start], with a [gateway][#gateway] that has `NoFetch` set.
   public static Kubo startWithGateway() throws IOException {
     return start(new Kubo(Ports.free()));
+  }
+
+  /// Like [#startWithGateway], with the repository in an existing empty directory, which is not
+  /// deleted on close.
+  public static Kubo startIn(Path directory) throws IOException {
+    Kubo kubo = new Kubo(Ports.free());
+    kubo.repository = directory;
+    return start(kubo);
   }
 
   private static Kubo start(Kubo kubo) throws IOException {
@@ -133,7 +142,7 @@ public final class Kubo implements Closeable {
 
   /// Returns the repository directory (`IPFS_PATH`).
   public Path repository() {
-    return daemon.data();
+    return repository;
   }
 
   /// Returns the daemon's peer ID.
