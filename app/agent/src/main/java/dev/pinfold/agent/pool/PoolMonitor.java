@@ -69,8 +69,8 @@ public final class PoolMonitor {
       }
       PoolState before = state();
       last =
-          now.figures() == null
-              ? new PoolState(now.dataset(), now.health(), now.detail(), before.figures())
+          now.statistics() == null
+              ? new PoolState(now.dataset(), now.health(), now.detail(), before.statistics())
               : now;
       expiry.extend();
       daemon.setStorageFault(now.health() == PoolState.Health.FAULTED ? now.detail() : null);
@@ -103,6 +103,6 @@ public final class PoolMonitor {
         dataset.name(),
         known.health() == PoolState.Health.FAULTED ? known.health() : PoolState.Health.UNKNOWN,
         "cannot measure the ZFS pool: " + reason,
-        known.figures());
+        known.statistics());
   }
 }

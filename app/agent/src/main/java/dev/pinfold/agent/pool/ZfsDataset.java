@@ -133,7 +133,7 @@ public final class ZfsDataset {
         name(),
         online ? PoolState.Health.ONLINE : PoolState.Health.DEGRADED,
         online ? "" : "the ZFS pool " + name.pool() + " is degraded" + failedDevice(status),
-        figures(status, space, dataset, all.at()));
+        statistics(status, space, dataset, all.at()));
   }
 
   private PoolState explainFailure(Measurement all) {
@@ -162,13 +162,13 @@ public final class ZfsDataset {
         .orElse("");
   }
 
-  private static PoolState.Figures figures(
+  private static PoolState.Statistics statistics(
       PoolStatus status, PoolSpace space, DatasetMeasure dataset, Instant now) {
     Instant scanned = status.scan().state() == Scan.State.CANCELED ? null : status.scan().at();
     long since = scanned == null ? dataset.setting("creation").number() : scanned.getEpochSecond();
     // Groups count too, because RAIDZ cannot attribute every error to a disk.
     List<Vdev> vdevs = status.vdevs();
-    return new PoolState.Figures(
+    return new PoolState.Statistics(
         vdevs.stream().mapToLong(Vdev::readErrors).sum(),
         vdevs.stream().mapToLong(Vdev::writeErrors).sum(),
         vdevs.stream().mapToLong(Vdev::checksumErrors).sum(),

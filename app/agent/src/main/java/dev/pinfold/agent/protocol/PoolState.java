@@ -5,8 +5,9 @@ import org.jspecify.annotations.Nullable;
 /// The state of the ZFS pool under the daemon's repository.
 ///
 /// @param detail the reason why the pool is not online, or an empty string
-/// @param figures the last successful measurement, or null
-public record PoolState(String dataset, Health health, String detail, @Nullable Figures figures) {
+/// @param statistics the last successful measurement, or null
+public record PoolState(
+    String dataset, Health health, String detail, @Nullable Statistics statistics) {
 
   /// The states of a pool. Their names are part of the agent protocol.
   public enum Health {
@@ -23,7 +24,7 @@ public record PoolState(String dataset, Health health, String detail, @Nullable 
   ///
   /// @param dataErrors the errors that the pool could not correct
   /// @param scrubAgeSeconds the time since the last ZFS scrub, or else since the dataset's creation
-  public record Figures(
+  public record Statistics(
       long readErrors,
       long writeErrors,
       long checksumErrors,

@@ -320,17 +320,17 @@ final class Wire {
     json.put("dataset", pool.dataset())
         .put("health", pool.health().name().toLowerCase(Locale.ROOT))
         .put("detail", pool.detail());
-    PoolState.Figures figures = pool.figures();
-    if (figures != null) {
-      json.put("read_errors", figures.readErrors())
-          .put("write_errors", figures.writeErrors())
-          .put("checksum_errors", figures.checksumErrors())
-          .put("data_errors", figures.dataErrors())
-          .put("used_bytes", figures.usedBytes())
-          .put("available_bytes", figures.availableBytes())
-          .put("compression_ratio", figures.compressionRatio())
-          .put("fragmentation_percent", figures.fragmentationPercent())
-          .put("scrub_age_seconds", figures.scrubAgeSeconds());
+    PoolState.Statistics statistics = pool.statistics();
+    if (statistics != null) {
+      json.put("read_errors", statistics.readErrors())
+          .put("write_errors", statistics.writeErrors())
+          .put("checksum_errors", statistics.checksumErrors())
+          .put("data_errors", statistics.dataErrors())
+          .put("used_bytes", statistics.usedBytes())
+          .put("available_bytes", statistics.availableBytes())
+          .put("compression_ratio", statistics.compressionRatio())
+          .put("fragmentation_percent", statistics.fragmentationPercent())
+          .put("scrub_age_seconds", statistics.scrubAgeSeconds());
     }
   }
 }

@@ -195,10 +195,13 @@ public final class PeerWork {
   public Duration heartbeat(Peer told, HostReport report) {
     Peer before = peers.find(told.id());
     PoolReport pool = report.pool();
+    PoolReport last = peers.space(told.id()).pool();
     PoolReport.Health poolBefore = peers.space(told.id()).poolHealth();
     // The request precedes the new counters in the store, so that a crash cannot lose it.
-    if (before != null && pool != null && pool.hasNewErrors(peers.space(told.id()).pool())) {
-      peers.scrubs().request(told.id());
+    if (before != null && pool != null && pool.hasNewErrors(last)) {
+      peers
+          .scrubs()
+          .requestAfterErrors(told.id(), last == null || pool.dataErrors() > last.dataErrors());
     }
     if (peers.heartbeat(told, report)) {
       reconciler.triggers().joined(told.id());

@@ -9,6 +9,7 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,6 +30,10 @@ public final class Scrubs {
 
   private static final int WANTING_PEERS_MAX = 1_000;
   private static final int WANTED_MAX = 200;
+  private static final Duration BACKOFF_MIN = Duration.ofSeconds(30);
+  private static final Duration BACKOFF_MAX = Duration.ofDays(1);
+  private static final String ERRORS_PENDING = "errors_pending";
+  private static final String BACKOFF = "backoff_seconds";
 
   /// What an agent reports. The counts are totals over all passes.
   ///
@@ -45,7 +50,7 @@ public final class Scrubs {
 
   /// A peer's record. Times come from the server's clock.
   ///
-  /// @param requested whether an operator has asked for a pass that has not started yet
+  /// @param requested whether a pass is due at an operator's request or after disk errors
   /// @param started the start of the running pass
   /// @param verified the start of the last complete pass
   /// @param finished the end of that pass
@@ -93,6 +98,28 @@ public final class Scrubs {
     return change(peer, json -> json.put("requested", true));
   }
 
+  /// Asks a peer for a pass because reads from its disk have failed. Every pass fails again on an
+  /// irreparable block, so the pause between such passes doubles until one ends without errors.
+  ///
+  /// @param newDamage whether further data is known to be damaged, which ends the pause
+  void requestAfterErrors(String peer, boolean newDamage) {
+    change(
+        peer,
+        json -> {
+          if (newDamage || (!json.has(ERRORS_PENDING) && !json.has("started") && hasPaused(json))) {
+            json.remove(BACKOFF);
+          }
+          json.put(ERRORS_PENDING, true);
+        });
+  }
+
+  private boolean hasPaused(JsonNode json) {
+    Instant finished = time(json, "finished");
+    return finished == null
+        || Duration.between(finished, clock.instant()).abs().toSeconds()
+            >= json.path(BACKOFF).asLong();
+  }
+
   /// Records an agent's progress. Repeating a report has no effect.
   public State report(String peer, Report report) {
     String now = clock.instant().toString();
@@ -101,6 +128,14 @@ public final class Scrubs {
         json -> {
           if (report.running() && !json.has("started")) {
             json.put("started", now).remove("requested");
+            if (json.remove(ERRORS_PENDING) != null) {
+              json.put(
+                  BACKOFF,
+                  Math.clamp(
+                      2 * json.path(BACKOFF).asLong(),
+                      BACKOFF_MIN.toSeconds(),
+                      BACKOFF_MAX.toSeconds()));
+            }
           } else if (!report.running() && json.has("started")) {
             json.put("finished", now).set("verified", json.remove("started"));
           }
@@ -167,10 +202,10 @@ public final class Scrubs {
     return stored == null ? JsonNodeFactory.instance.objectNode() : RecordJson.read(stored);
   }
 
-  private static State decode(byte @Nullable [] stored) {
+  private State decode(byte @Nullable [] stored) {
     JsonNode json = read(stored);
     return new State(
-        json.path("requested").asBoolean(),
+        json.path("requested").asBoolean() || (json.has(ERRORS_PENDING) && hasPaused(json)),
         time(json, "started"),
         time(json, "verified"),
         time(json, "finished"),

@@ -6,8 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// Derives the alerts on a peer's ZFS pool. They have the names and thresholds of the default
-/// alerts
-/// on a server's own pool.
+/// alerts on a server's own pool.
 public final class PoolAlerts {
 
   private static final int FRAGMENTED_PERCENT = 70;

@@ -1,6 +1,8 @@
 package dev.pinfold.pins.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -138,11 +140,41 @@ abstract class ReconcilerCases extends FleetSection {
     for (long errors : new long[] {0, 5, 5, 2, 0, 2}) {
       reportPool(PoolReport.Health.ONLINE, errors, "a");
       requested.add(scrubs.of("a").requested());
-      Stream.of(true, false)
-          .forEach(
-              running -> scrubs.report("a", new Scrubs.Report(running, null, 0, 0, 0, List.of())));
+      reportScrub(true);
+      reportScrub(false);
+      clock.advance(Duration.ofMinutes(1));
     }
     assertEquals(List.of(false, true, false, true, false, true), requested);
+  }
+
+  private void reportScrub(boolean running) {
+    fleet
+        .services
+        .peers()
+        .scrubs()
+        .report("a", new Scrubs.Report(running, null, 0, 0, 0, List.of()));
+  }
+
+  @Test
+  void poolErrors_duringEveryScrub_requestTheNextAfterADoublingPause() {
+    fleet.join("r", "a");
+    Scrubs scrubs = fleet.services.peers().scrubs();
+    reportPool(PoolReport.Health.ONLINE, 1, "a");
+    for (int pause : new int[] {30, 60, 120}) {
+      reportScrub(true);
+      reportPool(PoolReport.Health.ONLINE, pause, "a");
+      reportScrub(false);
+      clock.advance(Duration.ofSeconds(pause - 1));
+      assertFalse(scrubs.of("a").requested());
+      clock.advance(Duration.ofSeconds(1));
+      assertTrue(scrubs.of("a").requested());
+    }
+    reportScrub(true);
+    reportScrub(false);
+    fleet.host("a").pool =
+        new PoolReport("tank/ipfs", PoolReport.Health.ONLINE, "", 0, 0, 120, 1, 1, 1, 1, 0, 0);
+    fleet.run(1);
+    assertTrue(scrubs.of("a").requested(), "a new data error ends the pause");
   }
 
   @Test

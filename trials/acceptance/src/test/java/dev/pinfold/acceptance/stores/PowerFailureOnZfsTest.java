@@ -19,8 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Stops the kernel of the second guest right after a pin was acknowledged there, and reads its
-/// pool
-/// in the first guest.
+/// pool in the first guest.
 @Tag("zfs")
 @Tag("two-hosts")
 class PowerFailureOnZfsTest {

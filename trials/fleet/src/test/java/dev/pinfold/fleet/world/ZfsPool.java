@@ -69,7 +69,7 @@ final class ZfsPool {
         "tank",
         degraded ? PoolState.Health.DEGRADED : PoolState.Health.ONLINE,
         degraded ? "degraded" : "",
-        new PoolState.Figures(
+        new PoolState.Statistics(
             0, 0, host.daemon.failedReads, damaged, disk.usedBytes(), disk.freeBytes(), 1, 0, 0));
   }
 
