@@ -190,9 +190,9 @@ public abstract class RegistryContract {
     assertNull(registry.get("k", "a"));
   }
 
-  /// Of `audit` there can be many.
+  /// The stores index or partition `audit` and `tier-due`, which can have many records.
   @ParameterizedTest
-  @ValueSource(strings = {"k", "audit"})
+  @ValueSource(strings = {"k", "audit", "tier-due"})
   void listsWhatWasPutInTheOrderOfIds(String kind) {
     for (String id : List.of("c", "a", "e", "b", "d")) {
       registry.put(kind, id, json("{\"id\":\"" + id + "\"}"));
