@@ -202,6 +202,8 @@ public final class PeerWork {
       peers
           .scrubs()
           .requestAfterErrors(told.id(), last == null || pool.dataErrors() > last.dataErrors());
+    } else if (before != null && pool != null && pool.dataErrors() > 0) {
+      peers.scrubs().repeatAfterPause(told.id());
     }
     if (peers.heartbeat(told, report)) {
       reconciler.triggers().joined(told.id());

@@ -113,6 +113,15 @@ public final class Scrubs {
         });
   }
 
+  /// Schedules another pass after the pause. A pass cannot find damage on disk while the file
+  /// system
+  /// caches an intact copy of the block.
+  void repeatAfterPause(String peer) {
+    if (!read(RecordKind.PEER_SCRUBS.get(registry, peer)).has(ERRORS_PENDING)) {
+      change(peer, json -> json.put(ERRORS_PENDING, true));
+    }
+  }
+
   private boolean hasPaused(JsonNode json) {
     Instant finished = time(json, "finished");
     return finished == null

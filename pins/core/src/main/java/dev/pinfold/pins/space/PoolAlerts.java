@@ -26,7 +26,7 @@ public final class PoolAlerts {
     if (pool.dataErrors() > 0) {
       alerts.put(
           "files_damaged",
-          "the ZFS pool has uncorrectable errors; once \"pinfold peer scrub\" shows no damage, run \"zpool scrub\"");
+          "the ZFS pool has uncorrectable errors; if they remain after two runs of \"zpool scrub\", export and import the pool to clear its cache");
     }
     if (pool.readErrors() > 0 || pool.writeErrors() > 0 || pool.checksumErrors() > 0) {
       alerts.put(

@@ -178,6 +178,22 @@ abstract class ReconcilerCases extends FleetSection {
   }
 
   @Test
+  void dataError_scrubsFindNothing_repeatsThemUntilItIsCleared() {
+    fleet.join("r", "a");
+    List<Boolean> requested = new ArrayList<>();
+    for (long errors : new long[] {1, 1, 1, 0}) {
+      fleet.host("a").pool =
+          new PoolReport("tank/ipfs", PoolReport.Health.ONLINE, "", 0, 0, 0, errors, 1, 1, 1, 0, 0);
+      fleet.run(1);
+      clock.advance(Duration.ofMinutes(5));
+      requested.add(fleet.services.peers().scrubs().of("a").requested());
+      reportScrub(true);
+      reportScrub(false);
+    }
+    assertEquals(List.of(true, true, true, false), requested);
+  }
+
+  @Test
   void maintenance_peerStaysDown_isRepairedOnlyAfterTheDeadline() {
     fleet.join("r", "a", "b", "c");
     fleet.pin(2, 2, "a", "b");
