@@ -92,7 +92,7 @@ public final class PacedGrpc implements RpcType {
       // sent.
       boolean rewound = getFollower().getNextIndex() == probeStart;
       return getFollower().getMatchIndex() < probeEnd
-          && (untracked || rewound
+          && ((untracked || rewound)
               ? System.nanoTime() - probeNanos < RaftSettings.REQUEST_TIMEOUT.toNanos()
               : hasPendingDataRequests());
     }
