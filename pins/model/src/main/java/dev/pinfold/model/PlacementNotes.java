@@ -48,6 +48,15 @@ public final class PlacementNotes {
     return entries.isEmpty() ? entries : entries.stream().filter(entry -> !isNote(entry)).toList();
   }
 
+  /// Returns whether a pin's leading request prefers peers. A rejected request has no such effect.
+  public static boolean hasPreference(Pin pin) {
+    if (preferred(pin.spec()).isEmpty()) {
+      return false;
+    }
+    RequestId lead = pin.lead();
+    return pin.requests().stream().noneMatch(ref -> ref.isRejected() && ref.id().equals(lead));
+  }
+
   private static boolean isNote(String entry) {
     return entry.startsWith(CLASS)
         || entry.startsWith(REQUEST)

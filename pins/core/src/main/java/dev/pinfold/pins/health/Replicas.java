@@ -207,7 +207,7 @@ record Replicas(
         holders,
         fetchers,
         requirements,
-        !PlacementNotes.preferred(pin.spec()).isEmpty());
+        PlacementNotes.hasPreference(pin));
   }
 
   private static boolean needsHistory(Pin pin) {

@@ -162,10 +162,11 @@ public final class PlacementRules {
         retry == Retry.NONE && !OverQuota.hasFailed(pin)
             ? peers(pin, PlacementRules::needsSubstitute)
             : Set.of();
+    PinSpec leading = PlacementNotes.hasPreference(pin) ? pin.spec() : null;
     List<String> chosen = List.of();
     for (Requirement requirement : requirements) {
       String name = requirement.storageClass();
-      List<String> preferred = union(preferred(pin.spec(), name), preferred(request, name));
+      List<String> preferred = union(preferred(leading, name), preferred(request, name));
       if (confirmations != null && !preferred.isEmpty() && current.size() > requirement.max()) {
         preferred = SurplusRule.hashingFirst(preferred, confirmations);
       }
