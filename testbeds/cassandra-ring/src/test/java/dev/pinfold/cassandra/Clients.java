@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.loadbalancing.NodeDistance;
 import java.time.Duration;
+import java.util.stream.Stream;
 
 /// Sessions that wait for slow machines, and send all to one node, so that it is known who answers.
 final class Clients {
@@ -17,6 +18,24 @@ final class Clients {
 
   static CqlSession connect(Ring ring) {
     return to(ring, 0).build();
+  }
+
+  /// Waits until all nodes have the schema. The driver does not wait for the nodes that it ignores.
+  static void awaitSchema(CqlSession session) throws InterruptedException {
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    while (Stream.of("local", "peers_v2")
+            .flatMap(
+                table ->
+                    session.execute("SELECT schema_version FROM system." + table).all().stream())
+            .map(row -> row.getUuid(0))
+            .distinct()
+            .count()
+        > 1) {
+      if (System.nanoTime() - end > 0) {
+        throw new AssertionError("the nodes disagree on the schema");
+      }
+      Thread.sleep(100);
+    }
   }
 
   static CqlSessionBuilder to(Ring ring, int node) {

@@ -35,13 +35,14 @@ class RingTest {
   private static PreparedStatement insert;
 
   @BeforeAll
-  static void connect() {
+  static void connect() throws InterruptedException {
     ring = Ring.shared(3);
     session = Clients.connect(ring);
     session.execute(
         "CREATE KEYSPACE failures WITH replication ="
             + " {'class': 'NetworkTopologyStrategy', 'dc1': 3}");
     session.execute("CREATE TABLE failures.numbers (id int PRIMARY KEY, square int)");
+    Clients.awaitSchema(session);
     insert = session.prepare("INSERT INTO failures.numbers (id, square) VALUES (?, ?)");
   }
 
