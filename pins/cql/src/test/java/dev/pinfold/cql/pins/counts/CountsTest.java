@@ -238,6 +238,9 @@ class CountsTest {
     truth.put(CountSubject.BYTES, new long[1]);
     truth.put(CountSubject.PLACEMENTS, new long[7]);
     PEERS.forEach(peer -> truth.put(CountSubject.peer(peer), new long[7]));
+    PEERS.stream()
+        .map(CountSubject::peerBytes)
+        .forEach(bytes -> truth.put(bytes, new long[bytes.size()]));
     for (int owner = 0; owner < 5; owner++) {
       truth.put(CountSubject.owner(owner), new long[4]);
       truth.put(CountSubject.usage(owner), new long[2]);
