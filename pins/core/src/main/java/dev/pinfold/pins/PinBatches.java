@@ -209,6 +209,17 @@ public final class PinBatches {
     return all;
   }
 
+  /// Returns those of the pins that exist, [abridged][Pin#abridged].
+  public static List<Pin> existing(PinStore store, List<Cid> cids) {
+    List<Pin> pins = new ArrayList<>();
+    for (Pin pin : abridged(store, cids)) {
+      if (pin != null) {
+        pins.add(pin);
+      }
+    }
+    return pins;
+  }
+
   private static long heapBytes(PinRequest request) {
     return 256L + request.spec().heapBytes();
   }

@@ -83,7 +83,7 @@ public record TierPolicy(Tier tier, Duration warmAfter, Duration coldAfter) {
         stay.tier() != Tier.HOT && !warmAfter.isZero() ? Tier.WARM : tier, stay.since());
   }
 
-  /// Returns whether reads justify a promotion, or precedence when a full tier has room again.
+  /// Returns whether reads justify a promotion, or precedence when a full tier has capacity again.
   public boolean isPopular(RecentReads reads, Instant now) {
     return reads.asOf(now).isRepeatedAfter(now.minus(firstPeriod()));
   }

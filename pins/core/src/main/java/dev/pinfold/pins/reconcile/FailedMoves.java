@@ -48,7 +48,7 @@ final class FailedMoves {
     return last != null && !Reconciler.hasElapsed(last.backoff(), last.time(), now);
   }
 
-  /// Returns when the first of the current backoffs ends, or [Instant#MAX] if there is none.
+  /// Returns when the first of the current backoffs ends, or [Instant#MAX] without a backoff.
   synchronized Instant nextExpiry(Instant now) {
     return failures.values().stream()
         .map(failure -> failure.time().plus(failure.backoff()))

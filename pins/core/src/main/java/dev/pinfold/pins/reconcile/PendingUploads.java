@@ -2,6 +2,7 @@ package dev.pinfold.pins.reconcile;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
@@ -51,7 +52,7 @@ public record PendingUploads(PinStore store, Registry registry) {
       List<Cid> roots =
           keys.stream().map(key -> Cid.parse(key.substring(prefix.length()))).toList();
       List<Pin> pending =
-          Planner.read(store, roots).stream()
+          PinBatches.existing(store, roots).stream()
               .filter(pin -> !pin.isReleased() && !OverQuota.hasFailed(pin))
               .filter(condition)
               .toList();

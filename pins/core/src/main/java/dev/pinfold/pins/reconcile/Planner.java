@@ -1,6 +1,5 @@
 package dev.pinfold.pins.reconcile;
 
-import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinMode;
@@ -8,7 +7,6 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Tier;
 import dev.pinfold.pins.Command;
-import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.allocation.Allocators;
@@ -19,7 +17,6 @@ import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.rules.SizeRules;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -149,16 +146,5 @@ final class Planner {
                     .min(Instant::compareTo)
                     .filter(failed.observed()::isBefore)
                     .isPresent());
-  }
-
-  /// Reads those of the pins that exist, without their metadata.
-  static List<Pin> read(PinStore store, List<Cid> cids) {
-    List<Pin> pins = new ArrayList<>();
-    for (Pin pin : PinBatches.abridged(store, cids)) {
-      if (pin != null) {
-        pins.add(pin);
-      }
-    }
-    return pins;
   }
 }

@@ -6,6 +6,7 @@ import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.Submission;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ final class RebalanceMoves implements MoveFinder.Sink {
     this.context = context;
     this.state = state;
     context.transfers().adopt(state);
-    for (Pin pin : Planner.read(context.store(), List.copyOf(context.transfers().cids()))) {
+    for (Pin pin : PinBatches.existing(context.store(), List.copyOf(context.transfers().cids()))) {
       String from = PlacementNotes.leaving(pin);
       if (from != null) {
         pending.put(pin.cid(), new Move(from, pin.size()));
@@ -109,7 +110,7 @@ final class RebalanceMoves implements MoveFinder.Sink {
     failure = "";
     Set<Cid> ended = new LinkedHashSet<>(pending.keySet());
     ended.removeAll(context.transfers().cids());
-    for (Pin pin : Planner.read(context.store(), List.copyOf(ended))) {
+    for (Pin pin : PinBatches.existing(context.store(), List.copyOf(ended))) {
       Move move = Objects.requireNonNull(pending.get(pin.cid()));
       if (PlacementNotes.leaving(pin) != null) {
         ended.remove(pin.cid());

@@ -5,6 +5,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.health.HealthMonitor;
@@ -104,7 +105,7 @@ final class Sweep {
     if (review) {
       reviewed = state.now();
     }
-    Planner.read(context.store(), outdated).forEach(waiting::addFirst);
+    PinBatches.existing(context.store(), outdated).forEach(waiting::addFirst);
     outdated.clear();
 
     List<Planner.Plan> plans = new ArrayList<>();
@@ -180,7 +181,7 @@ final class Sweep {
       if (context.writer().apply(corrections).stream().anyMatch(Sweep::isOpen)) {
         return false;
       }
-      pins = Planner.read(context.store(), pins.stream().map(Pin::cid).toList());
+      pins = PinBatches.existing(context.store(), pins.stream().map(Pin::cid).toList());
     }
     pins.stream()
         .filter(pin -> Planner.concerns(id, pin))

@@ -117,7 +117,7 @@ record SweepId(Reason reason, String subject) {
               .filter(cid -> !cid.isEmpty())
               .map(Cid::parse)
               .toList();
-      return new PinStore.PinPage(Planner.read(store, cids), null);
+      return new PinStore.PinPage(PinBatches.existing(store, cids), null);
     }
     String token = record.cursor.isEmpty() ? null : record.cursor;
 
@@ -125,7 +125,7 @@ record SweepId(Reason reason, String subject) {
       PinStore.RequestPage page =
           store.requests(RequestQuery.of(Integer.parseInt(target())), PAGE, token);
       List<Cid> cids = page.requests().stream().map(PinRequest::cid).distinct().toList();
-      return new PinStore.PinPage(Planner.read(store, cids), page.next());
+      return new PinStore.PinPage(PinBatches.existing(store, cids), page.next());
     }
 
     Cid after = token == null ? null : Cid.parse(token);
@@ -136,7 +136,7 @@ record SweepId(Reason reason, String subject) {
       HealthMonitor.Page page = health.list(PinHealth.MISPLACED, after, PAGE);
       Cid next = page.next();
       return new PinStore.PinPage(
-          Planner.read(store, page.cids()), next == null ? null : next.toString());
+          PinBatches.existing(store, page.cids()), next == null ? null : next.toString());
     }
     return throttle.read((from, max) -> page(store, from, max), after, PAGE);
   }

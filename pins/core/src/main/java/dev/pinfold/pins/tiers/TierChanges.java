@@ -114,7 +114,7 @@ public final class TierChanges {
             .map(each -> Cid.parse(each.cid()))
             .toList();
     Instant now = clock.instant();
-    List<Pin> pins = read(cids);
+    List<Pin> pins = PinBatches.existing(store, cids);
     Map<Cid, Review> reviews = review(pins, now);
     reviews.values().removeIf(review -> !review.popular());
     List<Cid> entering =
@@ -154,17 +154,6 @@ public final class TierChanges {
     return policy != null && !policy.firstPeriod().isZero();
   }
 
-  /// Reads those of the pins that exist.
-  List<Pin> read(List<Cid> cids) {
-    List<Pin> pins = new ArrayList<>();
-    for (Pin pin : PinBatches.abridged(store, cids)) {
-      if (pin != null) {
-        pins.add(pin);
-      }
-    }
-    return pins;
-  }
-
   /// Adds the next review of each pin to the index.
   void schedule(List<Pin> pins) {
     Instant now = clock.instant();
@@ -173,7 +162,7 @@ public final class TierChanges {
 
   /// Makes the changes that are due, and schedules the unchanged pins for a time after `now`.
   void apply(List<Cid> cids, Instant now) {
-    Map<Cid, Review> reviews = review(read(cids), now);
+    Map<Cid, Review> reviews = review(PinBatches.existing(store, cids), now);
     visit(relabel(reviews, now));
     reviews.values().removeIf(review -> !review.moves().isEmpty());
     remind(reviews, now);

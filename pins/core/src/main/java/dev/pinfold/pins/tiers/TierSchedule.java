@@ -100,7 +100,8 @@ public final class TierSchedule {
       progress.put(progress.has("scan") ? "repeat" : "scan", "");
     }
     changes.schedule(
-        changes.read(
+        PinBatches.existing(
+            store,
             feed.changes().stream()
                 .filter(change -> !change.removed())
                 .map(PinStore.PinChange::cid)
