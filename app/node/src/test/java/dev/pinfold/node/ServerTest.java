@@ -71,8 +71,14 @@ class ServerTest {
     }
     List<String> lines = Files.readAllLines(directory.resolve("access.log"));
     assertEquals(4, lines.size(), lines::toString);
-    assertTrue(lines.get(1).matches("\\S+ cluster \\S+ alice \"GET /pins\" 204 .*"), lines.get(1));
-    assertTrue(lines.get(3).contains(" operator \"GET /v1/owners\" 200 "), lines.get(3));
+    // A request is logged after its response, so the next request can be logged first.
+    assertTrue(
+        lines.stream()
+            .anyMatch(line -> line.matches("\\S+ cluster \\S+ alice \"GET /pins\" 204 .*")),
+        lines::toString);
+    assertTrue(
+        lines.stream().anyMatch(line -> line.contains(" operator \"GET /v1/owners\" 200 ")),
+        lines::toString);
     assertTrue(lines.stream().noneMatch(line -> line.contains("private")), lines::toString);
   }
 

@@ -260,8 +260,11 @@ class DriverCqlTest {
   void aWaitThatIsInterruptedEnds() {
     PreparedStatement get = cql.prepare(Items.GET);
     Thread.currentThread().interrupt();
+    // A read does not wait if its response has already arrived, so the first may succeed.
     ProblemException interrupted =
-        assertThrows(ProblemException.class, () -> cql.one(get.bind(13, 1)));
+        assertThrows(
+            ProblemException.class,
+            () -> IntStream.range(0, 100).forEach(id -> cql.one(get.bind(13, id))));
     assertEquals("interrupted", interrupted.problem().code());
     assertTrue(Thread.interrupted());
     Thread.currentThread().interrupt();
