@@ -8,6 +8,9 @@
 readonly REPORTS=${root:?}/target/test-reports
 readonly CHECKED_SCRIPTS=(dev .ci/run etc/{check,suites,find-tools,find-kubo,find-test-programs}.sh etc/locks/update-conda)
 
+# All files of this commit have passed Error Prone. Replace it with a later commit on which ./dev check --all quick has passed.
+readonly LINT_BASELINE=ee44c0a1
+
 modules() { sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$root/pom.xml"; }
 
 # Builds and starts ./pinfold as a user does. The product build has its own Maven profile and module list, so the test build
@@ -82,17 +85,21 @@ build_for_suites() {
 }
 
 run_suites() {
-  local status=0 runner=$root/trials/runner/target
+  local status=0 runner=$root/trials/runner/target lint_options=(-XX:TieredStopAtLevel=1)
   rm -rf "$REPORTS"
   mkdir -p "$REPORTS" "$RESULTS"
   : >"$REPORTS/steps.txt"
   build_for_suites
   if $whole && is_selected quick; then
-    # Lint every file, because a change can cause findings in unchanged files.
+    # A change can cause findings in unchanged files.
     rm -f "$root"/{*,*/*}/target/lint-{main,test}
+    if ! $all; then
+      files_since $LINT_BASELINE >"$REPORTS/new-files.txt"
+      lint_options+=(-Dlint.new="$REPORTS/new-files.txt")
+    fi
     # In its own process group, lint can be stopped with all of its processes.
     set -m
-    { step quick 'lint and format' lint -XX:TieredStopAtLevel=1 && touch "$REPORTS/lint-finished"; } &
+    { step quick 'lint and format' lint "${lint_options[@]}" && touch "$REPORTS/lint-finished"; } &
     set +m
     trap 'kill -- -$! 2>/dev/null || true' INT TERM
   else

@@ -2,6 +2,7 @@
 # Sourced by ./dev: relates the test suites to their inputs and their recorded results. It needs no build.
 #
 # hash_inputs              prints each suite with a hash of its input files, including uncommitted changes
+# files_since REVISION     prints the files that have changed since REVISION, including uncommitted ones
 # suites_since REVISION    prints the suites that the changes since REVISION can affect
 # print_status             prints each suite's result on its current inputs
 
@@ -50,13 +51,17 @@ hash_inputs() (
   done
 )
 
+files_since() {
+  in_repository diff --name-only --no-renames "$1" -- || return
+  in_repository ls-files --others --exclude-standard
+}
+
 suites_since() {
   if ! in_repository rev-parse --quiet --verify --end-of-options "$1^{commit}" >/dev/null; then
     echo "./dev: unknown revision \"$1\"" >&2
     return 2
   fi
-  { in_repository diff --name-only --no-renames "$1" -- && in_repository ls-files --others --exclude-standard; } |
-    affected_suites | awk '$1 != "soak" && !seen[$1]++ { print $1 }'
+  files_since "$1" | affected_suites | awk '$1 != "soak" && !seen[$1]++ { print $1 }'
 }
 
 print_status() {

@@ -4,6 +4,7 @@ import org.junit.jupiter.api.Tag;
 
 /// The CQL store keeps the contract, on one node.
 @Tag("cassandra")
+@Tag("contracts")
 class CqlPinStoreTest extends CqlPinStoreContract {
 
   private static final Cluster CLUSTER = Cluster.one();
