@@ -171,9 +171,15 @@ final class HttpTransport implements Transport, AutoCloseable {
   }
 
   private synchronized HttpClient client() {
-    if (client != null) {
-      return client;
+    if (client == null) {
+      // An interrupt during the start would close the client's selector, and senders are stopped
+      // by interrupts. The join is not interruptible, and keeps the interrupt for the caller.
+      client = CompletableFuture.supplyAsync(this::startClient, lookups).join();
     }
+    return client;
+  }
+
+  private HttpClient startClient() {
     HttpClient made = new HttpClient();
     QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, 1);
     threads.setName("webhook-http");
@@ -204,7 +210,7 @@ final class HttpTransport implements Transport, AutoCloseable {
     made.getContentDecoderFactories().clear();
     made.getProtocolHandlers().remove(WWWAuthenticationProtocolHandler.NAME);
     made.getProtocolHandlers().remove(ProxyAuthenticationProtocolHandler.NAME);
-    client = made;
+
     return made;
   }
 

@@ -85,6 +85,17 @@ class HttpTransportTest {
   }
 
   @Test
+  void post_firstRequestOnAnInterruptedThread_isSentAndKeepsTheInterrupt() throws IOException {
+    try (Receiver receiver = new Receiver();
+        HttpTransport transport = new HttpTransport(LOOPBACK, Duration.ofMinutes(2))) {
+      Thread.currentThread().interrupt();
+      CompletableFuture<Response> response = transport.post(receiver.url(), Map.of(), "{}");
+      assertTrue(Thread.interrupted());
+      assertEquals(204, response.join().status());
+    }
+  }
+
+  @Test
   void reportsAnAuthenticationChallengeAsItsStatus() throws IOException {
     try (Receiver receiver = new Receiver()) {
       receiver.status = _ -> 401;
