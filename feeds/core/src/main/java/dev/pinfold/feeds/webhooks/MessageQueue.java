@@ -3,21 +3,20 @@ package dev.pinfold.feeds.webhooks;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The durable queue of one webhook, which is also its delivery log.
 ///
-/// Messages are stored in numbered segments, so that one registry write covers many of them. Every
-/// step is one atomic update, so several servers may use a queue at once. Thread-safe.
+/// Messages are stored in numbered [Segments]. Every step is one atomic update, so several servers
+/// may use a queue at once. Thread-safe.
 public final class MessageQueue {
 
-  static final int SEGMENT_MESSAGES = 64;
+  static final int SEGMENT_MESSAGES = Segments.SIZE;
 
   /// The number of segments that one page of the log examines.
   private static final int PAGE_SEGMENTS = 64;
@@ -37,8 +36,6 @@ public final class MessageQueue {
     static final Health NEW = new Health(0, 0, 0, 0, null);
   }
 
-  record Segment(List<Message> messages) {}
-
   /// A page of the delivery log.
   ///
   /// @param next the position of the next page; null on the last page
@@ -46,77 +43,78 @@ public final class MessageQueue {
 
   private final String webhook;
   private final Records<Head> heads;
-  private final Records<Segment> segments;
+  private final Segments segments;
+
+  /// The position after the last append of this instance, or -1 if the last segment must be read.
+  private long end = -1;
 
   MessageQueue(Registry registry, String webhook) {
     this.webhook = webhook;
     this.heads =
         new Records<>(
             registry, RecordKind.WEBHOOK_QUEUES, Head.class, new Head(0, 0, 0, Health.NEW));
-    this.segments =
-        new Records<>(registry, RecordKind.WEBHOOK_MESSAGES, Segment.class, new Segment(List.of()));
+    this.segments = new Segments(registry, webhook);
   }
 
   public Head head() {
     return heads.get(webhook);
   }
 
-  private String key(long segment) {
-    return webhook + "-" + segment;
+  Segments segments() {
+    return segments;
   }
 
-  List<Message> segment(long number) {
-    return segments.get(key(number)).messages();
-  }
-
-  /// Appends messages durably, except for those that are already in the last segment.
-  void append(List<Message> messages) {
+  /// Appends messages durably. After a restart or a failed append, it omits those that are already
+  /// in the last segment.
+  synchronized void append(List<Message> messages) {
+    Map<String, Message> left = new LinkedHashMap<>();
+    messages.forEach(message -> left.putIfAbsent(message.id(), message));
     long last = head().last();
-    for (int from = 0; from < messages.size(); ) {
-      List<Message> batch = messages.subList(from, messages.size());
-      Set<String> stored = ids(segments.update(key(last), tail -> fill(tail, batch)).messages());
-      while (from < messages.size() && stored.contains(messages.get(from).id())) {
-        from++;
+    int size =
+        Math.floorDiv(end - 1, SEGMENT_MESSAGES) == last
+            ? (int) (end - last * SEGMENT_MESSAGES)
+            : omitStored(last, left);
+    end = -1;
+    while (!left.isEmpty()) {
+      if (size == SEGMENT_MESSAGES) {
+        last = startSegmentAfter(last);
+        size = omitStored(last, left);
+        continue;
       }
-      if (from < messages.size()) {
-        long next = last + 1;
-        last =
-            heads
-                .update(
-                    webhook,
-                    h -> new Head(h.first(), Math.max(h.last(), next), h.replays(), h.health()))
-                .last();
-      }
-    }
-  }
-
-  private static Segment fill(Segment tail, List<Message> batch) {
-    List<Message> filled = new ArrayList<>(tail.messages());
-    Set<String> ids = ids(filled);
-    for (int i = 0; i < batch.size() && filled.size() < SEGMENT_MESSAGES; i++) {
-      if (ids.add(batch.get(i).id())) {
-        filled.add(batch.get(i));
+      List<Message> batch = left.values().stream().limit(SEGMENT_MESSAGES - size).toList();
+      if (segments.add(new Segments.Batch(last, size, batch))) {
+        batch.forEach(message -> left.remove(message.id()));
+        size += batch.size();
+      } else {
+        int stored = omitStored(last, left);
+        // If the segment has not grown, the slot belongs to a later one.
+        size = stored > size ? stored : SEGMENT_MESSAGES;
       }
     }
-    return new Segment(filled);
+    end = last * SEGMENT_MESSAGES + size;
   }
 
-  private static Set<String> ids(List<Message> messages) {
-    return messages.stream().map(Message::id).collect(Collectors.toCollection(HashSet::new));
+  /// Removes a segment's messages from `left`, and returns the size of the segment.
+  private int omitStored(long segment, Map<String, Message> left) {
+    List<Message> stored = segments.read(segment);
+    stored.forEach(message -> left.remove(message.id()));
+    return stored.size();
   }
 
-  /// Changes the messages of a segment, and returns them.
-  List<Message> change(long segment, UnaryOperator<Message> change) {
-    return segments
-        .update(key(segment), old -> new Segment(old.messages().stream().map(change).toList()))
-        .messages();
+  private long startSegmentAfter(long full) {
+    segments.merge(full, UnaryOperator.identity());
+    return heads
+        .update(
+            webhook,
+            h -> new Head(h.first(), Math.max(h.last(), full + 1), h.replays(), h.health()))
+        .last();
   }
 
   /// Deletes the segments below `first`, and stores the sender's state.
   void advance(long first, Health health) {
     // Deleting first leaves no unreachable segment after a crash.
     for (long number = head().first(); number < first; number++) {
-      segments.remove(key(number));
+      segments.remove(number);
     }
     heads.update(webhook, h -> new Head(Math.max(h.first(), first), h.last(), h.replays(), health));
   }
@@ -127,6 +125,7 @@ public final class MessageQueue {
     advance(Math.min(head.last() + 1, head.first() + max), head.health());
     boolean done = head.first() + max > head.last();
     if (done) {
+      segments.removeSlots();
       heads.remove(webhook);
     }
     return done;
@@ -138,9 +137,9 @@ public final class MessageQueue {
     int count = 0;
     try {
       for (long number = head.first(); number <= head.last(); number++) {
-        long matches = segment(number).stream().filter(filter).count();
+        long matches = segments.read(number).stream().filter(filter).count();
         if (matches > 0) {
-          change(number, message -> filter.test(message) ? message.restart() : message);
+          segments.merge(number, message -> filter.test(message) ? message.restart() : message);
           count += (int) matches;
         }
       }
@@ -161,7 +160,7 @@ public final class MessageQueue {
       if (top - number == PAGE_SEGMENTS) {
         return new Page(found, (number + 1) * SEGMENT_MESSAGES);
       }
-      List<Message> messages = segment(number);
+      List<Message> messages = segments.read(number);
       for (int i = messages.size() - 1; i >= 0; i--) {
         long position = number * SEGMENT_MESSAGES + i;
         if (position < before && filter.test(messages.get(i))) {

@@ -164,7 +164,7 @@ final class Sender implements AutoCloseable {
     Head before = loaded;
     long from = before == null || before.replays() != head.replays() ? 0 : before.last();
     for (long number = Math.max(from, head.first()); number <= head.last(); number++) {
-      index(number, queue.segment(number));
+      index(number);
     }
     waiting.headMap(head.first()).clear();
     health = head.health();
@@ -172,9 +172,8 @@ final class Sender implements AutoCloseable {
     return head;
   }
 
-  private void index(long segment, List<Message> messages) {
-    List<Long> due =
-        messages.stream().filter(each -> each.state() == State.PENDING).map(Message::due).toList();
+  private void index(long segment) {
+    List<Long> due = queue.segments().pending(segment).stream().map(Message::due).toList();
     if (due.isEmpty()) {
       waiting.remove(segment);
     } else {
@@ -186,8 +185,8 @@ final class Sender implements AutoCloseable {
   private void deliver(Webhook to, long segment) throws InterruptedException, ExecutionException {
     long start = clock.millis();
     Deque<Message> due =
-        queue.segment(segment).stream()
-            .filter(each -> each.state() == State.PENDING && each.due() <= start)
+        queue.segments().pending(segment).stream()
+            .filter(each -> each.due() <= start)
             .collect(Collectors.toCollection(ArrayDeque::new));
     Map<Message, Message> results = new HashMap<>();
     do {
@@ -213,7 +212,8 @@ final class Sender implements AutoCloseable {
         && webhook.enabled()
         && clock.millis() - start < ROUND.toMillis());
     // A message that was replayed meanwhile differs from its key, and stays due.
-    index(segment, queue.change(segment, message -> results.getOrDefault(message, message)));
+    queue.segments().settle(segment, results);
+    index(segment);
   }
 
   private void throttle(List<Response> responses) {

@@ -1,0 +1,158 @@
+package dev.pinfold.feeds.webhooks;
+
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/// Stores the segments of one [MessageQueue], so that an append writes only its own messages.
+///
+/// A segment consists of its record and a chain of batches. Each batch is in the slot that its
+/// offset in the segment names. A full segment is merged into its record, and the next one reuses
+/// the slots. A batch never gains messages, and its settled messages stay settled.
+///
+/// Thread-safe. A merge through another instance can undo a concurrent [#settle], which repeats a
+/// delivery.
+final class Segments {
+  static final int SIZE = 64;
+
+  record Segment(List<Message> messages) {}
+
+  record Batch(long segment, int offset, List<Message> messages) {
+    int end() {
+      return offset + messages.size();
+    }
+  }
+
+  private record Contents(List<Message> merged, List<Batch> batches) {
+    List<Message> all() {
+      List<Message> all = new ArrayList<>(merged);
+      batches.forEach(batch -> all.addAll(batch.messages()));
+      return all;
+    }
+  }
+
+  private final String webhook;
+  private final Records<Segment> records;
+  private final Records<Batch> slots;
+
+  /// The batches of this segment before `settledOffset` have no pending message.
+  private long settledSegment;
+
+  private int settledOffset;
+
+  Segments(Registry registry, String webhook) {
+    RecordKind kind = RecordKind.WEBHOOK_MESSAGES;
+    this.webhook = webhook;
+    this.records = new Records<>(registry, kind, Segment.class, new Segment(List.of()));
+    this.slots = new Records<>(registry, kind, Batch.class, new Batch(-1, 0, List.of()));
+  }
+
+  private String key(long segment) {
+    return webhook + "-" + segment;
+  }
+
+  private String slot(int offset) {
+    return webhook + "-tail-" + offset;
+  }
+
+  /// Returns all messages of a segment, oldest first.
+  List<Message> read(long segment) {
+    return contents(segment, 0).all();
+  }
+
+  private Contents contents(long segment, int firstBatch) {
+    List<Message> merged = records.get(key(segment)).messages();
+    List<Batch> batches = new ArrayList<>();
+    for (int offset = Math.max(firstBatch, merged.size()); offset < SIZE; ) {
+      Batch batch = slots.get(slot(offset));
+      if (batch.segment() > segment) {
+        return new Contents(records.get(key(segment)).messages(), List.of());
+      }
+      if (batch.segment() < segment) {
+        break;
+      }
+      batches.add(batch);
+      offset = batch.end();
+    }
+    return new Contents(merged, batches);
+  }
+
+  /// Returns the pending messages of a segment, oldest first.
+  synchronized List<Message> pending(long segment) {
+    return pendingOf(unsettled(segment).all());
+  }
+
+  private static List<Message> pendingOf(List<Message> messages) {
+    return messages.stream().filter(each -> each.state() == Message.State.PENDING).toList();
+  }
+
+  private Contents unsettled(long segment) {
+    Contents contents = contents(segment, segment == settledSegment ? settledOffset : 0);
+    for (Batch batch : contents.batches()) {
+      if (!pendingOf(batch.messages()).isEmpty()) {
+        break;
+      }
+      settledSegment = segment;
+      settledOffset = batch.end();
+    }
+    return contents;
+  }
+
+  /// Stores a batch at the end of its segment. Returns false if another writer was first.
+  boolean add(Batch batch) {
+    return slots
+        .update(slot(batch.offset()), old -> old.segment() < batch.segment() ? batch : old)
+        .equals(batch);
+  }
+
+  /// Replaces each pending message that is a key of `results` with its value.
+  synchronized void settle(long segment, Map<Message, Message> results) {
+    UnaryOperator<Message> change = message -> results.getOrDefault(message, message);
+    Contents contents = unsettled(segment);
+    List<Batch> affected =
+        contents.batches().stream()
+            .filter(batch -> batch.messages().stream().anyMatch(results::containsKey))
+            .toList();
+    if (contents.merged().stream().anyMatch(results::containsKey)) {
+      records.update(
+          key(segment), old -> new Segment(old.messages().stream().map(change).toList()));
+    }
+    for (Batch batch : affected) {
+      slots.update(
+          slot(batch.offset()),
+          old ->
+              new Batch(old.segment(), old.offset(), old.messages().stream().map(change).toList()));
+    }
+  }
+
+  /// Moves the batches of a segment into its record, and changes all its messages atomically.
+  synchronized void merge(long segment, UnaryOperator<Message> change) {
+    List<Batch> batches = contents(segment, 0).batches();
+    records.update(
+        key(segment),
+        old -> {
+          List<Message> all = new ArrayList<>(old.messages());
+          for (Batch batch : batches) {
+            if (batch.offset() == all.size()) {
+              all.addAll(batch.messages());
+            }
+          }
+          return new Segment(all.stream().map(change).toList());
+        });
+  }
+
+  void remove(long segment) {
+    records.remove(key(segment));
+  }
+
+  void removeSlots() {
+    for (int offset = 0; offset < SIZE; offset++) {
+      if (!slots.get(slot(offset)).equals(slots.absent())) {
+        slots.remove(slot(offset));
+      }
+    }
+  }
+}
