@@ -325,6 +325,7 @@ public final class ErrorCodes {
   public static final String OUTPUT_CLOSED = "output_closed";
   public static final String OUTPUT_FAILED = "output_failed";
   public static final String OUTSIDE_ROOT = "outside_root";
+  public static final String OVERLOADED = "overloaded";
   public static final String OWNER_EXISTS = "owner_exists";
   public static final String OWNER_HAS_PINS = "owner_has_pins";
   public static final String OWNER_LEAVING = "owner_leaving";

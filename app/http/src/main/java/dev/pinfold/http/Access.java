@@ -40,10 +40,15 @@ public enum Access {
   /// @param peer the path parameter `peer`; null if the route has none
   boolean permits(Principal caller, @Nullable String peer) {
     return switch (caller.right()) {
-      case PEER -> (this == PEER_READ || this == PEER_PIN) && caller.owner().equals(peer);
+      case PEER -> admitsPeers() && caller.owner().equals(peer);
       case JOIN -> this == JOIN;
       case NONE, READ, PIN, ADMINISTER -> caller.right().compareTo(needs) >= 0;
     };
+  }
+
+  /// Returns whether the route is part of the agents' protocol.
+  boolean admitsPeers() {
+    return this == PEER_READ || this == PEER_PIN;
   }
 
   /// Returns whether a confined principal may call the route.

@@ -11,6 +11,7 @@ import dev.pinfold.http.auth.Right;
 import dev.pinfold.http.error.ErrorShape;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.error.Failures;
+import dev.pinfold.http.limit.AdmissionQueue;
 import dev.pinfold.http.limit.OwnerRateLimit;
 import dev.pinfold.http.limit.RequestPermit;
 import dev.pinfold.http.limit.RequestsInFlight;
@@ -28,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /// One HTTP API: its routes and the policies that apply to all of its requests.
 /// A request passes through these steps in order: request ID, CORS, origin checks, authentication,
-/// rate limit, routing, authorization, the in-flight limit, the handler, and error formatting. Open
-/// routes, such as health checks, are exempt from the limits.
+/// rate limit, routing, authorization, the in-flight limit, admission, the handler, and error
+/// formatting. Open routes, such as health checks, are exempt from the limits.
 public final class Api {
 
   private static final Logger LOG = LoggerFactory.getLogger(Api.class);
@@ -44,6 +45,8 @@ public final class Api {
   private final Cors cors;
   private final PageRules pages;
   private final RequestsInFlight inFlight;
+  private final AdmissionQueue admission;
+  private final Duration queueTimeout;
   private final MemoryPool memory;
   private final @Nullable String sharer;
   private final @Nullable OwnerRateLimit rateLimit;
@@ -60,6 +63,8 @@ public final class Api {
     this.cors = from.cors;
     this.pages = new PageRules(from.cors, from.hostNames);
     this.inFlight = from.inFlight;
+    this.admission = from.admission;
+    this.queueTimeout = from.queueTimeout;
     this.memory = from.memory;
     this.sharer = from.sharer;
     this.rateLimit = from.rateLimit;
@@ -232,7 +237,14 @@ public final class Api {
           limit.watch(transport::clientGone);
         }
         exchange.limitedBy(limit);
-        Operation.interruptible().execute(() -> match.handler().handle(exchange));
+        Operation.interruptible()
+            .execute(
+                () -> {
+                  if (principal != null && !match.route().access().admitsPeers()) {
+                    permit.admit(admission, queueTimeout(match.route()));
+                  }
+                  match.handler().handle(exchange);
+                });
       } catch (RuntimeException e) {
         throw limit.told(e);
       }
@@ -243,6 +255,14 @@ public final class Api {
     if (progress.status == 0) {
       throw new IllegalStateException("The handler of " + progress.route + " sent no response");
     }
+  }
+
+  /// A client cannot repeat a streamed body, so such a request waits without a limit.
+  private Duration queueTimeout(Route route) {
+    return switch (route.body().form()) {
+      case IGNORED, WHOLE -> queueTimeout;
+      case LINES, STREAMED -> Duration.ZERO;
+    };
   }
 
   /// Returns whether a request only reads, so that it can be abandoned at any point.
@@ -398,6 +418,8 @@ public final class Api {
     private Cors cors = Cors.NONE;
     private @Nullable Set<String> hostNames;
     private RequestsInFlight inFlight = new RequestsInFlight(IN_FLIGHT_MAX);
+    private AdmissionQueue admission = new AdmissionQueue();
+    private Duration queueTimeout = Duration.ZERO;
     private MemoryPool memory = MemoryPool.ofProcess();
     private @Nullable String sharer;
     private @Nullable OwnerRateLimit rateLimit;
@@ -443,6 +465,14 @@ public final class Api {
     /// Sets the limit on concurrent requests.
     public Builder inFlight(RequestsInFlight value) {
       inFlight = value;
+      return this;
+    }
+
+    /// Sets the queue that all APIs of a process share, and the longest wait in it. By default the
+    /// API has its own queue, which rejects no request.
+    public Builder admission(AdmissionQueue queue, Duration timeout) {
+      admission = queue;
+      queueTimeout = timeout;
       return this;
     }
 

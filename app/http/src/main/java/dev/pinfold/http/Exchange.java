@@ -191,7 +191,7 @@ public final class Exchange {
 
   /// Removes this request from the in-flight count, because it only waits from now on.
   public void waits() {
-    permit.leave();
+    permit.idle();
   }
 
   /// Returns the ID that identifies this request in logs and in the response.

@@ -3,6 +3,7 @@ package dev.pinfold.cli.client;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.Backoff;
 import dev.pinfold.base.PathSegment;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Interruption;
@@ -10,6 +11,7 @@ import dev.pinfold.cli.command.Json;
 import dev.pinfold.content.http.HttpEndpoint;
 import dev.pinfold.content.http.Request;
 import dev.pinfold.content.http.Response;
+import dev.pinfold.http.limit.RequestPermit;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class ApiClient {
 
   private static final Duration LOOK = Duration.ofHours(1);
+  private static final int ATTEMPTS_MAX = 20;
+  private static final Duration RETRY_DELAY_MAX = Duration.ofSeconds(2);
 
   /// Never signalled; for callers that end an exchange by other means.
   private static final Interruption NEVER = new Interruption();
@@ -89,7 +94,9 @@ public final class ApiClient {
   public InputStream open(String method, String path, @Nullable String body) {
     HttpEndpoint endpoint = access.endpoint();
     try {
-      Response response = call(endpoint, new Request(method, path).body(body == null ? "" : body));
+      Response response =
+          checked(
+              sendWithRetries(endpoint, new Request(method, path).body(body == null ? "" : body)));
       return new FilterInputStream(response) {
         @Override
         public void close() {
@@ -106,7 +113,27 @@ public final class ApiClient {
   }
 
   private Response call(HttpEndpoint endpoint, Request request) throws IOException {
-    Response response = access.send(endpoint, request);
+    return checked(access.send(endpoint, request));
+  }
+
+  /// Repeats a request while an overloaded server rejects it without starting it.
+  private Response sendWithRetries(HttpEndpoint endpoint, Request request) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      Response response = access.send(endpoint, request);
+      if (response.header(RequestPermit.NOT_STARTED) == null || attempt == ATTEMPTS_MAX) {
+        return response;
+      }
+      response.close();
+      try {
+        Thread.sleep(Backoff.jitter(RETRY_DELAY_MAX, ThreadLocalRandom.current()));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new ProblemException(Interruption.problem("interrupted"), e);
+      }
+    }
+  }
+
+  private Response checked(Response response) throws IOException {
     if (response.status() >= 400) {
       throw new ErrorResponses(access).of(response.status(), response);
     }

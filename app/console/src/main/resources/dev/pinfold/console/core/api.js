@@ -89,9 +89,8 @@ export async function ask (method, target, options = {}) {
   if (status === 204) return undefined
   if (type.includes('problem+json')) {
     const problem = new Problem(status, JSON.parse(text))
-    if (problem.code === 'too_many_requests') {
-      // Rate limited: the request had no effect. Retry with jitter, so that the parts of a page do
-      // not collide again.
+    if (problem.code === 'too_many_requests' || problem.code === 'overloaded') {
+      // The request had no effect. Retry with jitter, so that the parts of a page do not collide again.
       await new Promise(resolve => setTimeout(resolve, 1000 + 1000 * Math.random()))
       const tries = (options.tries ?? 0) + 1
       if (tries < 5 && !options.signal?.aborted) return ask(method, target, { ...options, tries })

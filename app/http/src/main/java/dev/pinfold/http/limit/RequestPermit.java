@@ -9,10 +9,14 @@ import dev.pinfold.http.error.Failure;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// The shared resources that one request holds: an in-flight slot, memory, and a CPU slot for long
 /// computation. Any thread may reserve and release memory; the rest is for the request's thread.
 public final class RequestPermit {
+
+  /// The response header that marks a rejected request as safe to repeat, in every error format.
+  public static final String NOT_STARTED = "Pinfold-Not-Started";
 
   /// Limits long computations to half of the processors.
   private static final Semaphore TURNS =
@@ -26,6 +30,7 @@ public final class RequestPermit {
   private final MemoryPool memory;
   private boolean inside;
   private boolean hasTurn;
+  private @Nullable AdmissionQueue admittedBy;
   private final AtomicLong bytes = new AtomicLong();
 
   /// @param caller the key of the fair share to charge
@@ -46,6 +51,33 @@ public final class RequestPermit {
               "The server is handling too many requests. Retry later.")
           .header("Retry-After", "1")
           .raise();
+    }
+  }
+
+  /// Waits until the server has capacity for the request.
+  ///
+  /// @param timeout the longest wait during a sustained overload, or zero for no limit
+  /// @throws FailureException 503 after the timeout
+  public void admit(AdmissionQueue queue, Duration timeout) {
+    if (!queue.enter(caller, timeout)) {
+      Operation.check();
+      throw Failure.of(
+              503,
+              ErrorCodes.OVERLOADED,
+              "The server is overloaded and did not start the request. Retry later.")
+          .header("Retry-After", "1")
+          .header(NOT_STARTED, "true")
+          .raise();
+    }
+    admittedBy = queue;
+  }
+
+  /// Releases the in-flight slot and the admission, because the request only waits from now on.
+  public void idle() {
+    leave();
+    if (admittedBy != null) {
+      admittedBy.leave();
+      admittedBy = null;
     }
   }
 
@@ -117,7 +149,7 @@ public final class RequestPermit {
   }
 
   public void end() {
-    leave();
+    idle();
     endTurn();
     release(bytes.get());
   }

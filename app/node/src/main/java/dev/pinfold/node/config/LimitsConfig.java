@@ -9,6 +9,7 @@ import java.time.Duration;
 /// @param readTimeout the timeout for receiving a body, or one line of a streamed body
 /// @param writeTimeout how long a client may read nothing of a response
 /// @param idleTimeout how long a connection may be idle between requests
+/// @param queueTimeout how long a request may wait on an overloaded server, or zero for no limit
 public record LimitsConfig(
     int bodyBytes,
     int headerBytes,
@@ -17,7 +18,8 @@ public record LimitsConfig(
     Duration headTimeout,
     Duration readTimeout,
     Duration writeTimeout,
-    Duration idleTimeout) {
+    Duration idleTimeout,
+    Duration queueTimeout) {
 
   static LimitsConfig read(ConfigReader reader) {
     return new LimitsConfig(
@@ -28,6 +30,7 @@ public record LimitsConfig(
         reader.get(Settings.LIMITS_HEAD_TIMEOUT),
         reader.get(Settings.LIMITS_READ_TIMEOUT),
         reader.get(Settings.LIMITS_WRITE_TIMEOUT),
-        reader.get(Settings.LIMITS_IDLE_TIMEOUT));
+        reader.get(Settings.LIMITS_IDLE_TIMEOUT),
+        reader.get(Settings.LIMITS_QUEUE_TIMEOUT));
   }
 }

@@ -377,6 +377,13 @@ final class Settings {
           "1024",
           "Maximum number of concurrent requests per API. One owner may use half of them."
               + " Further requests receive status 503.");
+  static final Setting<Duration> LIMITS_QUEUE_TIMEOUT =
+      KEYS.define(
+          "limits.queue-timeout",
+          ValueTypes.duration(Duration.ZERO, HOUR),
+          "100ms",
+          "How long a request may wait on an overloaded server before it receives status 503."
+              + " With 0s, it waits without a limit.");
   static final Setting<Long> LIMITS_CONNECTIONS =
       KEYS.define(
           "limits.connections",

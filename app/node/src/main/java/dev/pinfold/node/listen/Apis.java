@@ -22,6 +22,7 @@ import dev.pinfold.http.auth.Right;
 import dev.pinfold.http.auth.SignedTokens;
 import dev.pinfold.http.auth.TokenAuthenticator;
 import dev.pinfold.http.error.ErrorShape;
+import dev.pinfold.http.limit.AdmissionQueue;
 import dev.pinfold.http.limit.OwnerRateLimit;
 import dev.pinfold.http.limit.RequestsInFlight;
 import dev.pinfold.http.transport.Transport;
@@ -56,6 +57,7 @@ public final class Apis {
   private final RequestObserver observer;
   private final Clock clock;
   private final MemoryPool memory;
+  private final AdmissionQueue admission;
   private final OwnerRateLimit rateLimit;
   private final ConfiguredUsers clusterUsers;
   private final ConfiguredUsers pinningUsers;
@@ -74,10 +76,13 @@ public final class Apis {
       Function<String, @Nullable Token> byHash,
       Function<String, byte @Nullable []> bySession) {}
 
-  /// The memory budget and rate limiter shared by all APIs of a process, across leader terms.
-  public record Budgets(MemoryPool memory, OwnerRateLimit rates) {
+  /// The limiters that all APIs of a process share, across leader terms.
+  public record Budgets(MemoryPool memory, AdmissionQueue admission, OwnerRateLimit rates) {
     public Budgets() {
-      this(MemoryPool.ofProcess(), new OwnerRateLimit(_ -> 0, RATED_OWNERS_MAX, System::nanoTime));
+      this(
+          MemoryPool.ofProcess(),
+          new AdmissionQueue(),
+          new OwnerRateLimit(_ -> 0, RATED_OWNERS_MAX, System::nanoTime));
     }
   }
 
@@ -88,6 +93,7 @@ public final class Apis {
     this.observer = observer;
     this.clock = clock;
     this.memory = budgets.memory();
+    this.admission = budgets.admission();
     this.rateLimit = budgets.rates().at(this::allowed);
     this.clusterUsers = new ConfiguredUsers(clusterUsers(config.cluster()));
     this.pinningUsers = new ConfiguredUsers(pinningUsers(config));
@@ -268,6 +274,7 @@ public final class Apis {
         .errors(errors)
         .authenticator(authenticator)
         .inFlight(new RequestsInFlight(config.limits().requestsInFlight()))
+        .admission(admission, config.limits().queueTimeout())
         .memory(memory)
         .sharedFor(config.caches().sharedFor())
         .observer(observer);

@@ -75,7 +75,10 @@ public record RoleApis(Apis policies, Map<String, Api> byName) {
                 services.sessions()::token),
             store.buckets() == null
                 ? budgets
-                : new Apis.Budgets(budgets.memory(), new OwnerRateLimit(_ -> 0, store.buckets())),
+                : new Apis.Budgets(
+                    budgets.memory(),
+                    budgets.admission(),
+                    new OwnerRateLimit(_ -> 0, store.buckets())),
             process.observer(),
             services.clock());
     Map<String, Api> made = new HashMap<>();

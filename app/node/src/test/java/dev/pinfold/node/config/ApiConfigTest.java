@@ -72,7 +72,8 @@ class ApiConfigTest {
             Duration.ofSeconds(5),
             Duration.ofMinutes(1),
             Duration.ofMinutes(1),
-            Duration.ofMinutes(2)),
+            Duration.ofMinutes(2),
+            Duration.ofMillis(100)),
         DEFAULTS.limits());
   }
 
@@ -163,7 +164,8 @@ class ApiConfigTest {
             Duration.ofSeconds(1),
             Duration.ofSeconds(2),
             Duration.ofSeconds(3),
-            Duration.ofSeconds(4)),
+            Duration.ofSeconds(4),
+            Duration.ofMillis(100)),
         config.limits());
   }
 

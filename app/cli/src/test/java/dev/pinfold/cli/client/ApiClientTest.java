@@ -1,0 +1,45 @@
+package dev.pinfold.cli.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.pinfold.base.ProblemException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+class ApiClientTest {
+  @Test
+  void ask_rejectedWith503_repeatsOnlyARequestThatWasNotStarted() throws IOException {
+    List<String> bodies = new CopyOnWriteArrayList<>();
+    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          bodies.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+          exchange.getResponseHeaders().set("Retry-After", "1");
+          if (bodies.size() == 1) {
+            exchange.getResponseHeaders().set("Pinfold-Not-Started", "true");
+          }
+          exchange.sendResponseHeaders(bodies.size() == 2 ? 200 : 503, 2);
+          exchange.getResponseBody().write("{}".getBytes(UTF_8));
+          exchange.close();
+        });
+    server.start();
+    try {
+      URI base = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+      ApiClient client = new ApiClient(Access.of(Api.ADMIN, base));
+
+      assertEquals("{}", client.ask("POST", "/", "first").toString());
+      assertThrows(ProblemException.class, () -> client.ask("POST", "/", "second"));
+      assertEquals(List.of("first", "first", "second"), bodies);
+    } finally {
+      server.stop(0);
+    }
+  }
+}

@@ -1,0 +1,174 @@
+package dev.pinfold.http.limit;
+
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import jdk.management.VirtualThreadSchedulerMXBean;
+
+/// Delays clients' requests while the processors are saturated, so that accepted work finishes
+/// first. Agents bypass the queue, and their work displaces new requests. Callers take turns.
+///
+/// The limit applies to runnable threads and not to requests, because a request that waits for a
+/// commit, a remote store or its client delays no other.
+///
+/// Thread-safe.
+public final class AdmissionQueue {
+  /// Up to this many concurrent requests never wait. They share group commits best that way.
+  static final int UNQUEUED_MAX = 64;
+
+  /// A request that arrives this early in a congestion is part of a burst, and is never rejected.
+  static final Duration BURST = Duration.ofSeconds(1);
+
+  /// A congestion lasts this much longer than its requests, because rejected clients return.
+  static final Duration RECOVERY = Duration.ofSeconds(2);
+
+  /// One request starts per interval, even if other work saturates the processors.
+  static final Duration STALL_MAX = Duration.ofMillis(10);
+
+  static final int RUNNABLE_PER_PROCESSOR = 3;
+  private static final Duration POLL = Duration.ofMillis(2);
+
+  private final int processors;
+  private final LongSupplier runnable;
+  private final LongSupplier nanos;
+
+  /// The waiting requests by caller. The first caller has the next turn.
+  private final SequencedMap<String, SequencedSet<CountDownLatch>> callers = new LinkedHashMap<>();
+
+  private int waiting;
+  private int running;
+  private boolean polling;
+  private long congestedFrom;
+  private long congestedUntil;
+  private long lastStart;
+
+  /// Creates a queue that observes the virtual threads of this process.
+  public AdmissionQueue() {
+    this(Runtime.getRuntime().availableProcessors(), () -> Scheduler.runnable(), System::nanoTime);
+  }
+
+  AdmissionQueue(int processors, LongSupplier runnable, LongSupplier nanos) {
+    this.processors = processors;
+    this.runnable = runnable;
+    this.nanos = nanos;
+    this.congestedUntil = nanos.getAsLong();
+    this.lastStart = congestedUntil;
+  }
+
+  /// Loads the management classes at the first congestion instead of at startup.
+  private static final class Scheduler {
+    private static final VirtualThreadSchedulerMXBean BEAN =
+        ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+
+    static long runnable() {
+      return BEAN.getMountedVirtualThreadCount() + BEAN.getQueuedVirtualThreadCount();
+    }
+  }
+
+  /// Waits for a request's turn. If this returns true, the caller must call [#leave].
+  ///
+  /// @param timeout the longest wait after a burst, or zero for no limit
+  /// @return false after the timeout or an interrupt, which stays set
+  boolean enter(String caller, Duration timeout) {
+    CountDownLatch turn = new CountDownLatch(1);
+    boolean sustained = enqueue(caller, turn);
+    try {
+      if (turn.await(
+          sustained && !timeout.isZero() ? timeout.toNanos() : Long.MAX_VALUE,
+          TimeUnit.NANOSECONDS)) {
+        return true;
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    return !withdraw(caller, turn);
+  }
+
+  /// Returns whether the congestion has lasted longer than a burst.
+  private synchronized boolean enqueue(String caller, CountDownLatch turn) {
+    callers.computeIfAbsent(caller, _ -> new LinkedHashSet<>()).add(turn);
+    waiting++;
+    dispatch();
+    if (waiting > 0 && !polling) {
+      Thread.ofVirtual().name("admission").start(this::poll);
+      polling = true;
+    }
+    return nanos.getAsLong() - congestedFrom >= BURST.toNanos();
+  }
+
+  /// Returns false if the request has been started meanwhile.
+  private synchronized boolean withdraw(String caller, CountDownLatch turn) {
+    SequencedSet<CountDownLatch> own = callers.get(caller);
+    if (own == null || !own.remove(turn)) {
+      return false;
+    }
+    waiting--;
+    if (own.isEmpty()) {
+      callers.remove(caller);
+    }
+    return true;
+  }
+
+  synchronized void leave() {
+    running--;
+    if (waiting > 0) {
+      dispatch();
+    }
+  }
+
+  /// Returns the number of requests that wait for their turn.
+  synchronized int waiting() {
+    return waiting;
+  }
+
+  /// No event tells when a running request blocks and frees its processor.
+  private void poll() {
+    while (true) {
+      LockSupport.parkNanos(POLL.toNanos());
+      synchronized (this) {
+        dispatch();
+        if (waiting == 0) {
+          polling = false;
+          return;
+        }
+      }
+    }
+  }
+
+  private void dispatch() {
+    long now = nanos.getAsLong();
+    if (running + waiting > UNQUEUED_MAX) {
+      if (now - congestedUntil >= 0) {
+        congestedFrom = now;
+      }
+      congestedUntil = now + RECOVERY.toNanos();
+    }
+    for (long left = Math.min(waiting, capacity(now)); left > 0; left--) {
+      Map.Entry<String, SequencedSet<CountDownLatch>> next = callers.pollFirstEntry();
+      waiting--;
+      running++;
+      lastStart = now;
+      next.getValue().removeFirst().countDown();
+      if (!next.getValue().isEmpty()) {
+        callers.put(next.getKey(), next.getValue());
+      }
+    }
+  }
+
+  /// Returns the number of requests that may start now.
+  private long capacity(long now) {
+    if (now - congestedUntil >= 0) {
+      return waiting;
+    }
+    int guaranteed = Math.max(processors - running, now - lastStart >= STALL_MAX.toNanos() ? 1 : 0);
+    return Math.max(guaranteed, RUNNABLE_PER_PROCESSOR * processors - runnable.getAsLong());
+  }
+}
