@@ -64,6 +64,8 @@ record NodeCommand(ServerJava java, ServerClassPath classPath) {
               "-XX:TieredStopAtLevel=1",
               "-XX:+UseSerialGC",
               "-XX:MetaspaceSize=256m",
+              // At the default of 2 ms, the clock thread uses a sixth of a test node's CPU time.
+              "-Dcassandra.approximate_time_precision_ms=20",
               "-XX:-BytecodeVerificationRemote"));
     }
     command.add("-XX:+ExitOnOutOfMemoryError");
