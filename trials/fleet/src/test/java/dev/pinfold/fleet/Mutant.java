@@ -110,7 +110,9 @@ enum Mutant {
   /// The last replicas stay on a degraded pool.
   DEGRADED_POOL_KEPT(Patch.skip("pins.allocation.Selection", "addOneUndegraded")),
   /// A checksum error starts no scrub.
-  POOL_ERRORS_IGNORED(Patch.returning("pins.hosts.PoolReport", "hasNewErrors", false)),
+  POOL_ERRORS_IGNORED(
+      Patch.returning("pins.hosts.PoolReport", "hasNewErrors", false),
+      Patch.skip("pins.service.Scrubs", "repeatAfterPause")),
   /// A pin is acknowledged before the pool is synced.
   UNSYNCED_POOL(Patch.skip("agent.pool.SyncingCoordinator", "awaitSync")),
   /// The content backup does not hash the blocks of an export.

@@ -237,7 +237,7 @@ final class Convergence {
                     !disk.isIntact(block) && (disk.isPinned(root) || disk.file(block) != null));
   }
 
-  private void checkPlaced(Block root) {
+  void checkPlaced(Block root) {
     Layout layout = Layout.of(world, root, keeping(root));
     require(
         layout.needs().isEmpty()

@@ -124,6 +124,7 @@ final class Steps {
       case "damage-target" -> world.contentBackups.damage(block());
       case "forge-exports" -> onHost(host -> world.contentBackups.forgers.add(host.name));
       case "await-restore" -> world.contentBackups.awaitRestore(block(), nanos());
+      case "expect-placed" -> world.convergence.checkPlaced(block());
       case "release-unpins" -> servers.releaseUnpins();
 
       case "gc" -> onHost(host -> servers.call(services -> services.collections().ask(host.name)));
