@@ -33,7 +33,9 @@ public final class AdmissionQueue {
   /// One request starts per interval, even if other work saturates the processors.
   static final Duration STALL_MAX = Duration.ofMillis(10);
 
-  static final int RUNNABLE_PER_PROCESSOR = 3;
+  /// A higher value serves more requests, but at 6 the agents already fall behind.
+  private static final int RUNNABLE_PER_PROCESSOR = 4;
+
   private static final Duration POLL = Duration.ofMillis(2);
 
   private final int processors;
