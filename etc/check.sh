@@ -8,7 +8,7 @@
 readonly REPORTS=${root:?}/target/test-reports
 readonly CHECKED_SCRIPTS=(dev .ci/run etc/{check,suites,find-tools,find-kubo,find-test-programs}.sh etc/locks/update-conda)
 
-# All files of this commit have passed Error Prone. Replace it with a later commit on which ./dev check --all quick has passed.
+# All files of this commit have passed Error Prone. Replace it with a later commit on which ./dev lint has passed.
 readonly LINT_BASELINE=ee44c0a1
 
 modules() { sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$root/pom.xml"; }
@@ -93,8 +93,7 @@ run_suites() {
   if $whole && is_selected quick; then
     # A change can cause findings in unchanged files.
     rm -f "$root"/{*,*/*}/target/lint-{main,test}
-    if ! $all; then
-      files_since $LINT_BASELINE >"$REPORTS/new-files.txt"
+    if ! $all && files_since $LINT_BASELINE >"$REPORTS/new-files.txt"; then
       lint_options+=(-Dlint.new="$REPORTS/new-files.txt")
     fi
     # In its own process group, lint can be stopped with all of its processes.

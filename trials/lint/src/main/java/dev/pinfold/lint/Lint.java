@@ -84,7 +84,7 @@ public final class Lint {
     if (main) {
       passed &= compile(target, OLD_MAIN, files.stream().filter(isNew.negate()).toList());
     }
-    if (passed && !files.isEmpty()) {
+    if (passed && !files.isEmpty() && files.stream().allMatch(isNew)) {
       Files.setLastModifiedTime(Files.write(stamp, new byte[0]), begun);
     }
     return passed;
