@@ -3,11 +3,13 @@ package dev.pinfold.feeds.webhooks;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The durable queue of one webhook, which is also its delivery log.
@@ -36,6 +38,9 @@ public final class MessageQueue {
     static final Health NEW = new Health(0, 0, 0, 0, null);
   }
 
+  /// @param end the offset of the segment's next batch
+  private record Tail(long segment, int end, Set<String> ids) {}
+
   /// A page of the delivery log.
   ///
   /// @param next the position of the next page; null on the last page
@@ -45,8 +50,8 @@ public final class MessageQueue {
   private final Records<Head> heads;
   private final Segments segments;
 
-  /// The position after the last append of this instance, or -1 if the last segment must be read.
-  private long end = -1;
+  /// The last segment as this instance last saw it.
+  private Tail tail = new Tail(-1, 0, Set.of());
 
   MessageQueue(Registry registry, String webhook) {
     this.webhook = webhook;
@@ -64,45 +69,48 @@ public final class MessageQueue {
     return segments;
   }
 
-  /// Appends messages durably. After a restart or a failed append, it omits those that are already
-  /// in the last segment.
+  /// Appends messages durably, except for those that are already in the last segment.
   synchronized void append(List<Message> messages) {
     Map<String, Message> left = new LinkedHashMap<>();
     messages.forEach(message -> left.putIfAbsent(message.id(), message));
-    long last = head().last();
-    int size =
-        Math.floorDiv(end - 1, SEGMENT_MESSAGES) == last
-            ? (int) (end - last * SEGMENT_MESSAGES)
-            : omitStored(last, left);
-    end = -1;
-    while (!left.isEmpty()) {
-      if (size == SEGMENT_MESSAGES) {
-        last = startSegmentAfter(last);
-        size = omitStored(last, left);
-        continue;
-      }
-      List<Message> batch = left.values().stream().limit(SEGMENT_MESSAGES - size).toList();
-      if (segments.add(new Segments.Batch(last, size, batch))) {
-        batch.forEach(message -> left.remove(message.id()));
-        size += batch.size();
-      } else {
-        int stored = omitStored(last, left);
-        // If the segment has not grown, the slot belongs to a later one.
-        size = stored > size ? stored : SEGMENT_MESSAGES;
-      }
+    Head head = head();
+    if (tail.segment() != head.last()) {
+      tail = readTail(head.last());
     }
-    end = last * SEGMENT_MESSAGES + size;
+    for (tail.ids().forEach(left::remove); !left.isEmpty(); tail.ids().forEach(left::remove)) {
+      List<Message> fitting = left.values().stream().limit(SEGMENT_MESSAGES - tail.end()).toList();
+      tail =
+          fitting.isEmpty()
+              ? readTail(startSegmentAfter(tail.segment()))
+              : add(fitting, head.first());
+    }
   }
 
-  /// Removes a segment's messages from `left`, and returns the size of the segment.
-  private int omitStored(long segment, Map<String, Message> left) {
-    List<Message> stored = segments.read(segment);
-    stored.forEach(message -> left.remove(message.id()));
-    return stored.size();
+  /// Returns the tail after an attempt to add messages to it.
+  private Tail add(List<Message> messages, long first) {
+    Segments.Batch batch = new Segments.Batch(tail.segment(), tail.end(), messages);
+    if (segments.add(batch, first)) {
+      Set<String> ids = ids(messages);
+      ids.addAll(tail.ids());
+      return new Tail(tail.segment(), batch.end(), ids);
+    }
+    Tail stored = readTail(tail.segment());
+    // If the segment has not grown, the slot belongs to a later one.
+    return stored.end() > tail.end()
+        ? stored
+        : new Tail(tail.segment(), SEGMENT_MESSAGES, stored.ids());
+  }
+
+  private Tail readTail(long segment) {
+    Segments.Contents contents = segments.read(segment);
+    return new Tail(segment, contents.end(), ids(contents.all()));
+  }
+
+  private static Set<String> ids(List<Message> messages) {
+    return messages.stream().map(Message::id).collect(Collectors.toCollection(HashSet::new));
   }
 
   private long startSegmentAfter(long full) {
-    segments.merge(full, UnaryOperator.identity());
     return heads
         .update(
             webhook,
@@ -137,7 +145,7 @@ public final class MessageQueue {
     int count = 0;
     try {
       for (long number = head.first(); number <= head.last(); number++) {
-        long matches = segments.read(number).stream().filter(filter).count();
+        long matches = segments.read(number).all().stream().filter(filter).count();
         if (matches > 0) {
           segments.merge(number, message -> filter.test(message) ? message.restart() : message);
           count += (int) matches;
@@ -160,7 +168,7 @@ public final class MessageQueue {
       if (top - number == PAGE_SEGMENTS) {
         return new Page(found, (number + 1) * SEGMENT_MESSAGES);
       }
-      List<Message> messages = segments.read(number);
+      List<Message> messages = segments.read(number).all();
       for (int i = messages.size() - 1; i >= 0; i--) {
         long position = number * SEGMENT_MESSAGES + i;
         if (position < before && filter.test(messages.get(i))) {

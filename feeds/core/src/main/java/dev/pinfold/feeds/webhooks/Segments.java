@@ -3,15 +3,18 @@ package dev.pinfold.feeds.webhooks;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /// Stores the segments of one [MessageQueue], so that an append writes only its own messages.
 ///
-/// A segment consists of its record and a chain of batches. Each batch is in the slot that its
-/// offset in the segment names. A full segment is merged into its record, and the next one reuses
-/// the slots. A batch never gains messages, and its settled messages stay settled.
+/// A segment consists of its record and a chain of batches, each in a slot keyed by its offset in
+/// the chain. The chain is merged into the record before the next segment reuses the slots. If both
+/// have a message, the record's version counts. Earlier releases write only the record.
+///
+/// A batch never gains messages, and its settled messages stay settled.
 ///
 /// Thread-safe. A merge through another instance can undo a concurrent [#settle], which repeats a
 /// delivery.
@@ -26,11 +29,17 @@ final class Segments {
     }
   }
 
-  private record Contents(List<Message> merged, List<Batch> batches) {
+  record Contents(List<Message> merged, List<Batch> batches) {
     List<Message> all() {
-      List<Message> all = new ArrayList<>(merged);
-      batches.forEach(batch -> all.addAll(batch.messages()));
-      return all;
+      Map<String, Message> all = new LinkedHashMap<>();
+      merged.forEach(message -> all.put(message.id(), message));
+      batches.forEach(batch -> batch.messages().forEach(each -> all.putIfAbsent(each.id(), each)));
+      return List.copyOf(all.values());
+    }
+
+    /// Returns the offset of the next batch, or [#SIZE] if the segment accepts no more.
+    int end() {
+      return !batches.isEmpty() ? batches.getLast().end() : merged.isEmpty() ? 0 : SIZE;
     }
   }
 
@@ -58,26 +67,22 @@ final class Segments {
     return webhook + "-tail-" + offset;
   }
 
-  /// Returns all messages of a segment, oldest first.
-  List<Message> read(long segment) {
-    return contents(segment, 0).all();
+  Contents read(long segment) {
+    return read(segment, 0);
   }
 
-  private Contents contents(long segment, int firstBatch) {
-    List<Message> merged = records.get(key(segment)).messages();
+  /// Reads the record last, so that it has the batches whose slots were reused meanwhile.
+  private Contents read(long segment, int firstBatch) {
     List<Batch> batches = new ArrayList<>();
-    for (int offset = Math.max(firstBatch, merged.size()); offset < SIZE; ) {
+    for (int offset = firstBatch; offset < SIZE; ) {
       Batch batch = slots.get(slot(offset));
-      if (batch.segment() > segment) {
-        return new Contents(records.get(key(segment)).messages(), List.of());
-      }
-      if (batch.segment() < segment) {
+      if (batch.segment() != segment) {
         break;
       }
       batches.add(batch);
       offset = batch.end();
     }
-    return new Contents(merged, batches);
+    return new Contents(records.get(key(segment)).messages(), batches);
   }
 
   /// Returns the pending messages of a segment, oldest first.
@@ -90,7 +95,7 @@ final class Segments {
   }
 
   private Contents unsettled(long segment) {
-    Contents contents = contents(segment, segment == settledSegment ? settledOffset : 0);
+    Contents contents = read(segment, segment == settledSegment ? settledOffset : 0);
     for (Batch batch : contents.batches()) {
       if (!pendingOf(batch.messages()).isEmpty()) {
         break;
@@ -102,7 +107,15 @@ final class Segments {
   }
 
   /// Stores a batch at the end of its segment. Returns false if another writer was first.
-  boolean add(Batch batch) {
+  ///
+  /// @param first the oldest segment that has not been deleted
+  boolean add(Batch batch, long first) {
+    if (batch.offset() == 0) {
+      long previous = slots.get(slot(0)).segment();
+      if (previous >= first && previous < batch.segment()) {
+        merge(previous, UnaryOperator.identity());
+      }
+    }
     return slots
         .update(slot(batch.offset()), old -> old.segment() < batch.segment() ? batch : old)
         .equals(batch);
@@ -130,18 +143,11 @@ final class Segments {
 
   /// Moves the batches of a segment into its record, and changes all its messages atomically.
   synchronized void merge(long segment, UnaryOperator<Message> change) {
-    List<Batch> batches = contents(segment, 0).batches();
+    List<Batch> batches = read(segment).batches();
     records.update(
         key(segment),
-        old -> {
-          List<Message> all = new ArrayList<>(old.messages());
-          for (Batch batch : batches) {
-            if (batch.offset() == all.size()) {
-              all.addAll(batch.messages());
-            }
-          }
-          return new Segment(all.stream().map(change).toList());
-        });
+        old ->
+            new Segment(new Contents(old.messages(), batches).all().stream().map(change).toList()));
   }
 
   void remove(long segment) {

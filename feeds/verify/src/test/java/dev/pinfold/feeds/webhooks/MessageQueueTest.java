@@ -121,24 +121,53 @@ class MessageQueueTest {
   }
 
   @Test
-  void append_repeatedAfterARestart_omitsTheStoredMessages() {
+  void append_repeatedWithOrWithoutARestart_omitsTheStoredMessages() {
     queue().append(messages(0, 3));
-    queue().append(messages(0, 5));
+    MessageQueue restarted = queue();
+    restarted.append(messages(0, 4));
+    restarted.append(messages(0, 5));
 
     assertEquals(messages(0, 5), stored());
   }
 
-  @Test
-  void append_toASegmentOfAnEarlierRelease_continuesIt() {
+  private void appendAsEarlierRelease() {
     String segment =
         """
         {"messages": [{"id": "m0", "type": "t", "at": 0, "body": "%s", "state": "pending",
           "attempts": 0, "due": 0, "last": null}]}""";
     registry.put(KIND, "wh-0", segment.replace("%s", "x".repeat(300)).getBytes(UTF_8));
+  }
 
+  @Test
+  void append_afterAnUpgrade_keepsTheEarlierMessages() {
+    appendAsEarlierRelease();
     queue().append(messages(1, 70));
 
     assertEquals(messages(0, 71), stored());
+  }
+
+  @Test
+  void append_besideAnEarlierRelease_losesNoMessage() {
+    MessageQueue queue = queue();
+    queue.append(messages(1, 5));
+    queue.append(messages(6, 2));
+    appendAsEarlierRelease();
+    assertEquals(messages(0, 8), queue.segments().pending(0));
+
+    queue.append(messages(8, 70));
+    assertEquals(messages(0, 78), stored());
+  }
+
+  @Test
+  void append_afterRestoringAHeadThatIsNewerThanTheMessages_keepsThem() {
+    queue().append(messages(0, 5));
+    String head =
+        """
+        {"first": 0, "last": 1, "replays": 0, "health": {"pending": 5, "dropped": 0, "announced": 0}}""";
+    registry.put("webhook-queues", "wh", head.getBytes(UTF_8));
+    queue().append(messages(5, 1));
+
+    assertEquals(messages(0, 6), stored());
   }
 
   @Test

@@ -50,7 +50,7 @@ public enum RecordKind {
 
   WEBHOOKS("webhooks", Transfer.EXPORTED, "Subscriptions"),
   WEBHOOK_LOSSES("webhook-losses", Transfer.EXPORTED, "AnnouncedLosses"),
-  WEBHOOK_MESSAGES("webhook-messages", Transfer.EXPORTED, "MessageQueue"),
+  WEBHOOK_MESSAGES("webhook-messages", Transfer.EXPORTED, "Segments"),
   WEBHOOK_QUEUES("webhook-queues", Transfer.EXPORTED, "MessageQueue"),
   WEBHOOK_STATE("webhook-state", Transfer.EXPORTED, "EventCollector", "Subscriptions"),
 
