@@ -241,7 +241,7 @@ public final class Api {
             .execute(
                 () -> {
                   if (principal != null && !match.route().access().admitsPeers()) {
-                    permit.admit(admission, queueTimeout(match.route()));
+                    permit.admit(admission, queueTimeout(transport, match.route()));
                   }
                   match.handler().handle(exchange);
                 });
@@ -258,9 +258,10 @@ public final class Api {
   }
 
   /// A client cannot repeat a streamed body, so such a request waits without a limit.
-  private Duration queueTimeout(Route route) {
+  private Duration queueTimeout(Transport transport, Route route) {
     return switch (route.body().form()) {
-      case IGNORED, WHOLE -> queueTimeout;
+      case IGNORED, WHOLE ->
+          "true".equals(transport.header(RequestPermit.WAIT)) ? Duration.ZERO : queueTimeout;
       case LINES, STREAMED -> Duration.ZERO;
     };
   }

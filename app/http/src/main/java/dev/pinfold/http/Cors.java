@@ -1,5 +1,6 @@
 package dev.pinfold.http;
 
+import dev.pinfold.http.limit.RequestPermit;
 import dev.pinfold.http.transport.Transport;
 import java.util.List;
 import java.util.Locale;
@@ -37,7 +38,7 @@ public record Cors(
         origins,
         Set.of("GET", "POST", "DELETE"),
         Set.of("authorization", "content-type", "idempotency-key", "x-request-id"),
-        List.of("X-Next-Cursor", "X-Request-Id", "Retry-After"),
+        List.of("X-Next-Cursor", "X-Request-Id", "Retry-After", RequestPermit.NOT_STARTED),
         600);
   }
 

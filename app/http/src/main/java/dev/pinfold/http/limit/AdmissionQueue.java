@@ -14,20 +14,21 @@ import java.util.function.LongSupplier;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
 /// Delays clients' requests while the processors are saturated, so that accepted work finishes
-/// first. Agents bypass the queue, and their work displaces new requests. Callers take turns.
+/// first. Agents bypass the queue, and their work displaces new requests. Callers are served
+/// round-robin.
 ///
 /// The limit applies to runnable threads and not to requests, because a request that waits for a
 /// commit, a remote store or its client delays no other.
 ///
 /// Thread-safe.
 public final class AdmissionQueue {
-  /// Up to this many concurrent requests never wait. They share group commits best that way.
+  /// Queueing begins above this many concurrent requests. Fewer gain more from group commits.
   static final int UNQUEUED_MAX = 64;
 
-  /// A request that arrives this early in a congestion is part of a burst, and is never rejected.
+  /// A request that arrives this soon after the queue has formed is never rejected.
   static final Duration BURST = Duration.ofSeconds(1);
 
-  /// A congestion lasts this much longer than its requests, because rejected clients return.
+  /// An overload ends only after a pause of this length, because rejected clients return.
   static final Duration RECOVERY = Duration.ofSeconds(2);
 
   /// One request starts per interval, even if other work saturates the processors.
@@ -48,7 +49,8 @@ public final class AdmissionQueue {
   private int waiting;
   private int running;
   private boolean polling;
-  private long congestedFrom;
+  private long queuedFrom;
+  private long queuedUntil;
   private long congestedUntil;
   private long lastStart;
 
@@ -62,10 +64,11 @@ public final class AdmissionQueue {
     this.runnable = runnable;
     this.nanos = nanos;
     this.congestedUntil = nanos.getAsLong();
+    this.queuedUntil = congestedUntil;
     this.lastStart = congestedUntil;
   }
 
-  /// Loads the management classes at the first congestion instead of at startup.
+  /// Loads the management classes at the first overload instead of at startup.
   private static final class Scheduler {
     private static final VirtualThreadSchedulerMXBean BEAN =
         ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
@@ -94,7 +97,7 @@ public final class AdmissionQueue {
     return !withdraw(caller, turn);
   }
 
-  /// Returns whether the congestion has lasted longer than a burst.
+  /// Returns whether the queue has lasted longer than a burst.
   private synchronized boolean enqueue(String caller, CountDownLatch turn) {
     callers.computeIfAbsent(caller, _ -> new LinkedHashSet<>()).add(turn);
     waiting++;
@@ -103,7 +106,7 @@ public final class AdmissionQueue {
       Thread.ofVirtual().name("admission").start(this::poll);
       polling = true;
     }
-    return nanos.getAsLong() - congestedFrom >= BURST.toNanos();
+    return nanos.getAsLong() - queuedFrom >= BURST.toNanos();
   }
 
   /// Returns false if the request has been started meanwhile.
@@ -131,7 +134,7 @@ public final class AdmissionQueue {
     return waiting;
   }
 
-  /// No event tells when a running request blocks and frees its processor.
+  /// Polls, because the JVM does not signal that a request has blocked and freed its processor.
   private void poll() {
     while (true) {
       LockSupport.parkNanos(POLL.toNanos());
@@ -148,9 +151,7 @@ public final class AdmissionQueue {
   private void dispatch() {
     long now = nanos.getAsLong();
     if (running + waiting > UNQUEUED_MAX) {
-      if (now - congestedUntil >= 0) {
-        congestedFrom = now;
-      }
+
       congestedUntil = now + RECOVERY.toNanos();
     }
     for (long left = Math.min(waiting, capacity(now)); left > 0; left--) {
@@ -162,6 +163,12 @@ public final class AdmissionQueue {
       if (!next.getValue().isEmpty()) {
         callers.put(next.getKey(), next.getValue());
       }
+    }
+    if (waiting > 0) {
+      if (now - queuedUntil >= 0) {
+        queuedFrom = now;
+      }
+      queuedUntil = now + RECOVERY.toNanos();
     }
   }
 

@@ -18,6 +18,9 @@ public final class RequestPermit {
   /// The response header that marks a rejected request as safe to repeat, in every error format.
   public static final String NOT_STARTED = "Pinfold-Not-Started";
 
+  /// The request header with which a client waits during an overload instead of being rejected.
+  public static final String WAIT = "Pinfold-Wait";
+
   /// Limits long computations to half of the processors.
   private static final Semaphore TURNS =
       new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);

@@ -101,6 +101,20 @@ class AdmissionQueueTest {
   }
 
   @Test
+  void enter_burstAfterManySlowRequestsOnIdleProcessors_isNotRejected()
+      throws InterruptedException {
+    runnable.set(0);
+    for (int i = 0; i < 3; i++) {
+      nanos.addAndGet(AdmissionQueue.BURST.toNanos());
+      assertTrue(queue.enter("alice", SHORT));
+    }
+    runnable.set(100);
+    enqueue("bob");
+
+    assertEquals("bob", startedAfter(AdmissionQueue.STALL_MAX));
+  }
+
+  @Test
   void enter_interrupted_leavesTheQueue() throws InterruptedException {
     enqueue("bob").interrupt();
 
@@ -148,6 +162,11 @@ class AdmissionQueueTest {
       assertEquals(204, client.ask("GET", "/health").status());
 
       client.send("POST /upload HTTP/1.1\r\nHost: x\r\n\r\n");
+      awaitWaiting(1);
+      nanos.addAndGet(AdmissionQueue.STALL_MAX.toNanos());
+      assertEquals(204, client.answer().status());
+
+      client.send("POST /pins HTTP/1.1\r\nHost: x\r\nPinfold-Wait: true\r\n\r\n");
       awaitWaiting(1);
       runnable.set(0);
       assertEquals(204, client.answer().status());

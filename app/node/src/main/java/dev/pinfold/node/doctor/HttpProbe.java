@@ -6,6 +6,7 @@ import dev.pinfold.content.http.Deadline;
 import dev.pinfold.content.http.HttpEndpoint;
 import dev.pinfold.content.http.Request;
 import dev.pinfold.content.http.Response;
+import dev.pinfold.http.limit.RequestPermit;
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.TlsConfig;
 import dev.pinfold.node.config.value.ListenAddress;
@@ -72,6 +73,7 @@ record HttpProbe(int timeoutMillis) {
                 uri, timeout, trusting(certificate), HttpEndpoint.Option.ANY_HOST_NAME)) {
       Request request =
           new Request("GET", uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery())
+              .with(RequestPermit.WAIT, "true")
               .with("Authorization", authorization == null ? null : authorization.text());
       Response response = endpoint.send(request, Deadline.idle(timeout));
       byte[] body = response.readNBytes(response.status() == 200 ? bytesMax : 0);

@@ -3,6 +3,7 @@ package dev.pinfold.node.relay;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Api;
+import dev.pinfold.http.limit.RequestPermit;
 import dev.pinfold.http.transport.Header;
 import dev.pinfold.http.transport.Transport;
 import dev.pinfold.replication.Tenure;
@@ -21,21 +22,25 @@ final class Attempt implements Transport {
   private final Transport client;
   private final ReplayableBody.Reader body;
   private final @Nullable String operation;
+  private final boolean resumed;
   private final Tenure tenure;
   private final IntPredicate valid;
   private final List<Runnable> headers = new ArrayList<>();
   private volatile boolean withheld;
 
+  /// @param resumed see [Call#resumed]; a forwarded request has the header already
   /// @param valid decides from the status whether the response may be sent
   Attempt(
       Transport client,
       ReplayableBody.Reader body,
       @Nullable String operation,
+      boolean resumed,
       Tenure tenure,
       IntPredicate valid) {
     this.client = client;
     this.body = body;
     this.operation = operation;
+    this.resumed = resumed;
     this.tenure = tenure;
     this.valid = valid;
   }
@@ -144,7 +149,7 @@ final class Attempt implements Transport {
 
   @Override
   public @Nullable String header(String name) {
-    return client.header(name);
+    return resumed && name.equals(RequestPermit.WAIT) ? "true" : client.header(name);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.pinfold.node.relay;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.error.FailureException;
+import dev.pinfold.http.limit.RequestPermit;
 import dev.pinfold.http.transport.Header;
 import dev.pinfold.http.transport.Transport;
 import dev.pinfold.replication.Member;
@@ -100,7 +101,8 @@ final class Forwarder {
         body.put(part);
       }
     }
-    List<String> headers = new ArrayList<>();
+    List<String> headers =
+        new ArrayList<>(call.resumed() ? List.of(RequestPermit.WAIT, "true") : List.of());
     for (Header header : client.requestHeaders()) {
       headers.add(header.name());
       headers.add(header.value());

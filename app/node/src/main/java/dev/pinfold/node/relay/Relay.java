@@ -82,7 +82,7 @@ public final class Relay {
         policy == ForwardingPolicy.OPERATION
             ? operationPrefix + Long.toString(operations.incrementAndGet(), 36)
             : null;
-    Call call = new Call(api, client, new ReplayableBody(client), operation);
+    Call call = new Call(api, client, new ReplayableBody(client), operation, false);
     Duration staleness = staleness(client);
     if (policy != ForwardingPolicy.FOLLOWER
         || staleness == null
@@ -115,6 +115,7 @@ public final class Relay {
             call.client(),
             call.body().reader(),
             null,
+            false,
             desk.tenure(),
             status -> status != 401 && status < 500)
         .run(Objects.requireNonNull(desk.apis().get(call.api().name())));
@@ -147,7 +148,7 @@ public final class Relay {
                 ErrorCodes.NO_LEADER,
                 "This member cannot reach a cluster leader. Nothing was changed; retry later.");
       }
-      result = attempt(call, policy);
+      result = attempt(call.resume(), policy);
     }
   }
 
@@ -174,7 +175,13 @@ public final class Relay {
     if (desk != null && !desk.tenure().hasEnded()) {
       return policy == ForwardingPolicy.ONCE && !desk.tenure().isCurrent(System.nanoTime())
           ? AttemptResult.UNTOUCHED
-          : lead(desk, call.api().name(), call.client(), call.body().reader(), call.operation());
+          : lead(
+              desk,
+              call.api().name(),
+              call.client(),
+              call.body().reader(),
+              call.operation(),
+              call.resumed());
     }
     Member.Leader leader = member.leader();
     return leader == null
@@ -189,9 +196,11 @@ public final class Relay {
       String api,
       Transport client,
       ReplayableBody.Reader body,
-      @Nullable String operation) {
+      @Nullable String operation,
+      boolean resumed) {
     long start = System.nanoTime();
-    return new Attempt(client, body, operation, desk.tenure(), _ -> desk.tenure().isCurrent(start))
+    return new Attempt(
+            client, body, operation, resumed, desk.tenure(), _ -> desk.tenure().isCurrent(start))
         .run(Objects.requireNonNull(desk.apis().get(api)));
   }
 
@@ -215,7 +224,7 @@ public final class Relay {
             Frame.of(
                 Frame.FAILED,
                 unlike(api == null ? "does not serve" : "requires no authentication on")));
-      } else if (lead(desk, head.api(), request, request::read, head.operation())
+      } else if (lead(desk, head.api(), request, request::read, head.operation(), false)
           == AttemptResult.UNTOUCHED) {
         link.send(Frame.of(Frame.UNTOUCHED, null));
       }

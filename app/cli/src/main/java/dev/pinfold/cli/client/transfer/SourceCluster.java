@@ -14,6 +14,7 @@ import dev.pinfold.content.http.Response;
 import dev.pinfold.files.JsonDocuments;
 import dev.pinfold.files.JsonDocuments.Document;
 import dev.pinfold.http.exchange.PinLists;
+import dev.pinfold.http.limit.RequestPermit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -49,7 +50,8 @@ final class SourceCluster {
   /// @param each receives each CID and its pin as one line of JSON
   /// @throws ProblemException if the listing is incomplete
   void pins(BiConsumer<String, String> each) {
-    Request request = new Request("GET", "/allocations?filter=all");
+    Request request =
+        new Request("GET", "/allocations?filter=all").with(RequestPermit.WAIT, "true");
     if (credentials != null) {
       byte[] bytes = credentials.getBytes(StandardCharsets.UTF_8);
       request = request.with("Authorization", "Basic " + Base64.getEncoder().encodeToString(bytes));
