@@ -23,16 +23,16 @@ import jdk.management.VirtualThreadSchedulerMXBean;
 /// Thread-safe.
 public final class AdmissionQueue {
   /// Queueing begins above this many concurrent requests. Fewer gain more from group commits.
-  static final int UNQUEUED_MAX = 64;
+  public static final int UNQUEUED_MAX = 64;
 
   /// A request that arrives this soon after the queue has formed is never rejected.
-  static final Duration BURST = Duration.ofSeconds(1);
+  public static final Duration BURST = Duration.ofSeconds(1);
 
   /// An overload ends only after a pause of this length, because rejected clients return.
-  static final Duration RECOVERY = Duration.ofSeconds(2);
+  public static final Duration RECOVERY = Duration.ofSeconds(2);
 
   /// One request starts per interval, even if other work saturates the processors.
-  static final Duration STALL_MAX = Duration.ofMillis(10);
+  public static final Duration STALL_MAX = Duration.ofMillis(10);
 
   /// A higher value serves more requests, but at 6 the agents already fall behind.
   private static final int RUNNABLE_PER_PROCESSOR = 4;
@@ -59,7 +59,8 @@ public final class AdmissionQueue {
     this(Runtime.getRuntime().availableProcessors(), () -> Scheduler.runnable(), System::nanoTime);
   }
 
-  AdmissionQueue(int processors, LongSupplier runnable, LongSupplier nanos) {
+  /// Creates a queue with the given count of runnable threads and monotonic clock.
+  public AdmissionQueue(int processors, LongSupplier runnable, LongSupplier nanos) {
     this.processors = processors;
     this.runnable = runnable;
     this.nanos = nanos;
@@ -82,7 +83,7 @@ public final class AdmissionQueue {
   ///
   /// @param timeout the longest wait after a burst, or zero for no limit
   /// @return false after the timeout or an interrupt, which stays set
-  boolean enter(String caller, Duration timeout) {
+  public boolean enter(String caller, Duration timeout) {
     CountDownLatch turn = new CountDownLatch(1);
     boolean sustained = enqueue(caller, turn);
     try {
@@ -122,7 +123,7 @@ public final class AdmissionQueue {
     return true;
   }
 
-  synchronized void leave() {
+  public synchronized void leave() {
     running--;
     if (waiting > 0) {
       dispatch();
@@ -130,7 +131,7 @@ public final class AdmissionQueue {
   }
 
   /// Returns the number of requests that wait for their turn.
-  synchronized int waiting() {
+  public synchronized int waiting() {
     return waiting;
   }
 
@@ -178,6 +179,6 @@ public final class AdmissionQueue {
       return waiting;
     }
     int guaranteed = Math.max(processors - running, now - lastStart >= STALL_MAX.toNanos() ? 1 : 0);
-    return Math.max(guaranteed, RUNNABLE_PER_PROCESSOR * processors - runnable.getAsLong());
+    return Math.max(guaranteed, (long) RUNNABLE_PER_PROCESSOR * processors - runnable.getAsLong());
   }
 }

@@ -1,4 +1,4 @@
-package dev.pinfold.http.limit;
+package dev.pinfold.http.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,8 +8,8 @@ import dev.pinfold.http.Access;
 import dev.pinfold.http.ForwardingPolicy;
 import dev.pinfold.http.Handler;
 import dev.pinfold.http.Routes;
-import dev.pinfold.http.server.RawClient;
-import dev.pinfold.http.server.Served;
+import dev.pinfold.http.limit.AdmissionQueue;
+import dev.pinfold.http.limit.BodyLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
