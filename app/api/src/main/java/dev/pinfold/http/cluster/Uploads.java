@@ -9,6 +9,7 @@ import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Outcome;
@@ -472,6 +473,9 @@ public final class Uploads implements AutoCloseable {
           if (isAllocatedHere(store.pin(root))) {
             daemon.pin(root, () -> true);
           }
+        } else if (pin != null && pin.mode() == PinMode.DIRECT && root.codec() != Cid.RAW) {
+          // The temporary pin is recursive, and has replaced the agent's direct one.
+          service.narrow(root);
         }
         RecordKind.SERVER.remove(registry, key);
         decided.remove(root);

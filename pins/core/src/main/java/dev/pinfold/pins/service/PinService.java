@@ -33,6 +33,7 @@ import dev.pinfold.pins.requests.RequestIds;
 import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.requests.SpecRules;
 import dev.pinfold.pins.rules.OverQuota;
+import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.PinWriter;
 import java.security.SecureRandom;
@@ -775,6 +776,11 @@ public final class PinService {
       throw notPinned();
     }
     return pin;
+  }
+
+  /// Makes the peers of a direct pin convert any recursive pin of its CID.
+  public void narrow(Cid cid) {
+    writer.applyVerdict(SizeRules.narrow(cid));
   }
 
   /// Retries the failed placements of pins independently, and the rejected requests that fit now.
