@@ -89,13 +89,9 @@ final class Intersection implements AutoCloseable {
       key = ended ? key : entries.key();
     }
 
-    /// Counts from here on, without fetching keys.
+    /// Counts from here on.
     int remaining(int max) {
-      int count = ended ? 0 : Math.min(1, max);
-      while (!ended && count < max && entries.next()) {
-        count++;
-      }
-      return count;
+      return ended || max < 1 ? 0 : 1 + entries.countRemaining(max - 1);
     }
 
     /// Moves to the first tail that is not less than the other's.

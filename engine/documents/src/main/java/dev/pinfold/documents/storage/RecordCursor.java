@@ -16,6 +16,15 @@ public interface RecordCursor extends AutoCloseable {
     return value().length;
   }
 
+  /// Counts up to `max` further records. The cursor can only be closed afterwards.
+  default int countRemaining(int max) {
+    int count = 0;
+    while (count < max && next()) {
+      count++;
+    }
+    return count;
+  }
+
   /// Repositions the cursor: [#next] moves to the first record whose key is not less than `key`.
   void seek(byte[] key);
 

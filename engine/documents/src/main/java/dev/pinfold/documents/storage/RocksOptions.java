@@ -79,7 +79,12 @@ final class RocksOptions implements AutoCloseable {
   /// @param journalBytes of logs to keep that the database does not need itself
   RocksOptions(StoreOptions options, long journalBytes) {
     this.blockCache =
-        keep(new LRUCache(options.blockCacheBytes(), SHARDS_BY_SIZE, false, INDEX_SHARE));
+        keep(
+            new LRUCache(
+                options.blockCacheBytes() - RecordCache.share(options),
+                SHARDS_BY_SIZE,
+                false,
+                INDEX_SHARE));
     this.statistics = keep(new Statistics(EnumSet.allOf(HistogramType.class)));
     this.files = keep(Trash.ofRocks());
     this.database =

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
@@ -29,7 +30,6 @@ import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
@@ -76,6 +76,8 @@ public final class Store implements Tables, AutoCloseable {
   private final RocksDB db;
   private final EnumMap<Table, ColumnFamilyHandle> families = new EnumMap<>(Table.class);
   private final SyncMark mark;
+  private final ReadCaches caches;
+  private final Object writing = new Object();
   private final ReadOptions latest;
   private final WriteOptions synced;
   private final WriteOptions buffered;
@@ -151,6 +153,8 @@ public final class Store implements Tables, AutoCloseable {
       parts.push(buffered::close);
       this.unhurried = new WriteOptions().setNoSlowdown(true);
       parts.push(unhurried::close);
+      this.caches = new ReadCaches(RecordCache.share(options), ReadCaches.SLOW_STEP);
+      parts.push(caches::close);
       opened = true;
     } catch (RocksDBException e) {
       throw StorageFailure.opening(e, directory);
@@ -293,7 +297,8 @@ public final class Store implements Tables, AutoCloseable {
   public void write(WriteBuffer batch, boolean sync) {
     verifyWritable();
     try (WriteBatch nativeBatch = new WriteBatch(batch.toBatch())) {
-      open().write(sync ? synced : buffered, nativeBatch);
+      change(
+          () -> caches.announce(batch), () -> open().write(sync ? synced : buffered, nativeBatch));
       lastCommit = Math.max(lastCommit, batch.lastCommit());
       if (writes++ % TRASH_BOUND_EVERY == 0) {
         rocks.boundTrash();
@@ -306,6 +311,27 @@ public final class Store implements Tables, AutoCloseable {
       ProblemException problem = StorageFailure.of(e, "write to " + directory);
       firstFailure.compareAndSet(null, problem);
       throw problem;
+    }
+  }
+
+  private interface NativeWrite {
+    void run() throws RocksDBException;
+  }
+
+  /// Runs a write after announcing it to the caches. Every change of a table must use this method.
+  private void change(Runnable announce, NativeWrite write) throws RocksDBException {
+    synchronized (writing) {
+      boolean written = false;
+      try {
+        announce.run();
+        write.run();
+        written = true;
+      } finally {
+        if (!written) {
+          caches.invalidate();
+        }
+        caches.finish();
+      }
     }
   }
 
@@ -410,12 +436,20 @@ public final class Store implements Tables, AutoCloseable {
 
   @Override
   public byte @Nullable [] get(Table table, byte[] key) {
-    return get(table, latest, key);
+    return get(table, latest, caches.version(), key);
   }
 
-  private byte @Nullable [] get(Table table, ReadOptions options, byte[] key) {
+  private byte @Nullable [] get(Table table, ReadOptions options, long version, byte[] key) {
+    byte[] cached = caches.records.get(table, key, version);
+    if (cached != null) {
+      return cached == RecordCache.ABSENT ? null : cached;
+    }
     try {
-      return open().get(handle(table), options, key);
+      byte[] value = open().get(handle(table), options, key);
+      if (RecordCache.covers(table)) {
+        caches.records.fill(table, key, value, version);
+      }
+      return value;
     } catch (RocksDBException e) {
       throw unread(e);
     }
@@ -449,13 +483,32 @@ public final class Store implements Tables, AutoCloseable {
 
   /// Several of them, null for missing ones. Cheaper than one by one.
   public List<byte @Nullable []> documents(List<byte[]> keys) {
-    return documents(latest, keys);
+    return documents(latest, caches.version(), keys);
   }
 
-  private List<byte @Nullable []> documents(ReadOptions options, List<byte[]> keys) {
-    List<ColumnFamilyHandle> tables = Collections.nCopies(keys.size(), handle(Table.DOCUMENTS));
+  private List<byte @Nullable []> documents(ReadOptions options, long version, List<byte[]> keys) {
+    List<byte @Nullable []> records = new ArrayList<>(keys.size());
+    List<byte[]> missed = new ArrayList<>();
+    int[] positions = new int[keys.size()];
+    for (byte[] key : keys) {
+      byte[] cached = caches.records.get(Table.DOCUMENTS, key, version);
+      if (cached == null) {
+        positions[missed.size()] = records.size();
+        missed.add(key);
+      }
+      records.add(cached == RecordCache.ABSENT ? null : cached);
+    }
+    if (missed.isEmpty()) {
+      return records;
+    }
+    List<ColumnFamilyHandle> tables = Collections.nCopies(missed.size(), handle(Table.DOCUMENTS));
     try {
-      return new ArrayList<>(open().multiGetAsList(options, tables, keys));
+      List<byte[]> read = open().multiGetAsList(options, tables, missed);
+      for (int i = 0; i < missed.size(); i++) {
+        records.set(positions[i], read.get(i));
+        caches.records.fill(Table.DOCUMENTS, missed.get(i), read.get(i), version);
+      }
+      return records;
     } catch (RocksDBException e) {
       throw unread(e);
     }
@@ -464,12 +517,12 @@ public final class Store implements Tables, AutoCloseable {
   /// Scans a snapshot of a table, taken now.
   @Override
   public RecordCursor scan(Table table, byte[] from, byte[] to) {
-    return new Scan(table, null, from, to);
+    return cursor(table, UnaryOperator.identity(), from, to, /* descending= */ false);
   }
 
   /// Scans in descending order, from the greatest key below `to` down to `from`.
   public RecordCursor scanDown(Table table, byte[] from, byte[] to) {
-    return new ScanDown(table, null, from, to);
+    return cursor(table, UnaryOperator.identity(), from, to, /* descending= */ true);
   }
 
   /// Takes a snapshot of all tables.
@@ -480,43 +533,58 @@ public final class Store implements Tables, AutoCloseable {
   /// A snapshot of all tables. It keeps overwritten versions from being dropped, so it should be
   /// short-lived. Safe for use by many threads; closing it twice does nothing.
   public final class View implements Records, Tables, AutoCloseable {
+    // The snapshot must be taken second, so that it contains this version.
+    private final long version = caches.version();
     private final Snapshot moment = open().getSnapshot();
     private final ReadOptions options = new ReadOptions().setSnapshot(moment);
     private boolean released;
 
     @Override
     public byte @Nullable [] get(byte[] key) {
-      return Store.this.get(Table.DOCUMENTS, options, key);
+      return Store.this.get(Table.DOCUMENTS, options, version, key);
     }
 
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
-      return Store.this.get(table, options, key);
+      return Store.this.get(table, options, version, key);
     }
 
     /// Reads several document records, null for missing ones. Cheaper than one by one.
     public List<byte @Nullable []> get(List<byte[]> keys) {
-      return documents(options, keys);
+      return documents(options, version, keys);
     }
 
     @Override
     public RecordCursor scan(byte[] from, byte[] to) {
-      return new Scan(Table.DOCUMENTS, moment, from, to);
+      return scan(Table.DOCUMENTS, from, to);
     }
 
     @Override
     public RecordCursor scan(Table table, byte[] from, byte[] to) {
-      return new Scan(table, moment, from, to);
+      return range(table, from, to, /* descending= */ false);
     }
 
     /// Scans documents without keeping their blocks, which would push all others out of the cache.
     public RecordCursor scanUncached(byte[] from, byte[] to) {
-      return new Scan(Table.DOCUMENTS, moment, from, to, false);
+      return cursor(
+          Table.DOCUMENTS,
+          read -> read.setSnapshot(moment).setFillCache(false),
+          from,
+          to,
+          /* descending= */ false);
     }
 
     /// Scans in descending order, from the greatest key below `to` down to `from`.
     public RecordCursor scanDown(Table table, byte[] from, byte[] to) {
-      return new ScanDown(table, moment, from, to);
+      return range(table, from, to, /* descending= */ true);
+    }
+
+    private RecordCursor range(Table table, byte[] from, byte[] to, boolean descending) {
+      CachingCursor.Source source =
+          (low, high, down) -> cursor(table, read -> read.setSnapshot(moment), low, high, down);
+      return table == Table.INDEXES
+          ? new CachingCursor(caches, version, source, from, to, descending)
+          : source.scan(from, to, descending);
     }
 
     @Override
@@ -531,111 +599,19 @@ public final class Store implements Tables, AutoCloseable {
     }
   }
 
-  /// A forward scan.
-  private class Scan implements RecordCursor {
-    final RocksIterator iterator;
-    private final ReadOptions options;
-    private final Slice bound;
-    private final Slice lowerBound;
-    boolean moved;
-
-    Scan(Table table, @Nullable Snapshot moment, byte[] from, byte[] to) {
-      this(table, moment, from, to, true);
-    }
-
-    Scan(Table table, @Nullable Snapshot moment, byte[] from, byte[] to, boolean cached) {
-      this.bound = new Slice(to);
-      this.lowerBound = new Slice(from);
-      this.options =
-          new ReadOptions()
-              .setIterateUpperBound(bound)
-              .setIterateLowerBound(lowerBound)
-              .setFillCache(cached);
-      if (moment != null) {
-        options.setSnapshot(moment);
-      }
-      this.iterator = open().newIterator(handle(table), options);
-      first(from);
-      moved = true;
-    }
-
-    void first(byte[] from) {
-      iterator.seek(from);
-    }
-
-    void forward() {
-      iterator.next();
-    }
-
-    @Override
-    public boolean next() {
-      if (moved) {
-        moved = false;
-      } else {
-        forward();
-      }
-      if (iterator.isValid()) {
-        return true;
-      }
-      try {
-        iterator.status();
-      } catch (RocksDBException e) {
-        throw unread(e);
-      }
-      return false;
-    }
-
-    @Override
-    public byte[] key() {
-      return iterator.key();
-    }
-
-    @Override
-    public byte[] value() {
-      return iterator.value();
-    }
-
-    @Override
-    public int valueLength() {
-      return iterator.value(new byte[1]);
-    }
-
-    @Override
-    public void seek(byte[] key) {
-      iterator.seek(key);
-      moved = true;
-    }
-
-    @Override
-    public void close() {
-      iterator.close();
-      options.close();
-      bound.close();
-      lowerBound.close();
-    }
-  }
-
-  /// A backward scan.
-  private final class ScanDown extends Scan {
-    ScanDown(Table table, @Nullable Snapshot moment, byte[] from, byte[] to) {
-      super(table, moment, from, to);
-    }
-
-    @Override
-    void first(byte[] from) {
-      iterator.seekToLast();
-    }
-
-    @Override
-    void forward() {
-      iterator.prev();
-    }
-
-    @Override
-    public void seek(byte[] key) {
-      iterator.seekForPrev(key);
-      moved = true;
-    }
+  private RecordCursor cursor(
+      Table table,
+      UnaryOperator<ReadOptions> configure,
+      byte[] from,
+      byte[] to,
+      boolean descending) {
+    RocksDB open = open();
+    return new RocksCursor(
+        options -> open.newIterator(handle(table), configure.apply(options)),
+        from,
+        to,
+        descending,
+        this::unread);
   }
 
   /// Creates a checkpoint in `target`, which must not exist: by hard links on the same file system,
@@ -703,7 +679,8 @@ public final class Store implements Tables, AutoCloseable {
     // They may take a number of RocksDB's, which within a log would look like a lost write.
     flush();
     try (IngestExternalFileOptions moving = new IngestExternalFileOptions().setMoveFiles(true)) {
-      open().ingestExternalFile(handle(table), files.stream().map(Path::toString).toList(), moving);
+      List<String> names = files.stream().map(Path::toString).toList();
+      change(caches::invalidate, () -> open().ingestExternalFile(handle(table), names, moving));
     } catch (RocksDBException e) {
       throw StorageFailure.of(e, "ingest files into " + directory);
     }

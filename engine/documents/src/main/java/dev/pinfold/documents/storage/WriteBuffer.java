@@ -158,6 +158,31 @@ public final class WriteBuffer {
     return Arrays.copyOfRange(b, HEADER, length);
   }
 
+  /// Receives the writes of a batch in order.
+  interface Visitor {
+    /// Receives a put, or a deletion if the value is null.
+    void write(Table table, byte[] key, byte @Nullable [] value);
+
+    void deleteRange(Table table);
+  }
+
+  void forEach(Visitor visitor) {
+    Table[] tables = Table.values();
+    Bytes in = new Bytes(b, length);
+    in.skip(HEADER);
+    while (!in.isEmpty()) {
+      int tag = (int) in.fixed(1);
+      Table table = tables[(int) LoggedBatch.table(tag, in)];
+      byte[] key = in.string();
+      byte[] value = LoggedBatch.deletesKey(tag) ? null : in.string();
+      if (tag == 0x0E || tag == 0x0F) {
+        visitor.deleteRange(table);
+      } else {
+        visitor.write(table, key, value);
+      }
+    }
+  }
+
   byte[] toBatch() {
     byte[] batch = Arrays.copyOf(b, length);
     batch[8] = (byte) count;

@@ -112,12 +112,23 @@ final class IndexChooser {
   }
 
   /// Counts up to `max` requests of a query that [#isDecidedByEntries].
-  static int count(ReadView view, RequestQuery query, int max, StatusCounter counter) {
+  static int count(ReadView view, RequestQuery query, int max) {
     Set<PinStatus> wanted = statuses(query);
     Set<PinStatus> others = EnumSet.complementOf(EnumSet.copyOf(wanted));
     List<IndexScan> required = scans(view, query, conditions(query));
-    if (!required.isEmpty()
-        && requests(view, query.owner(), others) < requests(view, query.owner(), wanted)) {
+    long unwanted = requests(view, query.owner(), others);
+    if (required.size() == 1 && unwanted <= FEW_MAX) {
+      // The engine counts a single range by buckets, but an intersection entry by entry.
+      int count =
+          required
+              .getFirst()
+              .count(Math.clamp(max + unwanted, 0, Integer.MAX_VALUE), List.of(), List.of());
+      for (IndexScan other : scans(view, query, ofStatuses(view, query.owner(), others))) {
+        count -= other.count(FEW_MAX, required, List.of());
+      }
+      return Math.min(count, max);
+    }
+    if (!required.isEmpty() && unwanted < requests(view, query.owner(), wanted)) {
       return required
           .getFirst()
           .count(
@@ -130,10 +141,7 @@ final class IndexChooser {
       long length = view.counter(CounterDeltas.requests(query.owner(), status));
       if (length > 0 && count < max) {
         IndexScan scan = inTime(Condition.of(status).scan(view, query.owner()), query);
-        count +=
-            length > max && required.isEmpty() && query.after() == null
-                ? counter.count(query.owner(), status.number(), scan, max - count)
-                : scan.count(max - count, required, List.of());
+        count += scan.count(max - count, required, List.of());
       }
     }
     return count;

@@ -55,7 +55,6 @@ final class RequestLists {
   private static final int COMMON = 10;
 
   private final Database database;
-  private final StatusCounter counter = new StatusCounter();
 
   RequestLists(Database database) {
     this.database = database;
@@ -134,8 +133,7 @@ final class RequestLists {
     }
     if (IndexChooser.isDecidedByEntries(query)) {
       try (ReadView view = database.readView()) {
-        int count =
-            IndexChooser.count(view, query, max == Integer.MAX_VALUE ? max : max + 1, counter);
+        int count = IndexChooser.count(view, query, max == Integer.MAX_VALUE ? max : max + 1);
         return new Tally(Math.min(count, max), count <= max);
       }
     }
