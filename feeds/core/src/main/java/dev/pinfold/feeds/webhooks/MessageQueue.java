@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// may use a queue at once. Thread-safe.
 public final class MessageQueue {
 
-  static final int SEGMENT_MESSAGES = Segments.SIZE;
-
   /// The number of segments that one page of the log examines.
   private static final int PAGE_SEGMENTS = 64;
 
@@ -78,7 +76,7 @@ public final class MessageQueue {
       tail = readTail(head.last());
     }
     for (tail.ids().forEach(left::remove); !left.isEmpty(); tail.ids().forEach(left::remove)) {
-      List<Message> fitting = left.values().stream().limit(SEGMENT_MESSAGES - tail.end()).toList();
+      List<Message> fitting = left.values().stream().limit(Segments.SIZE - tail.end()).toList();
       tail =
           fitting.isEmpty()
               ? readTail(startSegmentAfter(tail.segment()))
@@ -98,7 +96,7 @@ public final class MessageQueue {
     // If the segment has not grown, the slot belongs to a later one.
     return stored.end() > tail.end()
         ? stored
-        : new Tail(tail.segment(), SEGMENT_MESSAGES, stored.ids());
+        : new Tail(tail.segment(), Segments.SIZE, stored.ids());
   }
 
   private Tail readTail(long segment) {
@@ -163,14 +161,14 @@ public final class MessageQueue {
   public Page page(Predicate<Message> filter, long before, int max) {
     Head head = head();
     List<Message> found = new ArrayList<>();
-    long top = Math.min(head.last(), Math.floorDiv(before - 1, SEGMENT_MESSAGES));
+    long top = Math.min(head.last(), Math.floorDiv(before - 1, Segments.SIZE));
     for (long number = top; number >= head.first(); number--) {
       if (top - number == PAGE_SEGMENTS) {
-        return new Page(found, (number + 1) * SEGMENT_MESSAGES);
+        return new Page(found, (number + 1) * Segments.SIZE);
       }
       List<Message> messages = segments.read(number).all();
       for (int i = messages.size() - 1; i >= 0; i--) {
-        long position = number * SEGMENT_MESSAGES + i;
+        long position = number * Segments.SIZE + i;
         if (position < before && filter.test(messages.get(i))) {
           if (found.size() == max) {
             return new Page(found, position + 1);

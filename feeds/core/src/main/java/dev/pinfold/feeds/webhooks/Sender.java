@@ -279,7 +279,7 @@ final class Sender implements AutoCloseable {
 
   /// Deletes old segments, and stores the health if it has changed.
   private void trim(Webhook to, Head head) {
-    long segmentsMax = Math.ceilDiv(shared.policy().queueMax(), MessageQueue.SEGMENT_MESSAGES);
+    long segmentsMax = Math.ceilDiv(shared.policy().queueMax(), Segments.SIZE);
     long oldestPending = waiting.isEmpty() ? head.last() : waiting.firstKey();
     long first =
         Math.max(
