@@ -84,6 +84,9 @@ public final class AdmissionQueue {
   /// @param timeout the longest wait after a burst, or zero for no limit
   /// @return false after the timeout or an interrupt, which stays set
   public boolean enter(String caller, Duration timeout) {
+    if (startUncongested()) {
+      return true;
+    }
     CountDownLatch turn = new CountDownLatch(1);
     boolean sustained = enqueue(caller, turn);
     try {
@@ -96,6 +99,16 @@ public final class AdmissionQueue {
       Thread.currentThread().interrupt();
     }
     return !withdraw(caller, turn);
+  }
+
+  private synchronized boolean startUncongested() {
+    long now = nanos.getAsLong();
+    if (waiting > 0 || running >= UNQUEUED_MAX || now - congestedUntil < 0) {
+      return false;
+    }
+    running++;
+    lastStart = now;
+    return true;
   }
 
   /// Returns whether the queue has lasted longer than a burst.
