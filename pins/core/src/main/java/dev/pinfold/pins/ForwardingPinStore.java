@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The base class of a [PinStore] decorator. A subclass implements `apply` and `close`. The
-/// deprecated methods are not forwarded.
+/// deprecated methods are not forwarded, nor are transactions, which would bypass `apply`.
 public abstract class ForwardingPinStore implements PinStore {
 
   protected ForwardingPinStore() {}

@@ -43,6 +43,21 @@ public interface PinStore extends AutoCloseable {
   /// @return an outcome for each, in their order
   List<Outcome> apply(List<Submission> batch);
 
+  /// Returns whether the store can change several pins in one commit.
+  default boolean hasTransactions() {
+    return false;
+  }
+
+  /// Tries to apply a few commands in order and in one commit. Changes to one pin may share a
+  /// version.
+  ///
+  /// @return outcomes that are all [Outcome.Done] or all [Outcome.Unknown]. The list is empty, and
+  ///     nothing has changed, if a command is rejected or repeated, or without
+  ///     [#hasTransactions]
+  default List<Outcome> tryAtomically(List<Submission> batch) {
+    return List.of();
+  }
+
   /// Applies one command.
   default Outcome apply(Submission submission) {
     return apply(List.of(submission)).getFirst();

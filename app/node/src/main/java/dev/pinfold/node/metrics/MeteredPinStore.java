@@ -85,6 +85,21 @@ public final class MeteredPinStore extends ForwardingPinStore {
     }
   }
 
+  @Override
+  public boolean hasTransactions() {
+    return delegate().hasTransactions();
+  }
+
+  @Override
+  public List<Outcome> tryAtomically(List<Submission> batch) {
+    long start = System.nanoTime();
+    List<Outcome> outcomes = store.tryAtomically(batch);
+    if (!outcomes.isEmpty()) {
+      over("batch", note(batch, outcomes), start);
+    }
+    return outcomes;
+  }
+
   /// Records the outcome of each command.
   /// @return the worst outcome in the batch
   private String note(List<Submission> batch, List<Outcome> outcomes) {

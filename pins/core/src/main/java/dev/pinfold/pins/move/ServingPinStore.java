@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Delegates to the active pin store. Page tokens include the store's name, and tokens of the other
@@ -46,16 +47,32 @@ final class ServingPinStore extends ForwardingPinStore {
 
   @Override
   public List<Outcome> apply(List<Submission> batch) {
+    return write(batch, () -> delegate().apply(batch));
+  }
+
+  @Override
+  public boolean hasTransactions() {
+    return delegate().hasTransactions();
+  }
+
+  @Override
+  public List<Outcome> tryAtomically(List<Submission> batch) {
+    return write(batch, () -> delegate().tryAtomically(batch));
+  }
+
+  private List<Outcome> write(List<Submission> batch, Supplier<List<Outcome>> write) {
     List<Outcome> outcomes = List.of();
+    boolean declined = false;
     try {
-      outcomes = serving.gate().pass(() -> delegate().apply(batch));
+      outcomes = serving.gate().pass(write);
+      declined = outcomes.isEmpty();
       return outcomes;
     } finally {
-      if (!serving.cache().equals(ReadCache.NONE) && !batch.isEmpty()) {
+      if (!serving.cache().equals(ReadCache.NONE) && !declined && !batch.isEmpty()) {
         serving.cache().changed(subjects(batch, outcomes));
       }
       Serving.WriteListener listener = serving.writes();
-      if (listener != null) {
+      if (listener != null && !declined) {
         for (int i = 0; i < batch.size(); i++) {
           listener.applied(batch.get(i).command(), outcomes.isEmpty() ? null : outcomes.get(i));
         }

@@ -104,10 +104,10 @@ public final class Retentions {
   ///
   /// @return the outcome of a write that failed, or null on success
   public @Nullable Outcome retain(PinRequest replaced, PinRequest successor) {
-    Retention link = Retention.until(successor.cid(), successor.id());
     // Only a keyed request can be the target of several updates.
     int free =
         ROOTS_MAX - (successor.keyed() ? retentionsFor(successor.cid(), successor.id()).size() : 0);
+    Retention link = Retention.until(successor.cid(), successor.id());
     Pin next = store.pin(successor.cid());
     Confirmations confirmations = confirmed.get();
     Instant now = clock.instant();
@@ -119,6 +119,30 @@ public final class Retentions {
             .map(root -> want(root.request(), link, successor.owner()))
             .toList();
     return write(wants);
+  }
+
+  /// Tries to create a successor, retain the roots for it and remove `replaced` in one commit.
+  /// This requires a CID without a pin, for which every root is certain to be needed.
+  ///
+  /// @return the outcome of the creation, or null if nothing was written
+  public @Nullable Outcome tryReplace(
+      PinRequest replaced, Submission creation, Submission removal) {
+    Command.Want successor = (Command.Want) creation.command();
+    if (!store.hasTransactions() || store.pin(successor.cid()) != null) {
+      return null;
+    }
+    Retention link = Retention.until(successor.cid(), successor.id());
+    List<Command.Want> wants =
+        roots(replaced, confirmed.get(), clock.instant()).stream()
+            .limit(ROOTS_MAX)
+            .map(root -> want(root.request(), link, replaced.owner()))
+            .toList();
+    List<Submission> batch = new ArrayList<>(List.of(creation));
+    wants.forEach(want -> batch.add(Submission.of(want)));
+    batch.add(removal);
+    List<Outcome> outcomes = writer.tryAtomically(batch);
+    wants.forEach(want -> due.add(want.id()));
+    return outcomes.isEmpty() ? null : outcomes.getFirst();
   }
 
   /// Retains the root block for a request that has just changed from direct to recursive.

@@ -556,8 +556,9 @@ public final class PinService {
   /// Replaces a request. The old request is removed at once, but its root stays pinned until the
   /// new one is pinned or removed. A replacement succeeds even if the owner's pin quota is used up.
   ///
-  /// The writes are ordered so that a crash loses nothing: the new request, the retention of the
-  /// old root, then the removal of the old request. A retry with the same operation completes them.
+  /// If one commit is not possible, the writes are ordered so that a crash loses nothing: the new
+  /// request, the retention of the old root, then the removal of the old request. A retry with the
+  /// same operation completes them.
   ///
   /// @throws ProblemException `not_pinned`
   public Outcome.Done replace(
@@ -591,9 +592,8 @@ public final class PinService {
                 List.of(made),
                 existing,
                 fitting ->
-                    writer.apply(fitting).stream()
-                        .<Outcome>map(
-                            outcome -> supersede(owner, existing, outcome.orThrow(), operation))
+                    fitting.stream()
+                        .map(creation -> writeReplacement(owner, existing, creation))
                         .toList())
             .getFirst()
             .orThrow();
@@ -601,6 +601,17 @@ public final class PinService {
     return done.repeated() && request(owner, old) != null
         ? supersede(owner, existing, done, operation)
         : done;
+  }
+
+  private Outcome writeReplacement(Owner owner, PinRequest existing, Submission creation) {
+    Operation operation = creation.operation();
+    Withdrawal old =
+        new Withdrawal(existing.cid(), existing.id(), end(operation), existing.version());
+    Outcome whole = retentions.tryReplace(existing, creation, removal(owner, old));
+    return whole != null
+        ? whole
+        : supersede(
+            owner, existing, writer.apply(List.of(creation)).getFirst().orThrow(), operation);
   }
 
   /// Retains the root of a request for its stored successor, and removes the request.
@@ -703,21 +714,20 @@ public final class PinService {
   /// the removals of another system, which lists each part.
   public List<Outcome> releaseExactly(Owner owner, List<Withdrawal> withdrawals) {
     owner.checkMayWrite();
-    return writer.apply(
-        withdrawals.stream()
-            .map(
-                withdrawal ->
-                    new Submission(
-                        new Command.Release(
-                            withdrawal.cid(),
-                            owner.number(),
-                            withdrawal.id(),
-                            peers.allocator(),
-                            withdrawal.expectedVersion(),
-                            null),
-                        withdrawal.operation(),
-                        true))
-            .toList());
+    return writer.apply(withdrawals.stream().map(each -> removal(owner, each)).toList());
+  }
+
+  private Submission removal(Owner owner, Withdrawal withdrawal) {
+    return new Submission(
+        new Command.Release(
+            withdrawal.cid(),
+            owner.number(),
+            withdrawal.id(),
+            peers.allocator(),
+            withdrawal.expectedVersion(),
+            null),
+        withdrawal.operation(),
+        true);
   }
 
   /// Removes all requests on a pin, including retentions and those of suspended owners.
@@ -787,8 +797,7 @@ public final class PinService {
   public List<Outcome> recover(List<Cid> cids, @Nullable String peer) {
     // Sweeps skip a pin that has failed on a quota, so its peers may be outdated.
     List<Submission> assignments =
-        PinBatches.abridged(store, cids).stream()
-            .filter(Objects::nonNull)
+        PinBatches.existing(store, cids).stream()
             .filter(OverQuota::hasFailed)
             .map(pin -> Submission.of(new Command.Assign(pin.cid(), peers.allocator(), null, null)))
             .toList();

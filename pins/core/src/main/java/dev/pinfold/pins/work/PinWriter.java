@@ -83,6 +83,14 @@ public final class PinWriter {
     return filtered(submissions, this::write);
   }
 
+  /// Applies commands as [PinStore#tryAtomically] does.
+  ///
+  /// @throws ProblemException the rejection of the content filter
+  public List<Outcome> tryAtomically(List<Submission> submissions) {
+    submissions.forEach(this::check);
+    return write(submissions, store::tryAtomically);
+  }
+
   /// Applies a verdict of `SizeRules`, and returns the resulting pin; null if it does not exist.
   ///
   /// @throws ProblemException if the write fails
@@ -132,8 +140,13 @@ public final class PinWriter {
 
   /// Applies commands, and wakes the peers that have new work by them.
   public List<Outcome> write(List<Submission> submissions) {
+    return write(submissions, store::apply);
+  }
+
+  private List<Outcome> write(
+      List<Submission> submissions, Function<List<Submission>, List<Outcome>> apply) {
     long start = System.nanoTime();
-    List<Outcome> outcomes = store.apply(submissions);
+    List<Outcome> outcomes = apply.apply(submissions);
     if (!submissions.isEmpty() && submissions.getFirst().command() instanceof Command.Want) {
       requestNanos.add(System.nanoTime() - start);
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.documents;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -161,6 +162,44 @@ public final class DocumentPinStore implements MovablePinStore {
             transaction -> writing.apply(transaction, submissions, MemoryPool.batchBytes()));
     written.changes().forEach(digests::add);
     return written.outcomes();
+  }
+
+  @Override
+  public boolean hasTransactions() {
+    return true;
+  }
+
+  @Override
+  public List<Outcome> tryAtomically(List<Submission> batch) {
+    Access access = database.access();
+    batch.forEach(submission -> writing.plan(submission, access));
+    try {
+      CommandWriter.Written written =
+          database.transact(
+              access,
+              transaction -> requireAllDone(writing.apply(transaction, batch, Long.MAX_VALUE)));
+      written.changes().forEach(digests::add);
+      return written.outcomes();
+    } catch (ProblemException e) {
+      if (isOfOne(e.problem().kind())) {
+        return List.of();
+      }
+      digests.invalidate();
+      return batch.stream().<Outcome>map(_ -> new Outcome.Unknown(e.problem())).toList();
+    }
+  }
+
+  /// Rolls the transaction back unless it has applied every command for the first time.
+  private static CommandWriter.Written requireAllDone(CommandWriter.Written written) {
+    if (written.outcomes().stream()
+        .allMatch(outcome -> outcome instanceof Outcome.Done done && !done.repeated())) {
+      return written;
+    }
+    throw new ProblemException(
+        Problem.of(
+            Problem.Kind.CONFLICT,
+            ErrorCodes.VERSION_CONFLICT,
+            "a command of the transaction was not applied"));
   }
 
   /// True if a problem of this kind comes from one command, so that others can be applied.

@@ -7,18 +7,21 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.RequestQuery;
+import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Quota;
@@ -394,7 +397,41 @@ abstract class ReplacementsContract extends ContractSection {
     }
   }
 
-  /// Returns a view of the store that fails every write after the first `writes`.
+  @Test
+  void replace_newCid_takesOneCommitIfTheStoreHasTransactions() {
+    PinRequest old = pinned(bob, A, ONE);
+    AtomicInteger writes = new AtomicInteger();
+    PinStore counting =
+        (PinStore)
+            Proxy.newProxyInstance(
+                PinStore.class.getClassLoader(),
+                new Class<?>[] {PinStore.class},
+                (_, method, arguments) -> {
+                  writes.addAndGet(method.getName().matches("apply|tryAtomically") ? 1 : 0);
+                  return method.invoke(store, arguments);
+                });
+    int events = store.events(A, 100).size();
+    servicesOn(counting).pins().replace(bob, old.id(), B, ONE, null);
+    assertEquals(store.hasTransactions() ? 1 : 3, writes.get());
+    assertEquals(events + 2, store.events(A, 100).size());
+    assertNull(store.request(old.id()));
+    assertEquals(1, copies(A));
+  }
+
+  @Test
+  void tryAtomically_lastCommandRejected_changesNothing() {
+    PinRequest request = pinned(bob, A, ONE);
+    Pin before = pin(A);
+    Submission release =
+        Submission.of(
+            new Command.Release(
+                A, bob.number(), request.id(), services.peers().allocator(), null, null));
+    assertEquals(List.of(), store.tryAtomically(List.of(release, release)));
+    assertEquals(before, pin(A));
+    assertEquals(1, store.requestCounts(bob.number()).get(PinStatus.PINNED));
+  }
+
+  /// Returns a store without transactions that fails every write after the first `writes`.
   private PinStore crashingAfter(int writes) {
     AtomicInteger left = new AtomicInteger(writes);
     InvocationHandler handler =
@@ -402,7 +439,9 @@ abstract class ReplacementsContract extends ContractSection {
           if (method.getName().equals("apply") && left.getAndDecrement() <= 0) {
             throw new IllegalStateException("crash");
           }
-          return method.invoke(store, arguments);
+          return method.getName().equals("hasTransactions")
+              ? Boolean.FALSE
+              : method.invoke(store, arguments);
         };
     return (PinStore)
         Proxy.newProxyInstance(

@@ -97,6 +97,7 @@ final class Servers {
   boolean holdsUnpins;
   private final MemoryRegistry registry = new MemoryRegistry();
   private final MemoryPinStore storeBackup;
+  private final MemoryPinStore rehearsal;
   private final MemoryRegistry registryBackup = new MemoryRegistry();
   private final Scheduler scheduler;
   private final Settings settings;
@@ -115,6 +116,7 @@ final class Servers {
         new PinRules(
             new RetryPolicy(Duration.ofSeconds(10), Duration.ofMinutes(1), settings.attempts()));
     this.store = new MemoryPinStore(rules, clock);
+    this.rehearsal = new MemoryPinStore(rules, clock);
     this.storeBackup = new MemoryPinStore(rules, scheduler.clock());
     start();
   }
@@ -237,6 +239,28 @@ final class Servers {
         return List.of();
       }
       scheduler.delay();
+      return commit(batch);
+    }
+
+    @Override
+    public boolean hasTransactions() {
+      return true;
+    }
+
+    /// Declines half of all CIDs, so that the separate writes of the CQL store are simulated too.
+    @Override
+    public List<Outcome> tryAtomically(List<Submission> batch) {
+      if (batch.getFirst().command().cid().toString().hashCode() % 2 == 0) {
+        return List.of();
+      }
+      scheduler.delay();
+      rehearsal.restore(store);
+      return rehearsal.apply(batch).stream().allMatch(Outcome.Done.class::isInstance)
+          ? commit(batch)
+          : List.of();
+    }
+
+    private List<Outcome> commit(List<Submission> batch) {
       List<Outcome> outcomes = new ArrayList<>();
       for (Submission submission : batch) {
         Cid cid = submission.command().cid();
