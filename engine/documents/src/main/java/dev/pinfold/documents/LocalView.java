@@ -28,7 +28,7 @@ class LocalView extends ReadView {
   LocalView(Engine engine) {
     this.engine = engine;
     // An index that is complete before the snapshot is taken is complete in it.
-    for (CollectionState collection : engine.collections()) {
+    for (CollectionState collection : engine.unsortedCollections()) {
       indexes.put(collection.id(), collection.readableIndexes());
     }
     this.view = engine.store().view();

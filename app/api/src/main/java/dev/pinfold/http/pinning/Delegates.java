@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the `delegates` that clients should connect to so that content transfers sooner: the
@@ -40,6 +41,11 @@ final class Delegates {
       "/dns4/no-peer-yet.invalid/tcp/4001/p2p/QmX2hVdRhq8v6BiNHXVHdGn1DLtYT4oU9at1TmciAkAqwD";
 
   private static final Duration FRESH = Duration.ofSeconds(5);
+
+  private static final int COMBINATIONS_MAX = 1_000;
+
+  /// The delegates by the addresses of a pin's peers. Sorting them parses every address.
+  private final Map<List<List<String>>, List<String>> combined = new ConcurrentHashMap<>();
 
   private final List<String> named;
   private final Peers peers;
@@ -97,7 +103,10 @@ final class Delegates {
                 }
               });
     }
-    return told(addresses);
+    if (combined.size() >= COMBINATIONS_MAX) {
+      combined.clear();
+    }
+    return combined.computeIfAbsent(addresses, Delegates::told);
   }
 
   /// Public addresses first, and one of each peer before the second of any.

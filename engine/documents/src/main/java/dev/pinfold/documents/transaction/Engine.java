@@ -309,6 +309,11 @@ public final class Engine implements AutoCloseable {
     return all;
   }
 
+  /// Returns a live view of the collections, which is cheaper than [#collections].
+  public Iterable<CollectionState> unsortedCollections() {
+    return byName.values();
+  }
+
   /// The collection of that name, or null if no commit has created it.
   public @Nullable CollectionState find(String name) {
     return byName.get(name);

@@ -29,8 +29,10 @@ public final class LuceneSink implements Sink.Rebuildable {
   static final String FORMAT = "1";
 
   private static final System.Logger LOG = System.getLogger(LuceneSink.class.getName());
+
+  /// Each refresh writes a segment. A long pause is safe, because queries add the later changes.
   private static final Pace PACE =
-      new Pace(500, 4_000, Duration.ofMillis(500), Duration.ofSeconds(30));
+      new Pace(500, 4_000, Duration.ofSeconds(2), Duration.ofSeconds(30));
 
   /// How long after a restart searches wait for an existing index to catch up.
   /// Otherwise each would scan the store for many seconds, and slow down the index as well.
