@@ -37,7 +37,7 @@ public record Cors(
     return new Cors(
         origins,
         Set.of("GET", "POST", "DELETE"),
-        Set.of("authorization", "content-type", "idempotency-key", "x-request-id"),
+        Set.of("authorization", "content-type", "idempotency-key", "x-request-id", "pinfold-wait"),
         List.of("X-Next-Cursor", "X-Request-Id", "Retry-After", RequestPermit.NOT_STARTED),
         600);
   }
