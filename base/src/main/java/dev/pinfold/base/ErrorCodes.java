@@ -435,6 +435,7 @@ public final class ErrorCodes {
   public static final String STORE_NOT_EMBEDDED = "store_not_embedded";
   public static final String STORE_OVERLOADED = "store_overloaded";
   public static final String STORE_PINS_MISPLACED = "store_pins_misplaced";
+  public static final String STORE_READ_ABORTED = "store_read_aborted";
   public static final String STORE_REPLICATED = "store_replicated";
   public static final String STORE_SCOPE_DIFFERS = "store_scope_differs";
   public static final String STORE_SELFTEST_FAILED = "store_selftest_failed";

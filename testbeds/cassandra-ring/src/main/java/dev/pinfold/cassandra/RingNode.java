@@ -56,6 +56,9 @@ public final class RingNode {
   @GuardedBy("this")
   private boolean paused;
 
+  @GuardedBy("this")
+  private List<String> clockPrefix = List.of();
+
   /// @param owner the process with which the node ends, however that ends
   RingNode(
       String name,
@@ -101,6 +104,7 @@ public final class RingNode {
     List<String> own = new ArrayList<>(files.options());
     own.add("-Dcassandra.jmx.local.port=" + jmxPort);
     own.addAll(properties);
+    shell.addAll(clockPrefix);
     shell.addAll(command.node(options, archived, own));
     process = spawn(shell);
     paused = false;
@@ -172,7 +176,24 @@ public final class RingNode {
     awaitListening(Deadline.in(options.startTimeout()));
   }
 
-  /// Likewise, but does not wait.
+  /// Sets the node's wall clock ahead of the machine's from its next start. Requires `faketime`.
+  public synchronized void setClockAhead(Duration offset) throws IOException, InterruptedException {
+    // The program would run the node as its child, so only its library is used.
+    String library =
+        Programs.run(
+            "faketime",
+            List.of("faketime", "-m", "-f", "+0", "printenv", "LD_PRELOAD"),
+            files.logs().resolve("faketime.log"));
+    clockPrefix =
+        List.of(
+            "env",
+            "LD_PRELOAD=" + library.strip(),
+            "FAKETIME=+" + offset.toSeconds(),
+            "FAKETIME_DONT_FAKE_MONOTONIC=1",
+            "FAKETIME_FORCE_MONOTONIC_FIX=0");
+  }
+
+  /// Starts the node again without waiting for it.
   void relaunch() throws IOException {
     launch(ClassArchive.of(command).used());
   }

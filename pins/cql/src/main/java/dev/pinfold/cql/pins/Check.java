@@ -1,6 +1,5 @@
 package dev.pinfold.cql.pins;
 
-import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.base.ErrorCodes;
@@ -18,6 +17,7 @@ import dev.pinfold.cql.pins.lists.PlacementIndex;
 import dev.pinfold.cql.pins.rows.Columns;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.PinRows.RowKey;
+import dev.pinfold.cql.pins.rows.PinScanner;
 import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.cql.pins.stats.RangeSizes;
@@ -26,6 +26,7 @@ import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Decision;
 import dev.pinfold.cql.session.Mutations;
+import dev.pinfold.cql.session.RangeReader;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
@@ -79,8 +80,6 @@ public final class Check {
   /// Number of parts of the whole table; a check can resume at any of them.
   public static final int PARTS = 1_024;
 
-  private static final int PAGE = 500;
-
   /// Number of pins compared together, as neighbouring list entries are read together.
   private static final int BATCH = 2_048;
 
@@ -121,7 +120,7 @@ public final class Check {
   private final Coverage placementCoverage;
   private final SlotStatistics statistics;
   private final Misplaced misplaced;
-  private final PreparedStatement range;
+  private final PinScanner scanner;
 
   Check(
       Cql cql,
@@ -148,11 +147,7 @@ public final class Check {
     this.usageCoverage = usageCoverage;
     this.placementCoverage = placementCoverage;
     this.misplaced = misplaced;
-    this.range =
-        cql.prepare(
-            "SELECT slot, cid, part, key, "
-                + PinRows.ALL_COLUMNS
-                + " FROM pins WHERE token(slot) > ? AND token(slot) <= ?");
+    this.scanner = new PinScanner(cql, PinRows.REQUEST);
   }
 
   /// Runs a check with its temporary file in the default directory.
@@ -294,40 +289,21 @@ public final class Check {
       long from = Long.MIN_VALUE + part * width;
       long to = part == PARTS - 1 ? Long.MAX_VALUE : from + width;
       List<List<Row>> batch = new ArrayList<>();
-      List<Row> rows = new ArrayList<>();
-      List<Row> astray = new ArrayList<>();
       int held = 0;
-      for (Row row : cql.rows(range.bind(from, to).setPageSize(PAGE))) {
-        if (!astray.isEmpty() && !isOfSame(astray.getFirst(), row)) {
-          misplaced(astray);
-          astray.clear();
-        }
-        if (misplaced.has(row)) {
-          astray.add(row);
+      RangeReader.Cursor<List<Row>> cursor = scanner.tokens(from, to);
+      for (List<Row> rows = cursor.next(); rows != null; rows = cursor.next()) {
+        if (misplaced.has(rows.getFirst())) {
+          misplaced(rows);
           continue;
         }
-        if (!rows.isEmpty() && !isOfSame(rows.getFirst(), row)) {
-          batch.add(rows);
-          held += rows.size();
-          rows = new ArrayList<>();
-        }
+        batch.add(rows);
+        held += rows.size();
         // At most the work of a second.
         if (batch.size() == Math.min(BATCH, rate) || held >= ROWS) {
           compare(batch);
           batch.clear();
           held = 0;
         }
-        // Former states and outcomes of operations are not compared.
-        byte kind = row.getByte("part");
-        if (kind == PinRows.PIN || kind == PinRows.REQUEST) {
-          rows.add(row);
-        }
-      }
-      if (!astray.isEmpty()) {
-        misplaced(astray);
-      }
-      if (!rows.isEmpty()) {
-        batch.add(rows);
       }
       compare(batch);
     }
@@ -404,11 +380,6 @@ public final class Check {
       if (repair) {
         cql.write(Mutations.joined(insertions));
       }
-    }
-
-    private static boolean isOfSame(Row a, Row b) {
-      return a.getInt("slot") == b.getInt("slot")
-          && Objects.equals(a.getByteBuffer("cid"), b.getByteBuffer("cid"));
     }
 
     /// Decodes the first row of a pin, compares its checksum, and adds the pin to the counts.

@@ -60,7 +60,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps pins on ScyllaDB or Cassandra; several nodes may serve the same keyspace.
@@ -110,7 +109,7 @@ public final class CqlPinStore implements MovablePinStore {
     History history = new History(cql, rows, slots);
     this.truth = new PrimaryRowReader(cql, rows);
 
-    this.numbers = new Numbers(CqlPinStore::micros, writers.first() - 1);
+    this.numbers = new Numbers(writers::micros, writers.first() - 1);
     writers.publish(numbers::openNumbers);
 
     // Secondary data.
@@ -124,7 +123,7 @@ public final class CqlPinStore implements MovablePinStore {
     // Changes.
     ChangeLog log = new ChangeLog(cql, numbers, slots, writers.number());
     Fence fence = new Fence(cql, rows);
-    this.feed = new FeedReader(cql, this::settled, micros());
+    this.feed = new FeedReader(cql, this::settled, writers.micros());
     this.unfinished = new Unfinished();
     this.recovery = new Recovery(cql, writers, numbers, feed, log, fence, history, counts, events);
 
@@ -273,12 +272,6 @@ public final class CqlPinStore implements MovablePinStore {
   /// Completes the open changes of dead writers.
   void recover() {
     recovery.recoverAll();
-  }
-
-  private static long micros() {
-    Instant now = Instant.now();
-    return TimeUnit.SECONDS.toMicros(now.getEpochSecond())
-        + TimeUnit.NANOSECONDS.toMicros(now.getNano());
   }
 
   /// The low watermark of all writers.

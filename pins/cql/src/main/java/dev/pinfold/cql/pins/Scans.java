@@ -1,26 +1,24 @@
 package dev.pinfold.cql.pins;
 
-import com.datastax.oss.driver.api.core.cql.BoundStatement;
-import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.rows.History;
 import dev.pinfold.cql.pins.rows.PinRows;
+import dev.pinfold.cql.pins.rows.PinScanner;
 import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.cql.session.RangeReader;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinStore.PinScan;
 import java.math.BigInteger;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,37 +31,22 @@ final class Scans {
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
 
   private static final long PAUSE_MILLIS = 20;
-  private static final int PAGE = 500;
 
   /// Maximum clock skew between nodes.
   private static final long SKEW_MICROS = 1_000_000;
 
-  private static final String COLUMNS = "SELECT slot, cid, " + PinRows.ALL_COLUMNS + " FROM pins ";
-
-  private final Cql cql;
   private final Slots slots;
   private final Numbers numbers;
   private final Writers writers;
   private final History history;
-  private final PreparedStatement range;
-  private final PreparedStatement slot;
-  private final PreparedStatement behindSlot;
-  private final PreparedStatement first;
+  private final PinScanner scanner;
 
   Scans(Cql cql, Slots slots, Numbers numbers, Writers writers, History history) {
-    this.cql = cql;
     this.slots = slots;
     this.numbers = numbers;
     this.writers = writers;
     this.history = history;
-    // The range reads all its partitions anyway; the filter saves sending unneeded rows.
-    this.range =
-        cql.prepare(
-            COLUMNS + "WHERE token(slot) > ? AND token(slot) <= ? AND part = 0 ALLOW FILTERING");
-    this.slot = cql.prepare(COLUMNS + "WHERE slot = ? AND cid > ? AND part = 0 ALLOW FILTERING");
-    this.behindSlot =
-        cql.prepare(COLUMNS + "WHERE token(slot) > token(?) AND part = 0 ALLOW FILTERING");
-    this.first = cql.prepare(COLUMNS + "WHERE part = 0 ALLOW FILTERING");
+    this.scanner = new PinScanner(cql, PinRows.PIN);
   }
 
   // ---- one moment
@@ -81,7 +64,7 @@ final class Scans {
           i == parts
               ? Long.MAX_VALUE
               : least.add(span.multiply(BigInteger.valueOf(i)).divide(count)).longValueExact();
-      scans.add(new Scan(cql.rows(paged(range.bind(start, end))).iterator(), moment));
+      scans.add(new Scan(scanner.tokens(start, end), moment));
       start = end;
     }
     return scans;
@@ -98,11 +81,6 @@ final class Scans {
     }
     awaitPast(moment);
     return moment;
-  }
-
-  /// Small pages, as nodes read more rows than they return.
-  private static BoundStatement paged(BoundStatement statement) {
-    return statement.setPageSize(PAGE);
   }
 
   private void awaitPast(long moment) {
@@ -132,18 +110,18 @@ final class Scans {
 
   /// A snapshot: replaces each pin changed later by its former state.
   private final class Scan implements PinScan {
-    private final Iterator<Row> rows;
+    private final RangeReader.Cursor<List<Row>> cursor;
     private final long moment;
 
-    Scan(Iterator<Row> rows, long moment) {
-      this.rows = rows;
+    Scan(RangeReader.Cursor<List<Row>> cursor, long moment) {
+      this.cursor = cursor;
       this.moment = moment;
     }
 
     @Override
     public @Nullable Pin next() {
-      while (rows.hasNext()) {
-        Row row = rows.next();
+      for (List<Row> rows = cursor.next(); rows != null; rows = cursor.next()) {
+        Row row = rows.getFirst();
         Cid cid = PinRows.cid(row);
         Stored stored = PinRows.stored(cid, row);
         Pin pin = stored.number() <= moment ? stored.pin() : then(cid);
@@ -177,28 +155,18 @@ final class Scans {
   /// See [dev.pinfold.pins.PinStore#page].
   List<Pin> page(@Nullable Cid after, int max) {
     List<Pin> pins = new ArrayList<>();
-    if (after != null) {
-      ByteBuffer bytes = ByteBuffer.wrap(after.bytes());
-      add(cql.rows(paged(slot.bind(slots.of(after), bytes))), max, pins);
-    }
-    if (pins.size() < max) {
-      add(
-          cql.rows(paged(after == null ? first.bind() : behindSlot.bind(slots.of(after)))),
-          max,
-          pins);
+    RangeReader.Cursor<List<Row>> cursor =
+        after == null
+            ? scanner.tokens(Long.MIN_VALUE, Long.MAX_VALUE)
+            : scanner.after(slots.of(after), after);
+    Scan latest = new Scan(cursor, Long.MAX_VALUE);
+    while (pins.size() < max) {
+      Pin pin = latest.next();
+      if (pin == null) {
+        break;
+      }
+      pins.add(pin);
     }
     return pins;
-  }
-
-  private static void add(Iterable<Row> rows, int max, List<Pin> pins) {
-    for (Row row : rows) {
-      if (pins.size() >= max) {
-        return;
-      }
-      Pin pin = PinRows.stored(PinRows.cid(row), row).pin();
-      if (pin != null) {
-        pins.add(pin);
-      }
-    }
   }
 }

@@ -148,7 +148,7 @@ final class Call<T> {
     long wait = waitNanos(patience);
     if (!repeatable
         || !failure.repeatable()
-        || attempts > patience.retries()
+        || attempts > failure.retries(patience)
         || deadline - System.nanoTime() <= wait) {
       end.complete(new End<>(null, failure, Math.max(0, attempts - 1)));
       return;

@@ -14,6 +14,7 @@ import com.datastax.oss.driver.api.core.servererrors.DefaultWriteType;
 import com.datastax.oss.driver.api.core.servererrors.FunctionFailureException;
 import com.datastax.oss.driver.api.core.servererrors.OverloadedException;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
+import com.datastax.oss.driver.api.core.servererrors.ReadFailureException;
 import com.datastax.oss.driver.api.core.servererrors.ReadTimeoutException;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
@@ -61,6 +62,24 @@ record Failure(
         .with("reason", reason);
   }
 
+  /// Version 4 of the protocol does not carry the replica's reason.
+  private static Problem aborted(ReadFailureException e) {
+    return Problem.of(
+            Kind.UNAVAILABLE,
+            ErrorCodes.STORE_READ_ABORTED,
+            "A database node aborted a read, probably because of too many tombstones or a corrupt"
+                + " SSTable: check the node's log.")
+        .with("reason", text(e));
+  }
+
+  /// Returns the number of retries that may help. A read that is aborted twice is expensive and
+  /// will probably be aborted again.
+  int retries(Patience patience) {
+    return problem.code().equals(ErrorCodes.STORE_READ_ABORTED)
+        ? Math.min(1, patience.retries())
+        : patience.retries();
+  }
+
   static Failure of(Throwable error) {
     Throwable e =
         error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
@@ -100,6 +119,8 @@ record Failure(
               true,
               r.getConsistencyLevel().isSerial(),
               false);
+      case ReadFailureException r ->
+          new Failure(Observer.Outcome.FAILED, aborted(r), true, true, false);
       case DriverTimeoutException t ->
           new Failure(Observer.Outcome.TIMEOUT, timeout(text(t)), true, false, false);
       case UnauthorizedException u ->

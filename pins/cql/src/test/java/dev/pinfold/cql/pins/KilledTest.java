@@ -66,7 +66,7 @@ class KilledTest {
           .build();
 
   /// Long, so that no lease ends however slow the machine is; the tests' clock makes them end.
-  private static final LeaseTimes TIMES =
+  static final LeaseTimes TIMES =
       new LeaseTimes(
           Duration.ofHours(1),
           Duration.ofMinutes(1),

@@ -170,7 +170,9 @@ public enum ListTable {
       values.add(place.id());
     } else if (place.id().hasRemaining()) {
       ByteBuffer id = place.id().duplicate();
-      values.add(id.get());
+      byte kind = id.get();
+      // Ids are unsigned and the column is signed. Only the bound of a range can exceed it.
+      values.add(kind < 0 ? Byte.MAX_VALUE : kind);
       values.add(id.slice());
     } else {
       values.add(Byte.MIN_VALUE);

@@ -1,6 +1,7 @@
 package dev.pinfold.cql.pins.lists;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /// The sort key of a list entry: its position, then the bytes of its id.
 ///
@@ -22,6 +23,20 @@ public record Place(long position, ByteBuffer id) implements Comparable<Place> {
   /// The lower bound of a position.
   public static Place before(long position) {
     return new Place(Math.clamp(position, 0, POSITION_MAX + 1), EMPTY);
+  }
+
+  /// Returns the first place whose [#key] is not less than `key`.
+  static Place of(byte[] key) {
+    ByteBuffer bytes = ByteBuffer.wrap(Arrays.copyOf(key, Math.max(Long.BYTES, key.length)));
+    return new Place(bytes.getLong(), bytes.slice());
+  }
+
+  /// Returns an encoding that sorts as places do.
+  byte[] key() {
+    return ByteBuffer.allocate(Long.BYTES + id.remaining())
+        .putLong(position)
+        .put(id.duplicate())
+        .array();
   }
 
   /// The smallest greater place.

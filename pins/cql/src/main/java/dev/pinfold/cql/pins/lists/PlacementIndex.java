@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -49,8 +48,7 @@ public final class PlacementIndex {
   private static final String READ =
       "SELECT slice, cid FROM pins_by_peer WHERE peer = ? AND lane = ? AND slice IN ?"
           + " PER PARTITION LIMIT ?";
-  private static final String RESUME =
-      "SELECT cid FROM pins_by_peer" + PARTITION + " AND cid > ? LIMIT ?";
+
   private static final String FIND = "SELECT cid FROM pins_by_peer" + PARTITION + " AND cid IN ?";
 
   /// The number of keys in one statement, and of pins in memory before they are abridged.
@@ -68,7 +66,7 @@ public final class PlacementIndex {
   private final PreparedStatement insert;
   private final PreparedStatement delete;
   private final PreparedStatement read;
-  private final PreparedStatement resume;
+  private final SliceReader reader;
   private final PreparedStatement find;
 
   PlacementIndex(
@@ -80,7 +78,7 @@ public final class PlacementIndex {
     this.insert = cql.prepare(INSERT);
     this.delete = cql.prepare(DELETE);
     this.read = cql.prepare(READ);
-    this.resume = cql.prepare(RESUME);
+    this.reader = new SliceReader(cql);
     this.find = cql.prepare(FIND);
   }
 
@@ -154,7 +152,9 @@ public final class PlacementIndex {
     List<Cid> cids = new ArrayList<>();
     int first = after == null ? -1 : PinDigests.bucket(after);
     if (after != null && buckets.get(first)) {
-      cql.rows(resume.bind(peer, Entries.PLACED, (long) first, (long) first, bytes(after), max))
+      reader
+          .read(List.of(range(peer, new Place(first, bytes(after)).next())), max)
+          .getFirst()
           .forEach(row -> cids.add(cid(row)));
     }
     List<Long> remaining =
@@ -165,15 +165,35 @@ public final class PlacementIndex {
       long needed = (long) wanted * done / (cids.size() + 1) + 1;
       int end =
           Math.min(remaining.size(), done + Math.clamp(needed, 1, Math.min(BATCH, 4 * done + 1)));
-      List<Row> rows = new ArrayList<>();
-      cql.rows(read.bind(peer, Entries.PLACED, remaining.subList(done, end), wanted))
-          .forEach(rows::add);
-      // The engines do not promise an order of partitions. The sort is stable.
-      rows.sort(Comparator.comparingLong(row -> row.getLong("slice")));
-      rows.stream().limit(wanted).forEach(row -> cids.add(cid(row)));
+      List<Long> some = remaining.subList(done, end);
+      List<SliceReader.Range> ranges =
+          some.stream().map(bucket -> range(peer, Place.before(bucket))).toList();
+      reader.read(ranges, wanted, () -> readTogether(peer, some, wanted)).stream()
+          .flatMap(List::stream)
+          .limit(wanted)
+          .forEach(row -> cids.add(cid(row)));
       done = end;
     }
     return cids;
+  }
+
+  /// Returns the rest of a bucket, whose number is both the slice and the position of its rows.
+  private static SliceReader.Range range(String peer, Place from) {
+    return new SliceReader.Range(
+        Entries.lane(peer, Entries.PLACED),
+        new Slice(from.position()),
+        from,
+        Place.before(from.position() + 1));
+  }
+
+  private List<List<Row>> readTogether(String peer, List<Long> buckets, int limit) {
+    List<List<Row>> rows = new ArrayList<>();
+    buckets.forEach(_ -> rows.add(new ArrayList<>()));
+    // The engines do not promise an order of partitions.
+    for (Row row : cql.rows(read.bind(peer, Entries.PLACED, buckets, limit))) {
+      rows.get(buckets.indexOf(row.getLong("slice"))).add(row);
+    }
+    return rows;
   }
 
   /// Reads the pins of rows, and deletes stale rows with the timestamps of [CheckedLists].

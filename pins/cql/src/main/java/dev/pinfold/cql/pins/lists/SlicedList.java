@@ -71,6 +71,10 @@ final class SlicedList {
       return from.equals(part.slice().from()) && to.equals(part.slice().to());
     }
 
+    SliceReader.Range range() {
+      return new SliceReader.Range(part.list(), part.slice(), from, to);
+    }
+
     /// The unclipped slice.
     Source whole() {
       return new Source(part);
@@ -96,7 +100,7 @@ final class SlicedList {
   private final BackgroundTasks chores;
   private final Map<ListTable, PreparedStatement> puts = new EnumMap<>(ListTable.class);
   private final Map<ListTable, PreparedStatement> deletions = new EnumMap<>(ListTable.class);
-  private final Map<ListTable, PreparedStatement> reads = new EnumMap<>(ListTable.class);
+  private final SliceReader reader;
 
   /// @param settled low watermark: every change below it is decided, and its entries are durable
   SlicedList(
@@ -111,10 +115,10 @@ final class SlicedList {
     this.directory = directory;
     this.settled = settled;
     this.chores = chores;
+    this.reader = new SliceReader(cql);
     for (ListTable table : ListTable.values()) {
       puts.put(table, cql.prepare(table.put()));
       deletions.put(table, cql.prepare(table.delete()));
-      reads.put(table, cql.prepare(table.read()));
     }
   }
 
@@ -145,10 +149,14 @@ final class SlicedList {
     int count = 0;
     long first = position;
     long last = position;
-    for (Row row : cql.rows(reading(source, widths.full()))) {
+    for (Row row : reader.read(List.of(source.range()), widths.full()).getFirst()) {
       count++;
       first = Math.min(first, row.getLong("position"));
       last = Math.max(last, row.getLong("position"));
+    }
+    if (reader.isSplit(source.range())) {
+      // The slice is full of deleted entries.
+      count = widths.full();
     }
     List<Statement<?>> change = widths.looked(list, slice, position, count, last - first, number);
     if (!change.isEmpty()) {
@@ -462,12 +470,8 @@ final class SlicedList {
   ///
   /// @return end of the complete part
   private Place fetch(List<Source> sources, int limit, boolean newestFirst, Place covered) {
-    List<BoundStatement> statements = new ArrayList<>();
-    for (Source source : sources) {
-      statements.add(reading(source, limit));
-    }
     Place all = covered;
-    List<List<Row>> answers = cql.all(statements);
+    List<List<Row>> answers = reader.read(sources.stream().map(Source::range).toList(), limit);
     for (int i = 0; i < answers.size(); i++) {
       Source source = sources.get(i);
       Place last = covered;
@@ -483,22 +487,8 @@ final class SlicedList {
     return all;
   }
 
-  private BoundStatement reading(Source source, int limit) {
-    ListKey list = source.part.list();
-    List<Object> values = new ArrayList<>(list.parts());
-    values.add(source.part.slice().number());
-    list.table().bind(source.from, values);
-    list.table().bind(source.to, values);
-    values.add(limit);
-    return bind(reads, list.table(), values);
-  }
-
   private static Hint hint(SliceDirectory.Part part, Row row) {
-    ByteBuffer id = bytes(row, "id");
-    if (part.list().table() == ListTable.FORGET) {
-      id = ByteBuffer.allocate(1 + id.remaining()).put(row.getByte("kind")).put(id).flip();
-    }
-    Place place = new Place(row.getLong("position"), id);
+    Place place = SliceReader.place(part.list().table(), row);
     ByteBuffer of = bytes(row, "cid");
     byte[] cid = new byte[of.remaining()];
     of.get(cid);

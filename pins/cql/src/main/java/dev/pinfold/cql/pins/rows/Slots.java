@@ -32,7 +32,7 @@ public final class Slots {
   private static final long EIGHTH = 1L << 61;
 
   private static final String SOME =
-      "SELECT slot, cid FROM pins WHERE token(slot) > ? PER PARTITION LIMIT 1 LIMIT 8";
+      "SELECT slot, cid, part FROM pins WHERE token(slot) > ? PER PARTITION LIMIT 1 LIMIT 8";
 
   private final long k0;
   private final long k1;
@@ -75,7 +75,9 @@ public final class Slots {
     for (List<Row> some : cql.all(reads)) {
       for (Row pin : some) {
         Cid cid = PinRows.cid(pin);
-        if (slots == null || slots.of(cid) != pin.getInt("slot")) {
+        // The other parts expire, and the consistency check does not move them.
+        if (pin.getByte("part") <= PinRows.REQUEST
+            && (slots == null || slots.of(cid) != pin.getInt("slot"))) {
           return cid;
         }
       }

@@ -238,6 +238,11 @@ public final class Writers implements AutoCloseable {
     return own.row().writer();
   }
 
+  /// Returns the time of this writer's clock in microseconds.
+  public long micros() {
+    return WriterLease.micros(clock.instant());
+  }
+
   /// The lower bound of this writer's change numbers.
   public long first() {
     return own.row().horizon();
