@@ -2437,6 +2437,12 @@ paths:
                   last_change:
                     type: integer
                     description: The number of the last change.
+                  store_format:
+                    type: integer
+                    description: The format of an embedded or replicated store.
+                  store_converting:
+                    type: boolean
+                    description: Whether the conversion to that format is still running.
         default:
           $ref: "#/components/responses/Problem"
   /v1/checkpoints:

@@ -3,6 +3,7 @@ package dev.pinfold.node;
 import dev.pinfold.base.Problem;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.Replica;
+import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.gateway.Gateway;
 import dev.pinfold.http.Access;
 import dev.pinfold.http.Api;
@@ -282,6 +283,16 @@ final class ClusterMember implements Deployment, Tenant {
   @Override
   public void verifyNewCluster() {
     Parts.ALL.forEach(part -> part.verifyNewCluster(config));
+  }
+
+  @Override
+  public int acceptedFormat() {
+    return config.storeFormat();
+  }
+
+  @Override
+  public int initialFormat() {
+    return Engine.FORMAT_MAX;
   }
 
   @Override

@@ -234,6 +234,20 @@ public abstract class Database implements AutoCloseable {
     return end;
   }
 
+  /// Returns the version of the stored format.
+  public int format() {
+    return engine().format();
+  }
+
+  /// Upgrades the database to format 5, which adds counter arrays. The upgrade is permanent, and
+  /// releases that support only format 4 reject the database afterwards.
+  ///
+  /// @return false on a follower, and on a leader whose cluster has not agreed on the format;
+  ///     nothing changes then
+  public boolean upgradeFormat() {
+    return engine().upgradeFormat();
+  }
+
   /// Drops the oldest of the journal, where more is kept than was asked for. Without this call that
   /// happens every ten minutes.
   public void trimJournal() {

@@ -95,6 +95,21 @@ public abstract class DatabaseTransaction {
   /// @throws dev.pinfold.base.ProblemException `invalid_counter` if the name has not 1 to 255 bytes
   public abstract void add(String counter, long delta);
 
+  /// Adds to the elements of a counter array, as [#add(String, long)] does. Its up to 64 counters
+  /// share one record. Arrays have their own names, and need [Database#upgradeFormat].
+  ///
+  /// @throws dev.pinfold.base.ProblemException `invalid_counter`
+  /// @throws UnsupportedOperationException on shards
+  public void addToArray(String array, long[] deltas) {
+    throw new UnsupportedOperationException("only an embedded database has counter arrays");
+  }
+
+  /// Locks a whole document for writing. That is cheaper than the locks for writing an indexed
+  /// path, or for a read that is followed by a write.
+  public void lockForUpdate(String collection, String id) {
+    lockDocuments(collection, Set.of(id), true);
+  }
+
   /// The results of a query. They stay unchanged until the commit, and so does the set of matching
   /// documents (no phantoms).
   public List<Document> find(String collection, Query query) {

@@ -86,6 +86,16 @@ class LocalTransaction extends DatabaseTransaction {
     transaction.add(counter, delta);
   }
 
+  @Override
+  public void addToArray(String array, long[] deltas) {
+    transaction.add(array, deltas);
+  }
+
+  @Override
+  public void lockForUpdate(String collection, String id) {
+    transaction.lockForUpdate(collection(collection), id);
+  }
+
   private CollectionState collection(String name) {
     return engine.collection(name);
   }

@@ -87,6 +87,16 @@ class LocalView extends ReadView {
   }
 
   @Override
+  public long[] counterArray(String name) {
+    return engine.counterArray(view, name);
+  }
+
+  @Override
+  public void counterArrays(String prefix, BiConsumer<String, long[]> action) {
+    engine.counterArrays(view, prefix, action);
+  }
+
+  @Override
   public void close() {
     view.close();
   }

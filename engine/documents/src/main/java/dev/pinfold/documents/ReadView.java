@@ -131,6 +131,14 @@ public abstract class ReadView implements AutoCloseable {
   /// @throws ProblemException `invalid_counter`
   public abstract void counters(String prefix, BiConsumer<String, Long> action);
 
+  /// Returns a [counter array][DatabaseTransaction#addToArray] without its trailing zeros.
+  public long[] counterArray(String name) {
+    return new long[0];
+  }
+
+  /// Visits the counter arrays whose names begin with `prefix`, except those that are all 0.
+  public void counterArrays(String prefix, BiConsumer<String, long[]> action) {}
+
   /// Streams the results of a query; closing them leaves the view open.
   public Rows rows(String collection, Query query) {
     return new Rows(source(collection), query);

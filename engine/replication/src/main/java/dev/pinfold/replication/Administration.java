@@ -149,7 +149,7 @@ public final class Administration {
 
   /// Starts a periodic comparison or a format upgrade if one is due.
   ///
-  /// @param format the newest format that this member supports
+  /// @param format the newest format that this member accepts
   void doWhatIsDue(Duration compareEvery, int format) {
     if (Math.abs(System.currentTimeMillis() - machine.charter().compared())
         > compareEvery.toMillis()) {

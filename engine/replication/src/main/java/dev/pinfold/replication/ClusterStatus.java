@@ -101,9 +101,16 @@ public record ClusterStatus(
           "differs",
           "the members' databases differ; a member that disagrees with the majority replaces its database automatically");
     }
-    if (reports().mapToInt(Report::format).distinct().count() > 1) {
+    if (reports()
+            .filter(report -> !report.cluster().isEmpty())
+            .mapToInt(Report::format)
+            .distinct()
+            .count()
+        > 1) {
       alerts.put(
-          "versions", "the members support different database formats: finish the rolling upgrade");
+          "versions",
+          "the members accept different database formats: finish the rolling upgrade, and give"
+              + " all members the same store-format");
     }
     return alerts;
   }

@@ -165,8 +165,18 @@ record Joining(Context context, Tenant tenant, AtomicLong received, Consumer<Str
     }
     try (Database database =
         Database.open(options.database(), options.engine(), options.journalBytes())) {
-      context.home().found(options.name(), options.members(), database.beginJournal().number());
+      long entry = database.beginJournal().number();
+      int format = Math.max(database.format(), withData.isEmpty() ? initialFormat() : 0);
+      context.home().found(options.name(), options.members(), entry, format);
     }
+  }
+
+  private int initialFormat() {
+    return context
+        .poller()
+        .reports()
+        .mapToInt(Report::format)
+        .reduce(Math.min(context.format(), tenant.initialFormat()), Math::min);
   }
 
   private Report.Holds holdsOf(String name, String address) {

@@ -53,7 +53,7 @@ public final class Member implements AutoCloseable {
   ///
   /// @throws ProblemException `directory_in_use`, `unusable_tls_files`, `format_newer`
   public Member(MemberOptions options, Tenant tenant) {
-    this(options, tenant, Engine.FORMAT);
+    this(options, tenant, Engine.FORMAT_MAX);
   }
 
   /// Creates one of several members in a process.
@@ -63,10 +63,10 @@ public final class Member implements AutoCloseable {
   ///     closes; null for a port of the member's own
   /// @throws ProblemException as [#Member(MemberOptions, Tenant)] does
   public Member(MemberOptions options, Tenant tenant, String service, @Nullable ClusterPort port) {
-    this(options, tenant, Engine.FORMAT, service, port);
+    this(options, tenant, Engine.FORMAT_MAX, service, port);
   }
 
-  /// @param format the newest database format that the member reports as supported
+  /// @param format the newest database format that the member supports
   Member(MemberOptions options, Tenant tenant, int format) {
     this(options, tenant, format, LinkRouter.DEFAULT, null);
   }
@@ -247,7 +247,7 @@ public final class Member implements AutoCloseable {
           home.cluster(),
           voter,
           home.holds(),
-          format,
+          reportedFormat(),
           charter(),
           null);
     }
@@ -261,9 +261,14 @@ public final class Member implements AutoCloseable {
         home.cluster(),
         voter,
         Report.Holds.REPLICA,
-        format,
+        reportedFormat(),
         session.charter(),
         progress);
+  }
+
+  private int reportedFormat() {
+    int offered = home.membership() == null ? tenant.initialFormat() : tenant.acceptedFormat();
+    return Math.min(format, Math.max(offered, charter().format()));
   }
 
   private Charter charter() {

@@ -6,7 +6,6 @@ import dev.pinfold.base.Disk;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.Replica;
-import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.replication.link.Wire;
 import dev.pinfold.replication.log.Charter;
 import dev.pinfold.replication.log.LogFiles;
@@ -217,7 +216,8 @@ final class MemberDirectory implements AutoCloseable {
   /// Bootstraps a cluster in which this member is initially the only voter.
   ///
   /// @param entry the database's last journal entry, which must already be synced
-  void found(String name, SortedMap<String, String> members, long entry) throws IOException {
+  void found(String name, SortedMap<String, String> members, long entry, int format)
+      throws IOException {
     forget();
     String voter = voterFor(name);
     Position first =
@@ -226,7 +226,7 @@ final class MemberDirectory implements AutoCloseable {
             -1,
             entry,
             new TreeMap<>(Map.of(voter, Objects.requireNonNull(members.get(name)))),
-            new Charter(members, Engine.FORMAT, System.currentTimeMillis()));
+            new Charter(members, format, System.currentTimeMillis()));
     save(Membership.fresh(UUID.randomUUID().toString(), voter, first));
   }
 

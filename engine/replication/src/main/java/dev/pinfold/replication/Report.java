@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param voter its voter id: its name plus a suffix that distinguishes it from earlier members
 ///     with that name
 /// @param holds the data that it has, which matters while it has no cluster
-/// @param format the newest database format that it can read
+/// @param format the newest database format that it supports and accepts, see [Tenant]
 /// @param charter the cluster configuration that it has applied or, before it joins, the one from
 ///     its options
 /// @param progress its replication progress, or null while it is outside the Raft group

@@ -54,6 +54,7 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
   private final Group group;
   private final Thread stepping = Thread.currentThread();
   private final boolean tracksStaleness;
+  private final int acceptedFormat;
   private CompletableFuture<?> errand = CompletableFuture.completedFuture(true);
   private long nextChores = System.nanoTime();
   private long lastIndex;
@@ -68,6 +69,7 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
     this.context = context;
     this.replica = replica;
     this.tracksStaleness = !tenant.sharesProcess();
+    this.acceptedFormat = Math.min(context.format(), tenant.acceptedFormat());
     this.self = Objects.requireNonNull(home.membership());
     this.machine = new JournalMachine(replica, self.position(), context.format(), this);
     this.readership = new Readership(replica, home.scratch(), this::leadersEnd);
@@ -233,7 +235,7 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
       if (activeLeader != null) {
         activeLeader
             .administration()
-            .doWhatIsDue(context.options().tuning().compareEvery(), context.format());
+            .doWhatIsDue(context.options().tuning().compareEvery(), acceptedFormat);
       } else if (leader != null
           && !Objects.requireNonNull(leader.progress()).voters().contains(self.voter())) {
         Joining.apply(context, leader, self.voter());

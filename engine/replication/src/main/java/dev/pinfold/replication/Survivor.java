@@ -96,7 +96,7 @@ public final class Survivor implements AutoCloseable {
       } else if (self != null) {
         JournalMachine machine =
             new JournalMachine(
-                replica, self.position(), Engine.FORMAT, new JournalMachine.Observer() {});
+                replica, self.position(), Engine.FORMAT_MAX, new JournalMachine.Observer() {});
         damage = applyLog(machine);
         others.putAll(machine.charter().with(name, null).members());
       }

@@ -1,5 +1,6 @@
 package dev.pinfold.replication;
 
+import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.replication.link.Link;
 
 /// The role listener: the application that uses a member's database. It is notified when the member
@@ -20,6 +21,17 @@ public interface Tenant {
   /// `ProblemException`, for example because a backup shows that the cluster already exists, the
   /// member reports the message and retries later.
   default void verifyNewCluster() {}
+
+  /// Returns the database format to which this member agrees to upgrade. The cluster allows a
+  /// format once all members agree, and the leader's application can then upgrade the database.
+  default int acceptedFormat() {
+    return Engine.FORMAT;
+  }
+
+  /// Returns the format of a cluster that is bootstrapped without data, if all members support it.
+  default int initialFormat() {
+    return acceptedFormat();
+  }
 
   /// Returns a problem that does not stop this member but needs an operator, or an empty string.
   /// All members show it in their status. Must not block.

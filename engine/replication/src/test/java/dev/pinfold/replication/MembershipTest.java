@@ -2,6 +2,7 @@ package dev.pinfold.replication;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import dev.pinfold.base.tls.Authority;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.Replica;
+import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.replication.link.Dialer;
 import dev.pinfold.replication.link.Link;
 import dev.pinfold.replication.link.MutualTls;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -116,7 +119,29 @@ class MembershipTest extends OnCluster {
   }
 
   @Test
+  void upgradeFormat_oneMemberHasNotAccepted_waitsForIt() {
+    cluster.start("m1");
+    cluster.start("m2");
+    cluster.acceptedFormat = Engine.FORMAT;
+    cluster.startAll();
+    cluster.write(database -> assertFalse(database.upgradeFormat()));
+    cluster.stop("m3");
+    cluster.acceptedFormat = Engine.FORMAT_MAX;
+    cluster.startAll();
+    cluster.await(
+        "the leader may upgrade",
+        () -> {
+          AtomicBoolean upgraded = new AtomicBoolean();
+          cluster.write(database -> upgraded.set(database.upgradeFormat()));
+          return upgraded.get();
+        });
+    cluster.read("m3", database -> assertEquals(Engine.FORMAT_MAX, database.format()));
+    cluster.assertSame();
+  }
+
+  @Test
   void aFormatIsSwitchedWhenAllKnowIt() {
+    cluster.format = Engine.FORMAT;
     cluster.startAll();
     int old = cluster.format++;
     for (String name : List.of("m1", "m2", "m3")) {

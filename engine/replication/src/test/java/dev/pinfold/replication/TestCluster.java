@@ -53,7 +53,8 @@ public final class TestCluster implements AutoCloseable {
   Duration logAge = Duration.ofDays(1);
   long checkpointRate = 1 << 30;
   Duration compareEvery = Duration.ofDays(1);
-  int format = Engine.FORMAT;
+  int format = Engine.FORMAT_MAX;
+  int acceptedFormat = Engine.FORMAT_MAX;
   int underWay = 4;
   MutualTls tls;
 
@@ -123,6 +124,7 @@ public final class TestCluster implements AutoCloseable {
             journalBytes,
             new MemberOptions.Tuning(
                 election, logBytes, logAge, checkpointRate, compareEvery, underWay));
+    int accepted = acceptedFormat;
     Tenant tenant =
         new Tenant() {
           @Override
@@ -131,6 +133,11 @@ public final class TestCluster implements AutoCloseable {
               readers.put(name, readership);
             }
             return () -> {};
+          }
+
+          @Override
+          public int acceptedFormat() {
+            return accepted;
           }
 
           @Override

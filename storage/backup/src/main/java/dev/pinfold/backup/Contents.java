@@ -38,6 +38,12 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
     Map<String, Long> counters = new LinkedHashMap<>();
     List<Described> collections = describe(database);
     view.counters("", counters::put);
+    view.counterArrays(
+        "",
+        (_, _) -> {
+          throw new IllegalArgumentException(
+              "a document backup cannot store counter arrays; use Archiver for this database");
+        });
     return new Contents(collections, counters);
   }
 

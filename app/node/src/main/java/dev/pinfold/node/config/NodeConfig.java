@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param data the data directory
 /// @param store the type of pin store
+/// @param storeFormat the format to which an existing store is upgraded
 /// @param volumes the ZFS volume of the data directory
 /// @param ipfsProxy the listener of the IPFS proxy
 /// @param openToNetwork whether an unauthenticated API may be reachable from other machines
@@ -53,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 public record NodeConfig(
     Path data,
     StoreKind store,
+    int storeFormat,
     VolumesConfig volumes,
     ClusterConfig cluster,
     PinningConfig pinning,
@@ -178,6 +180,7 @@ public record NodeConfig(
         new NodeConfig(
             data,
             store,
+            reader.get(Settings.STORE_FORMAT).intValue(),
             VolumesConfig.read(reader),
             ClusterConfig.read(reader),
             PinningConfig.read(reader),

@@ -1,5 +1,6 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.model.Priority;
 import dev.pinfold.node.config.value.ClassesType;
 import dev.pinfold.node.config.value.CredentialsType;
@@ -75,6 +76,14 @@ final class Settings {
           "Pin store. embedded uses the data directory. cql uses ScyllaDB or Cassandra, which"
               + " several nodes can share. replicated keeps a replica in the data directory"
               + " of each cluster member, for high availability.");
+  static final Setting<Long> STORE_FORMAT =
+      KEYS.define(
+          "store-format",
+          ValueTypes.number(Engine.FORMAT, Engine.FORMAT_MAX),
+          "4",
+          "Format to which an existing embedded or replicated store is upgraded. Format 5 writes"
+              + " half as much, but earlier releases cannot open it. A cluster switches once all"
+              + " members have this setting. New stores start in format 5.");
 
   static final Setting<@Nullable Path> VOLUMES_FILE =
       KEYS.define(

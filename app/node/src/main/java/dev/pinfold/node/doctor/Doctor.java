@@ -115,6 +115,7 @@ public final class Doctor {
     if (!config.admin().isOpen()) {
       findings.addAll(AgentTokenCheck.examine(running, clock.instant()));
     }
+    findings.addAll(FormatCheck.examine(running));
     parts.forEach(part -> findings.addAll(part.examine(config, running, clock.instant())));
     IpfsCheck.Result ipfs =
         new IpfsCheck(Duration.ofMillis(probe.timeoutMillis())).examine(config.ipfs());

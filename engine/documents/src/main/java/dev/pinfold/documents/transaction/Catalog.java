@@ -46,18 +46,22 @@ import java.util.function.Consumer;
 /// | `40` collection:4 | the counts of its schema |
 /// | `41` | the sequence number of the commit that the counts are of: 8 bytes |
 /// | `50` name | a counter that is not 0: 8 bytes |
+/// | `51` name | a counter array that is not all 0, see [CounterArrays] |
 /// | `60` | the envelope of the journal's last entry without commits |
 /// | `61` first:8 | a branch: its id, the last commit before it, the time, each of 8 bytes |
 ///
 /// These numbers are stored on disk and must never be reused.
 ///
 /// Format 2 added counters and sparse indexes, format 3 objects with an explicit field order,
-/// unique indexes and TTL indexes, format 4 the journal. Everything in an earlier format means the
-/// same in a later one.
+/// unique indexes and TTL indexes, format 4 the journal, and format 5 counter arrays. Everything in
+/// an earlier format means the same in a later one.
 final class Catalog {
 
-  /// The format version that this code writes. A database with a later one is refused.
+  /// The format of a new database. An older one is upgraded to it by its first write.
   static final int FORMAT = 4;
+
+  /// The newest supported format, to which a database is upgraded only on request.
+  static final int FORMAT_MAX = 5;
 
   private static final int KEY_FORMAT = 0x01;
   private static final int KEY_HASH = 0x02;
@@ -69,6 +73,7 @@ final class Catalog {
   private static final int KEY_COUNTS = 0x40;
   private static final int KEY_COUNTS_SEQUENCE = 0x41;
   private static final int KEY_COUNTER = 0x50;
+  private static final int KEY_COUNTER_ARRAY = 0x51;
   private static final int KEY_BRANCH = 0x61;
 
   private static final int FLAG_COMPLETE = 0x01;
@@ -109,7 +114,7 @@ final class Catalog {
     if (found == 0) {
       return ifNew;
     }
-    if (found > FORMAT) {
+    if (found > FORMAT_MAX) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
@@ -119,10 +124,10 @@ final class Catalog {
                       + " has format "
                       + found
                       + ", but this version supports formats up to "
-                      + FORMAT
+                      + FORMAT_MAX
                       + "; upgrade Pinfold")
               .with("found", found)
-              .with("known", FORMAT));
+              .with("known", FORMAT_MAX));
     }
     byte[] hashKey = tables.get(Table.CATALOG, key(KEY_HASH));
     if (hashKey == null || !SlotHash.isKey(hashKey)) {
@@ -135,8 +140,8 @@ final class Catalog {
     return SlotHash.of(hashKey);
   }
 
-  void putFormat(WriteBuffer batch, byte[] hashKey) {
-    batch.put(Table.CATALOG, key(KEY_FORMAT), number(FORMAT));
+  void putFormat(WriteBuffer batch, int format, byte[] hashKey) {
+    batch.put(Table.CATALOG, key(KEY_FORMAT), number(format));
     batch.put(Table.CATALOG, key(KEY_HASH), hashKey);
   }
 
@@ -303,8 +308,40 @@ final class Catalog {
     }
   }
 
+  private static byte[] arrayKey(byte[] name) {
+    return ByteBuffer.allocate(1 + name.length).put((byte) KEY_COUNTER_ARRAY).put(name).array();
+  }
+
+  long[] counterArray(byte[] name) {
+    byte[] value = tables.get(Table.CATALOG, arrayKey(name));
+    return value == null ? new long[0] : CounterArrays.decode(value);
+  }
+
+  void counterArrays(byte[] prefix, BiConsumer<String, long[]> action) {
+    byte[] from = arrayKey(prefix);
+    try (RecordCursor cursor = tables.scan(Table.CATALOG, from, Keys.after(from))) {
+      while (cursor.next()) {
+        action.accept(counterName(cursor.key()), CounterArrays.decode(cursor.value()));
+      }
+    }
+  }
+
+  void putCounterArray(WriteBuffer batch, byte[] name, long[] values) {
+    byte[] record = CounterArrays.encode(values);
+    if (record.length == 0) {
+      batch.delete(Table.CATALOG, arrayKey(name));
+    } else {
+      batch.put(Table.CATALOG, arrayKey(name), record);
+    }
+  }
+
   /// Reports invalid records of counters.
   void checkCounters(Consumer<String> found) {
+    try {
+      counterArrays(new byte[0], (_, _) -> {});
+    } catch (ProblemException e) {
+      found.accept(e.problem().message());
+    }
     byte[] from = key(KEY_COUNTER);
     try (RecordCursor cursor = tables.scan(Table.CATALOG, from, Keys.after(from))) {
       while (cursor.next()) {

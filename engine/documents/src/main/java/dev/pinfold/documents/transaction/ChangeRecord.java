@@ -20,11 +20,19 @@ import java.util.List;
 /// Not safe for use by several threads.
 final class ChangeRecord {
 
-  private byte[] b = new byte[128];
+  /// Counts with lower codes cancel out. These codes cover the first 1,024 nodes of a schema.
+  private static final int NETTED_CODES = 8_192;
+
+  /// The net change by code, while a group of counts is encoded. It is all 0 otherwise.
+  private int[] net = {};
+
+  private byte[] b;
   private int length;
   private int at;
 
-  ChangeRecord() {}
+  ChangeRecord() {
+    this.b = new byte[128];
+  }
 
   private ChangeRecord(byte[] record) {
     this.b = record;
@@ -63,18 +71,46 @@ final class ChangeRecord {
     number(commit.counts().size());
     for (Commit.Counts counts : commit.counts()) {
       number(counts.collection().id());
-      number(counts.added().total() + counts.removed().total());
-      int last = values(counts.added(), 1, 0);
-      values(counts.removed(), -1, last);
+      counts(counts.added(), counts.removed());
     }
     return Arrays.copyOf(b, length);
+  }
+
+  /// Writes the difference of two multisets, which is small if a document was replaced.
+  private void counts(TypeCounts added, TypeCounts removed) {
+    number(tally(added, 1) + tally(removed, -1));
+    values(removed, -1, values(added, 1, 0));
+  }
+
+  /// Adds values to the net changes, and returns by how many numbers the record grows.
+  private long tally(TypeCounts values, int sign) {
+    long growth = 0;
+    for (int i = 0; i < values.size(); i++) {
+      int code = values.code(i);
+      if (code >= NETTED_CODES) {
+        growth += values.count(i);
+        continue;
+      }
+      if (code >= net.length) {
+        net = Arrays.copyOf(net, 2 * Integer.highestOneBit(code | 1));
+      }
+      growth -= Math.abs(net[code]);
+      net[code] += sign * values.count(i);
+      growth += Math.abs(net[code]);
+    }
+    return growth;
   }
 
   private int values(TypeCounts values, int sign, int start) {
     int last = start;
     for (int i = 0; i < values.size(); i++) {
       int code = values.code(i);
-      for (int k = values.count(i); k > 0; k--) {
+      int count = values.count(i);
+      if (code < NETTED_CODES) {
+        count = Math.clamp((long) sign * net[code], 0, count);
+        net[code] -= sign * count;
+      }
+      for (int k = count; k > 0; k--) {
         // Neighbouring values mostly have neighbouring nodes; the lowest bit tells the sign.
         number((zigzag(code - last) << 1) | (sign < 0 ? 1 : 0));
         last = code;

@@ -48,6 +48,7 @@ final class Commit {
   private final List<Change> changes = new ArrayList<>(2);
   private final List<Counts> counts = new ArrayList<>(1);
   private final Map<String, Long> counters = new HashMap<>(0);
+  private final Map<String, long[]> counterArrays = new HashMap<>(0);
   private int counterBytes;
   private final boolean sync;
   private final boolean pause;
@@ -113,8 +114,20 @@ final class Commit {
     }
   }
 
+  /// Increments of counter arrays by name.
+  Map<String, long[]> counterArrays() {
+    return counterArrays;
+  }
+
+  void add(String array, long[] deltas) {
+    if (!counterArrays.containsKey(array)) {
+      counterBytes += COUNTER_BYTES + array.length() + deltas.length * Long.BYTES;
+    }
+    counterArrays.merge(array, deltas.clone(), CounterArrays::sum);
+  }
+
   boolean isEmpty() {
-    return writes.isEmpty() && edits.isEmpty() && counters.isEmpty();
+    return writes.isEmpty() && edits.isEmpty() && counters.isEmpty() && counterArrays.isEmpty();
   }
 
   /// Estimated bytes to write, edits apart.

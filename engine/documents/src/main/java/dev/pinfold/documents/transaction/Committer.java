@@ -78,6 +78,7 @@ final class Committer {
   private final Catalog catalog;
   private final Journal journal;
   private final Counters counters;
+  private final CounterArrays arrays;
   private final long changesRetained;
 
   private final Object monitor = new Object();
@@ -117,6 +118,7 @@ final class Committer {
     this.catalog = catalog;
     this.journal = journal;
     this.counters = new Counters(catalog, journal::drain);
+    this.arrays = new CounterArrays(catalog, journal::drain);
     this.changesRetained = changesRetained;
     this.lastSequence = new AtomicLong(lastSequence);
     this.lastNumbered = lastSequence;
@@ -227,6 +229,21 @@ final class Committer {
         });
   }
 
+  /// Upgrades the database to the newest format, unless it has that format.
+  void upgradeFormat() {
+    if (!hasNewestFormat()) {
+      pause(
+          sequence -> {
+            journal.upgrade(Math.max(lastTime, clock.millis()));
+            return sequence;
+          });
+    }
+  }
+
+  boolean hasNewestFormat() {
+    return journal.hasNewestFormat();
+  }
+
   private List<Commit> takeGroup() {
     List<Commit> group = new ArrayList<>();
     synchronized (monitor) {
@@ -328,6 +345,7 @@ final class Committer {
     edited.clear();
     // First, as it may read: a failure here leaves everything unchanged.
     counters.add(group);
+    arrays.add(group);
     boolean sync = false;
     long first = journal.branches().next(lastNumbered);
     long sequence = first - 1;
@@ -359,6 +377,7 @@ final class Committer {
     }
     edited.forEach((key, value) -> batch.put(Table.DOCUMENTS, key, value));
     counters.putInto(batch);
+    arrays.putInto(batch);
     boolean countsDue = sequence - countsSequence >= COUNTS_EVERY;
     if (countsDue) {
       putCounts(sequence);
@@ -367,6 +386,7 @@ final class Committer {
     journal.end(batch, first, sequence, change, time);
     CompletableFuture<?> written = journal.write(batch, sync);
     counters.written();
+    arrays.written();
     if (sync) {
       syncs.increment();
     }

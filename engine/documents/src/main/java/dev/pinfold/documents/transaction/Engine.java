@@ -53,8 +53,11 @@ import org.jspecify.annotations.Nullable;
 /// Safe for use by many threads. Calls block, some of them in native code.
 public final class Engine implements AutoCloseable {
 
-  /// The latest format of databases that this code knows.
+  /// The format of a new database.
   public static final int FORMAT = Catalog.FORMAT;
+
+  /// The newest supported format, see [#upgradeFormat].
+  public static final int FORMAT_MAX = Catalog.FORMAT_MAX;
 
   private static final int COLLECTION_NAME_BYTES_MAX = 255;
   private static final int COLLECTIONS_MAX = 100_000;
@@ -581,6 +584,30 @@ public final class Engine implements AutoCloseable {
   /// @throws ProblemException `invalid_counter`
   public void counters(Tables tables, String prefix, BiConsumer<String, Long> action) {
     new Catalog(tables).counters(Counters.prefix(prefix), action);
+  }
+
+  /// Returns a counter array in a snapshot, without its trailing zeros.
+  public long[] counterArray(Tables tables, String name) {
+    return new Catalog(tables).counterArray(Counters.name(name));
+  }
+
+  /// Visits the counter arrays whose names begin with `prefix`, in the order of names.
+  public void counterArrays(Tables tables, String prefix, BiConsumer<String, long[]> action) {
+    new Catalog(tables).counterArrays(Counters.prefix(prefix), action);
+  }
+
+  /// Returns the stored format version.
+  public int format() {
+    return catalog.format();
+  }
+
+  /// Upgrades the database to [#FORMAT_MAX], and returns whether this engine may write that format.
+  public boolean upgradeFormat() {
+    if (consensus != null && consensus.format() < FORMAT_MAX) {
+      return false;
+    }
+    committer.upgradeFormat();
+    return true;
   }
 
   /// Commits, restarted attempts, and syncs since the database was opened.

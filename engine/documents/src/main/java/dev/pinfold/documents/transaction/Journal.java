@@ -32,6 +32,7 @@ final class Journal {
   private Envelope last;
 
   private boolean formatDue;
+  private volatile boolean newestFormat;
   private @Nullable Branch due;
 
   /// Continues the journal after its last entry.
@@ -57,6 +58,7 @@ final class Journal {
     this.formatDue =
         catalog.format() < Catalog.FORMAT
             && (consensus == null || consensus.format() >= Catalog.FORMAT);
+    this.newestFormat = catalog.format() == Catalog.FORMAT_MAX;
     Branches known = catalog.branches();
     if (before == null) {
       due = new Branch(random.nextLong(), lastCommit + 1, lastCommit, 0);
@@ -90,9 +92,7 @@ final class Journal {
   /// Writes what has to stand before the next entry, if anything has to.
   void begin(long time) {
     if (formatDue) {
-      WriteBuffer format = new WriteBuffer();
-      catalog.putFormat(format, hashKey);
-      await(write(end(format, Kind.FORMAT, time), true));
+      writeFormat(Catalog.FORMAT, time);
       formatDue = false;
     }
     if (due != null) {
@@ -103,6 +103,24 @@ final class Journal {
       store.settle();
       due = null;
     }
+  }
+
+  /// Writes the entry that upgrades the database to the newest format. On a copy, the entry
+  /// belongs to the copy's own timeline.
+  void upgrade(long time) {
+    begin(time);
+    writeFormat(Catalog.FORMAT_MAX, time);
+    newestFormat = true;
+  }
+
+  boolean hasNewestFormat() {
+    return newestFormat;
+  }
+
+  private void writeFormat(int format, long time) {
+    WriteBuffer entry = new WriteBuffer();
+    catalog.putFormat(entry, format, hashKey);
+    await(write(end(entry, Kind.FORMAT, time), true));
   }
 
   /// Ends an entry that has no commits, and is written next: after a failure nothing is any more.

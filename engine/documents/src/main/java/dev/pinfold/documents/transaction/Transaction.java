@@ -85,6 +85,12 @@ public final class Transaction {
     locks.lock(LockPlan.of(requests));
   }
 
+  /// Locks a whole document for writing. Its parts then need no locks of their own.
+  public void lockForUpdate(CollectionState collection, String id) {
+    byte[] idBytes = engine.idBytes(id);
+    locks.writeDocument(collection, idBytes, engine.documentKey(collection, idBytes));
+  }
+
   // ---- reading
 
   /// Returns the whole document as a packed value, or null if it does not exist.
@@ -137,6 +143,23 @@ public final class Transaction {
       commit.add(counter, delta);
       checkSize();
     }
+  }
+
+  /// Adds to the elements of a counter array when the transaction commits.
+  ///
+  /// @throws ProblemException `invalid_counter`
+  public void add(String array, long[] deltas) {
+    locks.checkRunning();
+    Counters.name(array);
+    if (deltas.length > CounterArrays.LENGTH_MAX || !engine.committer().hasNewestFormat()) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.INVALID,
+              ErrorCodes.INVALID_COUNTER,
+              "a counter array needs database format 5, and has at most 64 elements"));
+    }
+    commit.add(array, deltas);
+    checkSize();
   }
 
   // ---- whole documents
@@ -444,7 +467,10 @@ public final class Transaction {
   private Locked lockPart(CollectionState collection, String id, Path path, LockPath lockPath) {
     byte[] idBytes = engine.idBytes(id);
     byte[] key = engine.documentKey(collection, idBytes);
-    List<IndexDefinition> indexes = locks.writePart(collection, idBytes, path, lockPath);
+    List<IndexDefinition> indexes =
+        locks.holdsDocument(key)
+            ? IndexPaths.touched(collection.maintainedIndexes(), path)
+            : locks.writePart(collection, idBytes, path, lockPath);
     long readSequence = engine.committer().lastSequence();
     records.beginOperation();
     return new Locked(collection, idBytes, key, path, indexes, readSequence);
@@ -487,7 +513,7 @@ public final class Transaction {
     change.puts().forEach(put -> putWhole(put.key(), put.value()));
     for (DocumentLayout.RecordEdit edit : change.edits()) {
       byte[] outcome = edit.apply(records.get(edit.key()));
-      if (records.isWritten(edit.key())) {
+      if (records.isWritten(edit.key()) || locks.holdsDocument(part.key())) {
         putWhole(edit.key(), outcome);
       } else {
         commit.edits().add(new Commit.Edited(edit, part.readSequence(), outcome));

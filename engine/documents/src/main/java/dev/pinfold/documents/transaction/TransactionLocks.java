@@ -102,6 +102,12 @@ final class TransactionLocks {
     }
   }
 
+  /// Returns whether a whole document is locked for writing.
+  boolean holdsDocument(byte[] key) {
+    checkRunning();
+    return held.get(key) != null;
+  }
+
   /// Locks a whole document for writing.
   void writeDocument(CollectionState collection, byte[] id, byte[] key) {
     checkRunning();

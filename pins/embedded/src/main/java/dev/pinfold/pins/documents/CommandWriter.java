@@ -16,7 +16,6 @@ import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
-import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.Change;
 import dev.pinfold.pins.rules.PinRules;
@@ -36,10 +35,12 @@ final class CommandWriter {
   private static final Path STATUS = Path.parse("status");
 
   private final Versions versions;
+  private final PeerAliases aliases;
   private final PinRules rules;
   private final Clock clock;
 
-  CommandWriter(Versions versions, PinRules rules, Clock clock) {
+  CommandWriter(Versions versions, PeerAliases aliases, PinRules rules, Clock clock) {
+    this.aliases = aliases;
     this.versions = versions;
     this.rules = rules;
     this.clock = clock;
@@ -50,7 +51,7 @@ final class CommandWriter {
     Command command = submission.command();
     String cid = command.cid().toString();
     access.writes(DocumentPinStore.PINS, cid);
-    if (submission.audited()) {
+    if (submission.audited() && !aliases.isEnabled()) {
       access.writes(DocumentPinStore.EVENTS, cid);
     }
     switch (command) {
@@ -76,8 +77,8 @@ final class CommandWriter {
   /// The answer to a repeated operation.
   ///
   /// @param document of the collection `operations`
-  static Outcome repeat(ValueReader document, Operation operation) {
-    OperationDocument.Stored first = OperationDocument.decode(document);
+  Outcome repeat(ValueReader document, Operation operation) {
+    OperationDocument.Stored first = OperationDocument.decode(document, aliases);
     if (!Arrays.equals(first.hash(), operation.hash())) {
       return new Outcome.Refused(
           Problem.of(
@@ -102,7 +103,7 @@ final class CommandWriter {
         break;
       }
     }
-    counting.addTo(transaction);
+    counting.addTo(transaction, aliases);
     return new Written(outcomes, written);
   }
 
@@ -132,14 +133,14 @@ final class CommandWriter {
     Cid cid = submission.command().cid();
     String id = cid.toString();
     ValueReader document = transaction.read(DocumentPinStore.PINS, id);
-    Pin pin = document == null ? null : PinDocument.decode(cid, document);
+    Pin pin = document == null ? null : PinDocument.decode(cid, document, aliases);
     long version = versions.next();
     Instant now = Instant.ofEpochMilli(clock.millis());
     Change change =
         rules.apply(
             pin, submission.command(), wanted -> request(transaction, wanted), now, version);
     if (!change.isEmpty()) {
-      write(transaction, counting, id, change, submission.audited());
+      write(transaction, counting, id, change, EventLog.in(document), submission.audited());
       counting.usage(change.before(), change.after(), now);
       written.add(change);
     }
@@ -147,7 +148,7 @@ final class CommandWriter {
       transaction.put(
           OperationDocument.collection(operation),
           OperationDocument.key(operation),
-          out -> OperationDocument.write(operation, now, cid, done, out));
+          out -> OperationDocument.write(operation, now, cid, done, aliases, out));
     }
     return change.outcome();
   }
@@ -157,18 +158,24 @@ final class CommandWriter {
     return document == null ? null : RequestDocument.decode(id, document);
   }
 
-  static void write(
+  /// @param recent the event log in the pin's document
+  void write(
       DatabaseTransaction transaction,
       CounterDeltas counting,
       String id,
       Change change,
+      String recent,
       boolean audited) {
     Pin before = change.before();
     Pin after = change.after();
+    String log =
+        EventsDocument.append(
+            transaction, id, recent, audited ? change.events() : List.of(), after == null, aliases);
     if (after == null) {
       transaction.delete(DocumentPinStore.PINS, id);
-    } else if (change.changesPin()) {
-      transaction.put(DocumentPinStore.PINS, id, out -> PinDocument.write(after, out));
+    } else if (change.changesPin() || !log.equals(recent)) {
+      transaction.put(
+          DocumentPinStore.PINS, id, out -> PinDocument.write(after, log, aliases, out));
     }
     counting.placed(before, -1);
     counting.placed(after, 1);
@@ -198,9 +205,6 @@ final class CommandWriter {
     if (before != null && after != null) {
       restate(transaction, counting, change, before, after);
     }
-    if (audited && !change.events().isEmpty()) {
-      audit(transaction, id, change.events(), after == null);
-    }
   }
 
   /// Updates the status of the pin's other requests.
@@ -228,7 +232,10 @@ final class CommandWriter {
       }
       if (!written) {
         byte[] status = DocumentPinStore.utf8(Integer.toString(has.number()));
-        transaction.set(DocumentPinStore.REQUESTS, RequestKey.of(ref.id()), STATUS, status);
+        String key = RequestKey.of(ref.id());
+        // Every writer of a request locks its pin first, so this unplanned lock is free.
+        transaction.lockForUpdate(DocumentPinStore.REQUESTS, key);
+        transaction.set(DocumentPinStore.REQUESTS, key, STATUS, status);
         counting.request(ref.owner(), had, -1);
         counting.request(ref.owner(), has, 1);
       }
@@ -242,16 +249,5 @@ final class CommandWriter {
       }
     }
     return false;
-  }
-
-  private static void audit(
-      DatabaseTransaction transaction, String id, List<PinEvent> events, boolean gone) {
-    ValueReader document = transaction.read(DocumentPinStore.EVENTS, id);
-    List<PinEvent> all = new ArrayList<>();
-    if (document != null) {
-      all.addAll(EventsDocument.decode(document));
-    }
-    all.addAll(events);
-    transaction.put(DocumentPinStore.EVENTS, id, out -> EventsDocument.write(all, gone, out));
   }
 }

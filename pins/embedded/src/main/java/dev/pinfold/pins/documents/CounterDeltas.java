@@ -3,51 +3,23 @@ package dev.pinfold.pins.documents;
 import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinStatus;
-import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.Placement;
 import dev.pinfold.pins.usage.PeerBytes;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the counter updates of one transaction. The counters are named as follows:
-///
-/// ```
-/// requests/<owner>/<status>      requests of an owner
-/// placements//<status>           placements of all peers
-/// placements/<peer>/<status>     placements of one
-/// peer-bytes/<peer>/<index>      the values of a peer's PeerBytes
-/// ```
+/// Collects the updates of all [counters][CounterSet] in one transaction.
 final class CounterDeltas {
-
-  static final String PLACEMENTS = "placements/";
-  static final String REQUESTS = "requests/";
-
-  private static final PinStatus[] PIN_STATUSES = PinStatus.values();
-  private static final PlacementStatus[] STATUSES = PlacementStatus.values();
-
-  private final Map<Integer, long[]> ofOwners = new HashMap<>();
-  private final Map<String, long[]> ofPeers = new HashMap<>();
-  private final Map<String, long[]> bytesOfPeers = new HashMap<>();
-  private final long[] ofAll = new long[STATUSES.length];
+  private final Map<Integer, long[]> requests = new HashMap<>();
+  private final Map<String, long[]> placements = new HashMap<>();
+  private final Map<String, long[]> bytes = new HashMap<>();
   private final DocumentUsage.Deltas usage = new DocumentUsage.Deltas();
-
-  static String requests(int owner, PinStatus status) {
-    return REQUESTS + owner + '/' + status.number();
-  }
-
-  static String placements(@Nullable String peer, PlacementStatus status) {
-    return PLACEMENTS + (peer == null ? "" : peer) + '/' + status.number();
-  }
-
-  static String peerBytes(String peer, int index) {
-    return "peer-bytes/" + peer + '/' + index;
-  }
 
   /// Counts requests.
   void request(int owner, PinStatus status, int delta) {
-    ofOwners.computeIfAbsent(owner, _ -> new long[PIN_STATUSES.length])[status.ordinal()] += delta;
+    requests.computeIfAbsent(owner, _ -> CounterSet.REQUESTS.zeros())[status.number()] += delta;
   }
 
   /// Counts the placements of a pin, if there is one.
@@ -56,17 +28,13 @@ final class CounterDeltas {
         pin,
         delta,
         (peer, index, by) ->
-            bytesOfPeers.computeIfAbsent(peer, _ -> new long[PeerBytes.VALUES])[index] += by);
+            bytes.computeIfAbsent(peer, _ -> CounterSet.PEER_BYTES.zeros())[index] += by);
     if (pin != null) {
-      pin.placements()
-          .forEach(
-              (peer, placement) -> {
-                ofPeers
-                        .computeIfAbsent(peer, _ -> new long[STATUSES.length])[
-                        placement.status().ordinal()] +=
-                    delta;
-                ofAll[placement.status().ordinal()] += delta;
-              });
+      for (Map.Entry<String, Placement> each : pin.placements().entrySet()) {
+        long[] counts =
+            placements.computeIfAbsent(each.getKey(), _ -> CounterSet.PLACEMENTS.zeros());
+        counts[each.getValue().status().number()] += delta;
+      }
     }
   }
 
@@ -78,21 +46,12 @@ final class CounterDeltas {
   }
 
   /// Adds what was counted to the counters.
-  void addTo(DatabaseTransaction transaction) {
-    usage.forEach(transaction::add);
-    ofOwners.forEach(
-        (owner, deltas) -> add(transaction, deltas, i -> requests(owner, PIN_STATUSES[i])));
-    ofPeers.forEach((peer, deltas) -> add(transaction, deltas, i -> placements(peer, STATUSES[i])));
-    bytesOfPeers.forEach((peer, deltas) -> add(transaction, deltas, i -> peerBytes(peer, i)));
-    add(transaction, ofAll, i -> placements(null, STATUSES[i]));
-  }
-
-  private static void add(
-      DatabaseTransaction transaction, long[] deltas, IntFunction<String> counter) {
-    for (int i = 0; i < deltas.length; i++) {
-      if (deltas[i] != 0) {
-        transaction.add(counter.apply(i), deltas[i]);
-      }
-    }
+  void addTo(DatabaseTransaction transaction, PeerAliases aliases) {
+    usage.addTo(transaction, aliases);
+    requests.forEach(
+        (owner, deltas) -> CounterSet.REQUESTS.add(transaction, aliases, owner.toString(), deltas));
+    placements.forEach(
+        (peer, deltas) -> CounterSet.PLACEMENTS.add(transaction, aliases, peer, deltas));
+    bytes.forEach((peer, deltas) -> CounterSet.PEER_BYTES.add(transaction, aliases, peer, deltas));
   }
 }

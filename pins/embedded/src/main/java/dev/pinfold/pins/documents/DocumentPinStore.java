@@ -9,6 +9,7 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.transaction.Change;
 import dev.pinfold.documents.transaction.CommittedChanges;
+import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -40,10 +41,12 @@ import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -54,13 +57,17 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | `pins` | CID | see [PinDocument] |
 /// | `requests` | [RequestKey] | see [RequestDocument] |
-/// | `events` | CID | the most recent events of the CID |
+/// | `events` | CID | see [EventsDocument] |
+/// | `peer-aliases` | alias | see [PeerAliases] |
 /// | `operations` | owner and operation id | the first outcome, until it expires |
 /// | `relayed` | owner and operation id | the first outcome of a request that a cluster member may
 /// retry |
 ///
 /// A command is one transaction on the documents of its pin. Counts are engine counters that are
 /// updated in the same commit.
+///
+/// A new store writes format 5. An existing store keeps format 4, which earlier releases can open,
+/// until it is opened after [Database#upgradeFormat].
 ///
 /// Thread-safe. Calls run native code and block the carrier thread of a virtual thread.
 public final class DocumentPinStore implements MovablePinStore {
@@ -81,6 +88,8 @@ public final class DocumentPinStore implements MovablePinStore {
   private final Function<List<Submission>, List<Outcome>> applying;
   private final CommandWriter writing;
   private final ImageInstaller installing;
+  private final PeerAliases aliases;
+  private final FormatConversion conversion;
   private final Lists lists;
   private final RequestLists requests;
   private final DocumentUsage usage;
@@ -100,14 +109,26 @@ public final class DocumentPinStore implements MovablePinStore {
       @Nullable Function<List<Submission>, List<Outcome>> loading) {
     this.database = database;
     this.applying = loading == null ? this::transact : loading;
+    boolean isNew = database.collection(PINS).indexes().isEmpty();
+    boolean upgraded =
+        (isNew || database.format() == Engine.FORMAT_MAX) && database.upgradeFormat();
+    this.aliases = new PeerAliases(database, upgraded);
+    this.conversion = new FormatConversion(database, aliases);
     Versions versions = new Versions(database);
-    this.writing = new CommandWriter(versions, rules, clock);
-    this.installing = new ImageInstaller(database, versions);
-    this.lists = new Lists(database);
+    this.writing = new CommandWriter(versions, aliases, rules, clock);
+    this.installing = new ImageInstaller(database, versions, aliases, writing);
+    this.lists = new Lists(database, aliases);
     this.requests = new RequestLists(database);
-    this.usage = new DocumentUsage(database, clock);
-    this.placements = new PlacementIndex(database);
+    this.usage = new DocumentUsage(database, aliases, clock);
+    this.placements = new PlacementIndex(database, aliases);
     PinIndexes.create(database);
+    if (upgraded) {
+      conversion.start(isNew && database.collection(PINS).count() == 0);
+    }
+  }
+
+  PeerAliases aliases() {
+    return aliases;
   }
 
   /// Prepares a database to store the operations that cluster members relay. They expire by TTL.
@@ -247,7 +268,7 @@ public final class DocumentPinStore implements MovablePinStore {
       for (Operation operation : operations) {
         ValueReader first =
             Objects.requireNonNull(documents.get(OperationDocument.collection(operation))).next();
-        outcomes.add(first == null ? null : CommandWriter.repeat(first, operation));
+        outcomes.add(first == null ? null : writing.repeat(first, operation));
       }
     }
     return outcomes;
@@ -262,7 +283,7 @@ public final class DocumentPinStore implements MovablePinStore {
   @Override
   public @Nullable Pin pin(Cid cid) {
     ValueReader document = database.collection(PINS).read(cid.toString());
-    return document == null ? null : PinDocument.decode(cid, document);
+    return document == null ? null : PinDocument.decode(cid, document, aliases);
   }
 
   @Override
@@ -273,7 +294,7 @@ public final class DocumentPinStore implements MovablePinStore {
           view.read(PINS, cids.stream().map(Cid::toString).toList());
       for (int i = 0; i < cids.size(); i++) {
         ValueReader document = documents.get(i);
-        pins.add(document == null ? null : PinDocument.decode(cids.get(i), document));
+        pins.add(document == null ? null : PinDocument.decode(cids.get(i), document, aliases));
       }
     }
     return pins;
@@ -395,12 +416,13 @@ public final class DocumentPinStore implements MovablePinStore {
 
   @Override
   public List<PinEvent> events(Cid cid, int max) {
-    ValueReader document = database.collection(EVENTS).read(cid.toString());
-    if (document == null) {
-      return List.of();
+    String id = cid.toString();
+    try (ReadView view = database.readView()) {
+      String recent = EventLog.in(view.read(PINS, id));
+      List<PinEvent> events =
+          EventsDocument.history(view.read(EVENTS, id), recent, aliases).reversed();
+      return events.subList(0, Math.min(max, events.size()));
     }
-    List<PinEvent> events = EventsDocument.decode(document).reversed();
-    return events.subList(0, Math.min(max, events.size()));
   }
 
   @Override
@@ -463,8 +485,9 @@ public final class DocumentPinStore implements MovablePinStore {
     Map<PinStatus, Long> counts = new EnumMap<>(PinStatus.class);
     // In one view: a request whose status changes meanwhile is counted once.
     try (ReadView view = database.readView()) {
+      long[] values = CounterSet.REQUESTS.ofOwner(view, owner);
       for (PinStatus status : PinStatus.values()) {
-        counts.put(status, view.counter(CounterDeltas.requests(owner, status)));
+        counts.put(status, values[status.number()]);
       }
     }
     return counts;
@@ -472,22 +495,27 @@ public final class DocumentPinStore implements MovablePinStore {
 
   @Override
   public Map<PlacementStatus, Long> placementCounts(@Nullable String peer) {
-    Map<PlacementStatus, Long> counts = new EnumMap<>(PlacementStatus.class);
+    long[] sums = CounterSet.PLACEMENTS.zeros();
+    Consumer<long[]> add = values -> Arrays.setAll(sums, i -> sums[i] + values[i]);
     try (ReadView view = database.readView()) {
-      for (PlacementStatus status : PlacementStatus.values()) {
-        counts.put(status, view.counter(CounterDeltas.placements(peer, status)));
+      if (peer == null) {
+        CounterSet.PLACEMENTS.forEach(view, aliases, (_, values) -> add.accept(values));
+      } else {
+        add.accept(CounterSet.PLACEMENTS.read(view, peer, aliases::find));
       }
+    }
+    Map<PlacementStatus, Long> counts = new EnumMap<>(PlacementStatus.class);
+    for (PlacementStatus status : PlacementStatus.values()) {
+      counts.put(status, sums[status.number()]);
     }
     return counts;
   }
 
   @Override
   public PeerBytes peerBytes(String peer) {
-    long[] values = new long[PeerBytes.VALUES];
     try (ReadView view = database.readView()) {
-      Arrays.setAll(values, i -> view.counter(CounterDeltas.peerBytes(peer, i)));
+      return new PeerBytes(CounterSet.PEER_BYTES.read(view, peer, aliases::find));
     }
-    return new PeerBytes(values);
   }
 
   @Override
@@ -502,12 +530,27 @@ public final class DocumentPinStore implements MovablePinStore {
 
   @Override
   public Map<String, Map<String, Long>> figures() {
-    return database.statistics();
+    Map<String, Map<String, Long>> figures = new LinkedHashMap<>(database.statistics());
+    figures.put(
+        "format",
+        Map.of(
+            "version",
+            (long) database.format(),
+            "converting",
+            conversion.isUnfinished() ? 1L : 0L));
+    return figures;
+  }
+
+  /// Stops index builds and format conversions, and leaves the database open. The next store on
+  /// the database resumes them.
+  public void stopBackgroundWork() {
+    conversion.close();
+    placements.close();
   }
 
   @Override
   public void close() {
-    placements.close();
+    stopBackgroundWork();
     database.close();
   }
 

@@ -1,6 +1,7 @@
 package dev.pinfold.pins.documents;
 
 import dev.pinfold.documents.Database;
+import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.model.Cid;
@@ -15,19 +16,19 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.function.ObjLongConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The usage counters of the embedded store. They are engine counters with these names:
+/// The usage counters of the embedded store: [CounterSet#USAGE], [CounterSet#DAYS], and these:
 ///
 /// ```
-/// usage/<owner>/pins, usage/<owner>/bytes    the current usage of an owner
 /// usage/bytes                                the total
-/// usage-day/<epoch day>/<owner>/<0 to 4>     the values of a UsageChange
+/// usage-recount                              the ordinal of the Recount that is due, in format 5
 /// usage-check                                the counted requests and replicas, see checksum
 /// usage-internal                             the counted internal requests
 /// usage-class-check                          like usage-check, for the class accounts
@@ -36,35 +37,45 @@ import org.jspecify.annotations.Nullable;
 /// Older versions maintain the counters of requests and placements, but not these. If `usage-check`
 /// disagrees with them, such a version has written to the store, and the pins are counted again.
 /// `usage-internal` does the same for the release that billed no retentions, and
-/// `usage-class-check`
-/// for those without storage classes.
+/// `usage-class-check` for those without storage classes. No such version opens format 5, so the
+/// switch replaces these three counters with their verdict.
 final class DocumentUsage implements UsageCounters {
 
   private static final String CURRENT = "usage/";
-  private static final String DAYS = "usage-day/";
+  private static final String RECOUNT = "usage-recount";
   private static final String TOTAL = CURRENT + "bytes";
   private static final String CHECK = "usage-check";
   private static final String INTERNAL = "usage-internal";
   private static final String CLASS_CHECK = "usage-class-check";
 
-  /// Counters per transaction when days are deleted.
+  /// Records per transaction when days are deleted.
   private static final int FORGET_MAX = 10_000;
 
+  /// Whether the pins must be counted again. The ordinals are stored.
+  private enum Recount {
+    NONE,
+    /// The corrections apply to all days that are still open.
+    UNDATED,
+    /// The older version kept the ledger, which undated corrections would rewrite from midnight.
+    FROM_NOW
+  }
+
   private final Database database;
+  private final PeerAliases aliases;
   private final Clock clock;
   private volatile boolean complete;
 
-  DocumentUsage(Database database, Clock clock) {
+  DocumentUsage(Database database, PeerAliases aliases, Clock clock) {
+    this.aliases = aliases;
     this.clock = clock;
     this.database = database;
   }
 
   /// Collects the updates of the usage counters in one transaction.
   static final class Deltas {
-    private record OwnerDay(int owner, LocalDate day) {}
 
     private final Map<Integer, Usage> current = new HashMap<>();
-    private final Map<OwnerDay, long[]> days = new HashMap<>();
+    private final Map<String, long[]> days = new HashMap<>();
     private long total;
     private long check;
     private long internal;
@@ -81,41 +92,37 @@ final class DocumentUsage implements UsageCounters {
               (owner, difference) -> {
                 current.merge(owner, difference, Usage::plus);
                 if (at != null) {
-                  long[] values = UsageChange.of(difference, at).values();
-                  long[] sums =
-                      days.putIfAbsent(new OwnerDay(owner, UsageChange.dayOf(at)), values);
-                  for (int i = 0; sums != null && i < sums.length; i++) {
-                    sums[i] += values[i];
-                  }
+                  addToDay(owner, difference, at);
                 }
               });
     }
 
-    /// Visits the counters that change, with their increments.
-    void forEach(ObjLongConsumer<String> action) {
-      ObjLongConsumer<String> changed =
-          (name, delta) -> {
-            if (delta != 0) {
-              action.accept(name, delta);
-            }
-          };
-      changed.accept(TOTAL, total);
-      changed.accept(CHECK, check);
-      changed.accept(CLASS_CHECK, check);
-      changed.accept(INTERNAL, internal);
+    private void addToDay(int owner, Usage difference, Instant at) {
+      addToDay(subject(owner, UsageChange.dayOf(at)), UsageChange.of(difference, at).values(), 1);
+    }
+
+    private void addToDay(String subject, long[] values, int sign) {
+      long[] sums = days.computeIfAbsent(subject, _ -> CounterSet.DAYS.zeros());
+      for (int i = 0; i < sums.length; i++) {
+        sums[i] += sign * values[i];
+      }
+    }
+
+    void addTo(DatabaseTransaction transaction, PeerAliases aliases) {
+      transaction.add(TOTAL, total);
+      if (!aliases.isEnabled()) {
+        transaction.add(CHECK, check);
+        transaction.add(CLASS_CHECK, check);
+        transaction.add(INTERNAL, internal);
+      }
       current.forEach(
-          (owner, usage) -> {
-            changed.accept(pins(owner), usage.pins());
-            changed.accept(bytes(owner), usage.bytes());
-          });
-      days.forEach(
-          (key, values) -> {
-            for (int i = 0; i < values.length; i++) {
-              if (values[i] != 0) {
-                action.accept(change(key.owner(), key.day(), i), values[i]);
-              }
-            }
-          });
+          (owner, usage) ->
+              CounterSet.USAGE.add(
+                  transaction,
+                  aliases,
+                  owner.toString(),
+                  new long[] {usage.pins(), usage.bytes()}));
+      days.forEach((subject, values) -> CounterSet.DAYS.add(transaction, aliases, subject, values));
     }
   }
 
@@ -142,20 +149,13 @@ final class DocumentUsage implements UsageCounters {
     return requests + (replicas << Integer.SIZE);
   }
 
-  private static String pins(int owner) {
-    return CURRENT + owner + "/pins";
-  }
-
-  private static String bytes(int owner) {
-    return CURRENT + owner + "/bytes";
-  }
-
-  private static String change(int owner, LocalDate day, int value) {
-    return DAYS + day.toEpochDay() + '/' + owner + '/' + value;
+  private static String subject(int owner, LocalDate day) {
+    return day.toEpochDay() + "/" + owner;
   }
 
   private static Usage current(ReadView view, int owner) {
-    return new Usage(view.counter(pins(owner)), view.counter(bytes(owner)));
+    long[] values = CounterSet.USAGE.ofOwner(view, owner);
+    return new Usage(values[0], values[1]);
   }
 
   @Override
@@ -177,10 +177,7 @@ final class DocumentUsage implements UsageCounters {
     try (ReadView view = database.readView()) {
       List<UsageChange> changes = new ArrayList<>();
       for (LocalDate day = first; !day.isAfter(last); day = day.plusDays(1)) {
-        long[] values = new long[UsageChange.VALUES];
-        for (int i = 0; i < values.length; i++) {
-          values[i] = view.counter(change(owner, day, i));
-        }
+        long[] values = CounterSet.DAYS.read(view, subject(owner, day), UnaryOperator.identity());
         changes.add(UsageChange.of(values));
       }
       return new Reading(current(view, owner), changes, true);
@@ -189,24 +186,21 @@ final class DocumentUsage implements UsageCounters {
 
   @Override
   public synchronized void install(int owner, LocalDate day, UsageChange change) {
-    long[] found = read(owner, day, day).changes().getFirst().values();
-    long[] wanted = change.values();
-    Map<String, Long> deltas = new HashMap<>();
-    for (int i = 0; i < wanted.length; i++) {
-      deltas.put(change(owner, day, i), wanted[i] - found[i]);
-    }
-    add(deltas);
+    Deltas deltas = new Deltas();
+    deltas.addToDay(subject(owner, day), change.values(), 1);
+    deltas.addToDay(subject(owner, day), read(owner, day, day).changes().getFirst().values(), -1);
+    addDays(deltas);
   }
 
-  private void add(Map<String, Long> deltas) {
-    deltas.values().removeIf(delta -> delta == 0);
-    if (!deltas.isEmpty()) {
+  /// Commits the collected changes of days, and clears them.
+  private void addDays(Deltas deltas) {
+    if (!deltas.days.isEmpty()) {
       database.transact(
-          database.access(),
           transaction -> {
-            deltas.forEach(transaction::add);
-            return deltas.size();
+            deltas.addTo(transaction, aliases);
+            return true;
           });
+      deltas.days.clear();
     }
   }
 
@@ -214,31 +208,50 @@ final class DocumentUsage implements UsageCounters {
   public boolean isComplete() {
     if (!complete) {
       try (ReadView view = database.readView()) {
-        long expected = expectedChecksum(view);
-        long[] internal = {0};
-        view.counters(
-            CounterDeltas.REQUESTS + RequestId.RETENTION_OWNER + '/',
-            (_, count) -> internal[0] += count);
-        complete =
-            view.counter(CHECK) == expected
-                && (view.counter(CLASS_CHECK) == expected || !hasClassAccounts(view))
-                && view.counter(INTERNAL) == internal[0];
+        complete = recount(view) == Recount.NONE;
       }
     }
     return complete;
   }
 
+  private static Recount recount(ReadView view) {
+    if (FormatStage.of(view) != FormatStage.OLD) {
+      return Recount.values()[(int) view.counter(RECOUNT)];
+    }
+    long expected = expectedChecksum(view);
+    if (view.counter(CHECK) != expected) {
+      return Recount.UNDATED;
+    }
+    long internal =
+        Arrays.stream(CounterSet.REQUESTS.ofOwner(view, RequestId.RETENTION_OWNER)).sum();
+    boolean classesAgree = view.counter(CLASS_CHECK) == expected || !hasClassAccounts(view);
+    return classesAgree && view.counter(INTERNAL) == internal ? Recount.NONE : Recount.FROM_NOW;
+  }
+
   private static long expectedChecksum(ReadView view) {
     long[] requests = {0};
-    view.counters(CounterDeltas.REQUESTS, (_, count) -> requests[0] += count);
+    CounterSet.REQUESTS.forEachOld(view, counter -> requests[0] += counter.value());
     return checksum(
-        requests[0], view.counter(CounterDeltas.placements(null, PlacementStatus.PINNED)));
+        requests[0],
+        view.counter(CounterSet.PLACEMENTS.oldName("", PlacementStatus.PINNED.number())));
   }
 
   private static boolean hasClassAccounts(ReadView view) {
     boolean[] any = {false};
     view.counters(CURRENT + '-', (_, _) -> any[0] = true);
     return any[0];
+  }
+
+  /// Replaces the checks of format 4 with their verdict.
+  static void switchFormat(ReadView view, DatabaseTransaction transaction) {
+    clearChecks(view, transaction);
+    transaction.add(RECOUNT, recount(view).ordinal());
+  }
+
+  private static void clearChecks(ReadView view, DatabaseTransaction transaction) {
+    for (String name : List.of(CHECK, CLASS_CHECK, INTERNAL, RECOUNT)) {
+      transaction.add(name, -view.counter(name));
+    }
   }
 
   /// Counts the pins of a snapshot, and adds the difference from the counters of that snapshot.
@@ -248,66 +261,52 @@ final class DocumentUsage implements UsageCounters {
     if (isComplete()) {
       return;
     }
-    Map<String, Long> corrections = new HashMap<>();
     try (ReadView view = database.readView();
         DocumentCursor cursor = view.scan(DocumentPinStore.PINS, null)) {
-      Deltas found = new Deltas();
+      Deltas corrections = new Deltas();
       while (cursor.next()) {
         if (cancelled.getAsBoolean()) {
           return;
         }
-        found.add(null, PinDocument.decode(Cid.parse(cursor.id()), cursor.read()), null);
+        corrections.add(
+            null, PinDocument.decode(Cid.parse(cursor.id()), cursor.read(), aliases), null);
       }
-      view.counters(CURRENT, (name, value) -> corrections.put(name, -value));
-      corrections.put(CHECK, -view.counter(CHECK));
-      corrections.put(INTERNAL, -view.counter(INTERNAL));
-      corrections.put(CLASS_CHECK, -view.counter(CLASS_CHECK));
-      found.forEach((name, value) -> corrections.merge(name, value, Long::sum));
-      if (view.counter(CHECK) == expectedChecksum(view)) {
-        // The older version kept the ledger, which undated corrections would rewrite from midnight.
-        corrections.putAll(changesOfToday(corrections));
+      corrections.total -= view.counter(TOTAL);
+      CounterSet.USAGE.forEach(
+          view,
+          aliases,
+          (owner, values) ->
+              corrections.current.merge(
+                  Integer.valueOf(owner), new Usage(-values[0], -values[1]), Usage::plus));
+      if (recount(view) == Recount.FROM_NOW) {
+        Instant now = clock.instant();
+        corrections.current.forEach((owner, usage) -> corrections.addToDay(owner, usage, now));
       }
+      database.transact(
+          transaction -> {
+            clearChecks(view, transaction);
+            corrections.addTo(transaction, aliases);
+            return true;
+          });
     }
-    add(corrections);
-  }
-
-  /// Returns the increments that make corrections of the current usage take effect now.
-  private Map<String, Long> changesOfToday(Map<String, Long> corrections) {
-    Instant now = clock.instant();
-    Map<String, Long> changes = new HashMap<>();
-    for (String name : corrections.keySet()) {
-      if (name.startsWith(CURRENT) && !name.equals(TOTAL)) {
-        int owner = Integer.parseInt(name, CURRENT.length(), name.lastIndexOf('/'), 10);
-        Usage difference =
-            new Usage(
-                corrections.getOrDefault(pins(owner), 0L),
-                corrections.getOrDefault(bytes(owner), 0L));
-        long[] values = UsageChange.of(difference, now).values();
-        for (int i = 0; !difference.equals(Usage.ZERO) && i < values.length; i++) {
-          changes.put(change(owner, UsageChange.dayOf(now), i), values[i]);
-        }
-      }
-    }
-    return changes;
   }
 
   @Override
   public synchronized void forget(LocalDate day) {
-    Map<String, Long> deltas = new HashMap<>();
+    Deltas deltas = new Deltas();
     try (ReadView view = database.readView()) {
-      view.counters(
-          DAYS,
-          (name, value) -> {
-            int end = name.indexOf('/', DAYS.length());
-            if (Long.parseLong(name, DAYS.length(), end, 10) <= day.toEpochDay()) {
-              deltas.put(name, -value);
+      CounterSet.DAYS.forEach(
+          view,
+          aliases,
+          (subject, values) -> {
+            if (Long.parseLong(subject, 0, subject.indexOf('/'), 10) <= day.toEpochDay()) {
+              deltas.addToDay(subject, values, -1);
             }
-            if (deltas.size() == FORGET_MAX) {
-              add(deltas);
-              deltas.clear();
+            if (deltas.days.size() == FORGET_MAX) {
+              addDays(deltas);
             }
           });
     }
-    add(deltas);
+    addDays(deltas);
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.documents;
 
+import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.documents.value.ValueWriter;
 import dev.pinfold.pins.PinEvent;
@@ -7,13 +8,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Encodes the events of a CID as a document in the collection `events`, with the CID as its id:
 ///
 /// ```
-/// events [[<milliseconds>, <kind>, <owner>, "<peer>", "<details>"]]    oldest first
+/// events [[<milliseconds>, <kind>, <owner>, "<peer>", "<details>"]]    oldest first, in format 4
+/// log       the events as an EventLog, in format 5
 /// gone      the time of the last event, if it removed the pin
 /// ```
+///
+/// In format 5, the newest events are in the pin's own document, which a command writes anyway.
+/// They move here when they outgrow [#RECENT_CHARS_MAX], and when the pin is removed.
 final class EventsDocument {
 
   /// The most events of a CID, apart from recent removals.
@@ -28,26 +34,73 @@ final class EventsDocument {
   /// Member with the time of the pin's removal.
   static final String GONE = "gone";
 
+  private static final int RECENT_CHARS_MAX = 200;
+
   private EventsDocument() {}
 
+  /// Records the events of a command. The caller has locked the pin.
+  ///
+  /// @param recent the log in the pin's document
+  /// @param gone whether the pin is absent after the command
+  /// @return the new log for the pin's document
+  static String append(
+      DatabaseTransaction transaction,
+      String id,
+      String recent,
+      List<PinEvent> events,
+      boolean gone,
+      PeerAliases aliases) {
+    if (aliases.isEnabled() && !gone) {
+      String longer = EventLog.append(recent, events, aliases);
+      if (longer.length() <= RECENT_CHARS_MAX) {
+        return longer;
+      }
+    }
+    if (!recent.isEmpty() || !events.isEmpty()) {
+      transaction.lockForUpdate(DocumentPinStore.EVENTS, id);
+      List<PinEvent> all =
+          new ArrayList<>(history(transaction.read(DocumentPinStore.EVENTS, id), recent, aliases));
+      all.addAll(events);
+      transaction.put(DocumentPinStore.EVENTS, id, out -> write(all, gone, aliases, out));
+    }
+    return "";
+  }
+
+  /// Returns the retained events of a CID, oldest first.
+  ///
+  /// @param recent the log in the pin's document
+  static List<PinEvent> history(
+      @Nullable ValueReader document, String recent, PeerAliases aliases) {
+    List<PinEvent> all = document == null ? new ArrayList<>() : decodeArray(document);
+    all.addAll(EventLog.decode(EventLog.in(document), aliases));
+    all.addAll(EventLog.decode(recent, aliases));
+    return kept(all);
+  }
+
   /// @param gone whether the last of them removed the pin
-  static void write(List<PinEvent> events, boolean gone, ValueWriter out) {
+  static void write(List<PinEvent> events, boolean gone, PeerAliases aliases, ValueWriter out) {
     out.beginObject();
+    if (aliases.isEnabled()) {
+      out.name(EventLog.FIELD).string(EventLog.append("", kept(events), aliases));
+    } else {
+      writeArray(kept(events), out);
+    }
+    if (gone) {
+      out.name(GONE).integer(events.getLast().at().toEpochMilli());
+    }
+    out.end();
+  }
+
+  private static void writeArray(List<PinEvent> events, ValueWriter out) {
     out.name("events").beginArray();
-    long last = 0;
-    for (PinEvent event : kept(events)) {
+    for (PinEvent event : events) {
       out.beginArray();
-      last = event.at().toEpochMilli();
-      out.integer(last);
+      out.integer(event.at().toEpochMilli());
       out.integer(event.kind().number());
       out.integer(event.owner());
       out.string(event.peer());
       out.string(event.details());
       out.end();
-    }
-    out.end();
-    if (gone) {
-      out.name(GONE).integer(last);
     }
     out.end();
   }
@@ -70,7 +123,7 @@ final class EventsDocument {
     return kept;
   }
 
-  static List<PinEvent> decode(ValueReader document) {
+  private static List<PinEvent> decodeArray(ValueReader document) {
     List<PinEvent> events = new ArrayList<>();
     for (ValueReader member = document.children(); member.next(); ) {
       if (member.name().equals("events")) {

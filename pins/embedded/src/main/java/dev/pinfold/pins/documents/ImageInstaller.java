@@ -31,10 +31,14 @@ final class ImageInstaller {
 
   private final Database database;
   private final Versions versions;
+  private final PeerAliases aliases;
+  private final CommandWriter writer;
 
-  ImageInstaller(Database database, Versions versions) {
+  ImageInstaller(Database database, Versions versions, PeerAliases aliases, CommandWriter writer) {
     this.database = database;
     this.versions = versions;
+    this.aliases = aliases;
+    this.writer = writer;
   }
 
   void install(List<PinImage> images) {
@@ -64,22 +68,21 @@ final class ImageInstaller {
           for (PinImage image : images) {
             installed += install(transaction, counting, image) ? 1 : 0;
           }
-          counting.addTo(transaction);
+          counting.addTo(transaction, aliases);
           return installed;
         });
   }
 
-  private static boolean install(
-      DatabaseTransaction transaction, CounterDeltas counting, PinImage image) {
+  private boolean install(DatabaseTransaction transaction, CounterDeltas counting, PinImage image) {
     String id = image.cid().toString();
     ValueReader document = transaction.read(DocumentPinStore.PINS, id);
-    Pin before = document == null ? null : PinDocument.decode(image.cid(), document);
+    Pin before = document == null ? null : PinDocument.decode(image.cid(), document, aliases);
     if (before != null && before.version() >= image.version()) {
       return false;
     }
     Pin after = image.pin();
     if (before != null || after != null) {
-      CommandWriter.write(
+      writer.write(
           transaction,
           counting,
           id,
@@ -90,6 +93,8 @@ final class ImageInstaller {
               removed(transaction, before, image.requests()),
               List.of(),
               new Outcome.Done(after, null, false)),
+          // The events of an image replace the history.
+          image.events().isEmpty() ? EventLog.in(document) : "",
           false);
       counting.usage(before, after, null);
     }
@@ -97,7 +102,7 @@ final class ImageInstaller {
       transaction.put(
           DocumentPinStore.EVENTS,
           id,
-          out -> EventsDocument.write(image.events().reversed(), after == null, out));
+          out -> EventsDocument.write(image.events().reversed(), after == null, aliases, out));
     }
     return true;
   }
@@ -137,7 +142,12 @@ final class ImageInstaller {
                     key,
                     out ->
                         OperationDocument.write(
-                            past.operation().hash(), past.at(), past.cid(), past.outcome(), out));
+                            past.operation().hash(),
+                            past.at(),
+                            past.cid(),
+                            past.outcome(),
+                            aliases,
+                            out));
               }
             }
             return some.size();
@@ -162,7 +172,7 @@ final class ImageInstaller {
         }
         ValueReader document =
             Objects.requireNonNull(view.read(DocumentPinStore.OPERATIONS, cursor.id()));
-        OperationDocument.Stored stored = OperationDocument.decode(document);
+        OperationDocument.Stored stored = OperationDocument.decode(document, aliases);
         found.add(
             new PastOperation(
                 OperationDocument.operation(cursor.id(), stored.hash()),

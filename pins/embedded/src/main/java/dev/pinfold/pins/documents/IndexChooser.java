@@ -96,9 +96,10 @@ final class IndexChooser {
 
   /// How many requests of an owner have one of the statuses.
   static long requests(ReadView view, int owner, Set<PinStatus> statuses) {
+    long[] counts = CounterSet.REQUESTS.ofOwner(view, owner);
     long count = 0;
     for (PinStatus status : statuses) {
-      count += view.counter(CounterDeltas.requests(owner, status));
+      count += counts[status.number()];
     }
     return count;
   }
@@ -137,8 +138,9 @@ final class IndexChooser {
               scans(view, query, ofStatuses(view, query.owner(), others)));
     }
     int count = 0;
+    long[] counts = CounterSet.REQUESTS.ofOwner(view, query.owner());
     for (PinStatus status : wanted) {
-      long length = view.counter(CounterDeltas.requests(query.owner(), status));
+      long length = counts[status.number()];
       if (length > 0 && count < max) {
         IndexScan scan = inTime(Condition.of(status).scan(view, query.owner()), query);
         count += scan.count(max - count, required, List.of());
@@ -173,10 +175,11 @@ final class IndexChooser {
   }
 
   private static List<Condition> ofStatuses(ReadView view, int owner, Set<PinStatus> statuses) {
+    long[] counts = CounterSet.REQUESTS.ofOwner(view, owner);
     List<Condition> alternatives = new ArrayList<>();
     for (PinStatus status : statuses) {
       // The index may have to step over old entries of a status that no request has now.
-      if (view.counter(CounterDeltas.requests(owner, status)) > 0) {
+      if (counts[status.number()] > 0) {
         alternatives.add(Condition.of(status));
       }
     }

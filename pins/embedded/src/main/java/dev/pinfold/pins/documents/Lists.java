@@ -1,10 +1,13 @@
 package dev.pinfold.pins.documents;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Access;
 import dev.pinfold.documents.Database;
+import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.IndexCursor;
 import dev.pinfold.documents.ReadView;
@@ -40,10 +43,15 @@ final class Lists {
   /// How many pins of a queue are read at a time: each may have much metadata.
   private static final int WORK_READ = 64;
 
-  private final Database database;
+  /// Deletions per transaction. Many more would lock the whole collection of pins.
+  private static final int FORGET_BATCH = 500;
 
-  Lists(Database database) {
+  private final Database database;
+  private final PeerAliases aliases;
+
+  Lists(Database database, PeerAliases aliases) {
     this.database = database;
+    this.aliases = aliases;
   }
 
   // ---- scans
@@ -61,7 +69,7 @@ final class Lists {
   }
 
   /// A part of the pins of a view; the last part closes the view.
-  private static final class Scan implements PinScan {
+  private final class Scan implements PinScan {
     private final ReadView view;
     private final DocumentCursor cursor;
     private final AtomicInteger open;
@@ -75,12 +83,14 @@ final class Lists {
 
     @Override
     public @Nullable Pin next() {
-      return cursor.next() ? PinDocument.decode(Cid.parse(cursor.id()), cursor.read()) : null;
+      return cursor.next()
+          ? PinDocument.decode(Cid.parse(cursor.id()), cursor.read(), aliases)
+          : null;
     }
 
     @Override
     public @Nullable PinsetEntry nextEntry() {
-      return cursor.next() ? StoredEntry.read(cursor.id(), cursor.read()) : null;
+      return cursor.next() ? StoredEntry.read(cursor.id(), cursor.read(), aliases) : null;
     }
 
     @Override
@@ -101,7 +111,7 @@ final class Lists {
         DocumentCursor cursor =
             view.scan(DocumentPinStore.PINS, after == null ? null : after.toString())) {
       while (pins.size() < max && cursor.next()) {
-        pins.add(PinDocument.decode(Cid.parse(cursor.id()), cursor.read()));
+        pins.add(PinDocument.decode(Cid.parse(cursor.id()), cursor.read(), aliases));
       }
     }
     return pins;
@@ -129,7 +139,7 @@ final class Lists {
           while (cursor.next()) {
             ValueReader document =
                 Objects.requireNonNull(view.read(DocumentPinStore.PINS, cursor.id()));
-            Pin pin = PinDocument.decode(Cid.parse(cursor.id()), document);
+            Pin pin = PinDocument.decode(Cid.parse(cursor.id()), document, aliases);
             // A pin has an entry for each of its peers: it is listed for the first that matches.
             if (queue.peer().equals(first(pin, only, statuses))) {
               if (pins.size() == max || bytes >= PinStore.PAGE_BYTES) {
@@ -151,17 +161,19 @@ final class Lists {
 
   /// Lanes in which placements of these statuses can wait, in the order of the index. Peers without
   /// such placements are left out.
-  private static List<Queue> queues(ReadView view, Set<PlacementStatus> statuses) {
+  private List<Queue> queues(ReadView view, Set<PlacementStatus> statuses) {
     Set<Queue> queues = new HashSet<>();
-    view.counters(
-        CounterDeltas.PLACEMENTS,
-        (counter, count) -> {
-          int end = counter.lastIndexOf('/');
-          String peer = end < 0 ? "" : counter.substring(CounterDeltas.PLACEMENTS.length(), end);
-          PlacementStatus status = PlacementStatus.of(Integer.parseInt(counter.substring(end + 1)));
-          if (!peer.isEmpty() && statuses.contains(status)) {
-            for (char lane : PinDocument.lanes(status)) {
-              queues.add(new Queue(peer, PinDocument.queue(peer, lane)));
+    FormatStage stage = FormatStage.of(view);
+    CounterSet.PLACEMENTS.forEach(
+        view,
+        aliases,
+        (peer, counts) -> {
+          for (PlacementStatus status : statuses) {
+            if (counts[status.number()] > 0) {
+              for (char lane : PinDocument.lanes(status)) {
+                queueNames(stage, peer)
+                    .forEach(name -> queues.add(new Queue(peer, PinDocument.queue(name, lane))));
+              }
             }
           }
         });
@@ -171,6 +183,15 @@ final class Lists {
             Arrays.compareUnsigned(
                 DocumentPinStore.utf8(a.prefix()), DocumentPinStore.utf8(b.prefix())));
     return ordered;
+  }
+
+  /// Returns the forms of a peer that its queue entries can have, the older one first.
+  private List<String> queueNames(FormatStage stage, String peer) {
+    return switch (stage) {
+      case OLD -> List.of(peer);
+      case CONVERTING -> aliases.forms(peer);
+      case CONVERTED -> List.of(aliases.find(peer));
+    };
   }
 
   static byte @Nullable [] position(@Nullable String token) {
@@ -206,18 +227,20 @@ final class Lists {
   List<Pin> work(String peer, PinIntent intent, Instant now, int max) {
     List<Pin> work = new ArrayList<>();
     try (ReadView view = database.readView()) {
+      List<String> names = queueNames(FormatStage.of(view), peer);
       char first = intent == PinIntent.HELD ? PinDocument.Lane.FRESH : PinDocument.Lane.RELEASE;
       char last = intent == PinIntent.HELD ? PinDocument.Lane.RETRY : PinDocument.Lane.RELEASE;
       for (char lane = first; lane <= last && work.size() < max; lane++) {
-        String queue = PinDocument.queue(peer, lane);
         List<String> ids = new ArrayList<>();
-        try (IndexCursor cursor =
-            view.entries(DocumentPinStore.PINS, PinIndexes.BY_PENDING)
-                .prefix(queue)
-                .atMost(queue + PinDocument.hex(now.toEpochMilli()))
-                .open()) {
-          while (work.size() + ids.size() < max && cursor.next()) {
-            ids.add(cursor.id());
+        for (String name : names) {
+          try (IndexCursor cursor =
+              view.entries(DocumentPinStore.PINS, PinIndexes.BY_PENDING)
+                  .prefix(PinDocument.queue(name, lane))
+                  .atMost(PinDocument.queueEntry(name, lane, now))
+                  .open()) {
+            while (work.size() + ids.size() < max && cursor.next()) {
+              ids.add(cursor.id());
+            }
           }
         }
         for (int from = 0; from < ids.size(); from += WORK_READ) {
@@ -225,7 +248,7 @@ final class Lists {
           List<@Nullable ValueReader> documents = view.read(DocumentPinStore.PINS, some);
           for (int i = 0; i < some.size(); i++) {
             ValueReader document = Objects.requireNonNull(documents.get(i));
-            work.add(PinDocument.decode(Cid.parse(some.get(i)), document).abridged());
+            work.add(PinDocument.decode(Cid.parse(some.get(i)), document, aliases).abridged());
           }
         }
       }
@@ -234,12 +257,17 @@ final class Lists {
   }
 
   boolean isIdle(String peer) {
-    try (ReadView view = database.readView();
-        IndexCursor cursor =
-            view.entries(DocumentPinStore.PINS, PinIndexes.BY_PENDING)
-                .atLeast(PinDocument.queue(peer, PinDocument.Lane.FRESH))
-                .lessThan(PinDocument.queue(peer, PinDocument.Lane.GIVEN_UP))
-                .open()) {
+    try (ReadView view = database.readView()) {
+      return queueNames(FormatStage.of(view), peer).stream().allMatch(name -> isIdle(view, name));
+    }
+  }
+
+  private static boolean isIdle(ReadView view, String name) {
+    try (IndexCursor cursor =
+        view.entries(DocumentPinStore.PINS, PinIndexes.BY_PENDING)
+            .atLeast(PinDocument.queue(name, PinDocument.Lane.FRESH))
+            .lessThan(PinDocument.queue(name, PinDocument.Lane.GIVEN_UP))
+            .open()) {
       return !cursor.next();
     }
   }
@@ -272,32 +300,58 @@ final class Lists {
   }
 
   private int forget(String collection, Instant before, int max) {
-    List<String> old = new ArrayList<>();
+    int forgotten = 0;
     try (ReadView view = database.readView();
         IndexCursor cursor =
             view.entries(collection, PinIndexes.BY_TIME)
                 .lessThan(SpecFields.millis(before))
                 .open()) {
-      while (old.size() < max && cursor.next()) {
+      List<String> old = new ArrayList<>();
+      while (forgotten < max && cursor.next()) {
         old.add(cursor.id());
+        if (old.size() == Math.min(FORGET_BATCH, max - forgotten)) {
+          forgotten += delete(collection, old, before);
+          old.clear();
+        }
+      }
+      return forgotten + (old.isEmpty() ? 0 : delete(collection, old, before));
+    }
+  }
+
+  private int delete(String collection, List<String> ids, Instant before) {
+    boolean events = collection.equals(DocumentPinStore.EVENTS);
+    Access access = database.access();
+    for (String id : ids) {
+      access.writes(collection, id);
+      if (events) {
+        access.writes(DocumentPinStore.PINS, id);
       }
     }
-    if (!old.isEmpty()) {
-      Access access = database.access();
-      old.forEach(id -> access.writes(collection, id));
-      database.transact(
-          access,
-          transaction -> {
-            for (String id : old) {
-              // A pin may have come back since its events were found.
-              if (!collection.equals(DocumentPinStore.EVENTS)
-                  || transaction.get(collection, id, GONE) != null) {
-                transaction.delete(collection, id);
-              }
+    return database.transact(
+        access,
+        transaction -> {
+          int deleted = 0;
+          for (String id : ids) {
+            if (events
+                ? deleteEvents(transaction, id, before)
+                : transaction.delete(collection, id)) {
+              deleted++;
             }
-            return old.size();
-          });
+          }
+          return deleted;
+        });
+  }
+
+  /// Deletes the events of a removed pin, unless the pin has returned and continues them.
+  private static boolean deleteEvents(DatabaseTransaction transaction, String id, Instant before) {
+    byte[] gone = transaction.get(DocumentPinStore.EVENTS, id, GONE);
+    if (gone == null || Long.parseLong(new String(gone, UTF_8)) >= SpecFields.millis(before)) {
+      return false;
     }
-    return old.size();
+    if (!EventLog.in(transaction.read(DocumentPinStore.PINS, id)).isEmpty()) {
+      transaction.remove(DocumentPinStore.EVENTS, id, GONE);
+      return false;
+    }
+    return transaction.delete(DocumentPinStore.EVENTS, id);
   }
 }

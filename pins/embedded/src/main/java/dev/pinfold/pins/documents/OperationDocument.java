@@ -49,24 +49,31 @@ final class OperationDocument {
     return new Operation(Integer.parseInt(key, 0, slash, 10), key.substring(slash + 1), hash);
   }
 
-  static void write(byte[] hash, Instant at, Cid cid, Outcome.Done done, ValueWriter out) {
+  static void write(
+      byte[] hash, Instant at, Cid cid, Outcome.Done done, PeerAliases aliases, ValueWriter out) {
     out.beginObject();
-    members(hash, at, cid, done, out);
+    members(hash, at, cid, done, aliases, out);
     out.end();
   }
 
   /// Writes one that has just been done.
-  static void write(Operation operation, Instant at, Cid cid, Outcome.Done done, ValueWriter out) {
+  static void write(
+      Operation operation,
+      Instant at,
+      Cid cid,
+      Outcome.Done done,
+      PeerAliases aliases,
+      ValueWriter out) {
     out.beginObject();
     if (operation.id().startsWith(Operation.RELAYED)) {
       out.name(SINCE).string(at.toString());
     }
-    members(operation.hash(), at, cid, done, out);
+    members(operation.hash(), at, cid, done, aliases, out);
     out.end();
   }
 
   private static void members(
-      byte[] hash, Instant at, Cid cid, Outcome.Done done, ValueWriter out) {
+      byte[] hash, Instant at, Cid cid, Outcome.Done done, PeerAliases aliases, ValueWriter out) {
     out.name("hash").string(HexFormat.of().formatHex(hash));
     out.name("at").integer(at.toEpochMilli());
     out.name("cid").string(cid.toString());
@@ -77,11 +84,11 @@ final class OperationDocument {
     }
     Pin pin = done.pin();
     if (pin != null) {
-      PinDocument.write(pin, out.name("pin"));
+      PinDocument.write(pin, "", aliases, out.name("pin"));
     }
   }
 
-  static Stored decode(ValueReader document) {
+  static Stored decode(ValueReader document, PeerAliases aliases) {
     byte[] hash = {};
     Instant at = Instant.EPOCH;
     Cid cid = null;
@@ -96,7 +103,7 @@ final class OperationDocument {
         case "cid" -> cid = Cid.parse(member.string());
         case "request" -> id = RequestKey.parse(member.string());
         case "made" -> request = RequestDocument.decode(Objects.requireNonNull(id), member);
-        case "pin" -> pin = PinDocument.decode(Objects.requireNonNull(cid), member);
+        case "pin" -> pin = PinDocument.decode(Objects.requireNonNull(cid), member, aliases);
         default -> {}
       }
     }

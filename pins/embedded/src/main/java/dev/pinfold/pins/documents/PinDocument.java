@@ -29,7 +29,11 @@ import java.util.TreeMap;
 /// pending ["<peer>|<lane>|<due>"]                  the work queue entries of unsettled placements
 ///         ["|<peer>"]                              a peer that unpins while others keep the pin
 /// status, size, updated, version
+/// unallocated                                      true if allocations lists the unpinning peers
+/// log                                              the newest events, see EventsDocument
 /// ```
+///
+/// Format 5 adds the last two fields, and writes each peer as an [alias][PeerAliases].
 ///
 /// A placement omits an epoch that equals the pin's version and times that equal its last update.
 final class PinDocument {
@@ -39,9 +43,15 @@ final class PinDocument {
 
   private static final long AS_OBSERVED = Long.MIN_VALUE;
 
+  /// The most unpinning peers to list in `allocations`. An index limits its entries per document.
+  private static final int UNALLOCATED_MAX = 100;
+
+  private static final long DUE_MAX = (1L << 48) - 1;
+
   private PinDocument() {}
 
-  static void write(Pin pin, ValueWriter out) {
+  /// @param log the newest events
+  static void write(Pin pin, String log, PeerAliases aliases, ValueWriter out) {
     out.beginObject();
     if (!pin.spec().name().isEmpty()) {
       out.name("name").string(pin.spec().name());
@@ -55,9 +65,21 @@ final class PinDocument {
       }
       out.end();
     }
-    SpecFields.writeStrings("allocations", pin.allocations(), out);
+    // A pin that is being removed keeps its entries in the index by peer. Otherwise it would move
+    // to
+    // the range of the pins that are on all peers.
+    boolean unallocated =
+        aliases.isEnabled()
+            && pin.requests().isEmpty()
+            && pin.allocations().isEmpty()
+            && pin.spec().replicationMax() > 0
+            && pin.placements().size() <= UNALLOCATED_MAX;
+    List<String> indexed =
+        new ArrayList<>(unallocated ? pin.placements().keySet() : pin.allocations());
+    indexed.replaceAll(aliases::assign);
+    SpecFields.writeStrings("allocations", indexed, out);
     if (!pin.placements().isEmpty()) {
-      placements(pin, out);
+      placements(pin, aliases, out);
     }
     if (pin.status() != PinStatus.QUEUED) {
       out.name("status").integer(pin.status().number());
@@ -67,6 +89,12 @@ final class PinDocument {
     }
     out.name("updated").integer(pin.updated().toEpochMilli());
     out.name("version").integer(pin.version());
+    if (!log.isEmpty()) {
+      out.name(EventLog.FIELD).string(log);
+    }
+    if (unallocated) {
+      out.name("unallocated").bool(true);
+    }
     out.end();
   }
 
@@ -79,6 +107,30 @@ final class PinDocument {
         + ref.replicationMin()
         + ' '
         + ref.replicationMax();
+  }
+
+  /// Returns whether a placement is stored under its peer's name instead of an alias.
+  static boolean hasPeerNames(ValueReader document) {
+    for (ValueReader field = document.children(); field.next(); ) {
+      if (field.name().equals("placements")) {
+        for (ValueReader placement = field.children(); placement.next(); ) {
+          if (!PeerAliases.isAlias(placement.name())) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
+  }
+
+  /// Reads only the requests of a pin.
+  static List<RequestRef> requestsOf(ValueReader document) {
+    for (ValueReader field = document.children(); field.next(); ) {
+      if (field.name().equals("requests")) {
+        return requests(field);
+      }
+    }
+    return List.of();
   }
 
   /// Reads the member `requests`.
@@ -107,13 +159,14 @@ final class PinDocument {
         Integer.parseInt(text, max, text.length(), 10));
   }
 
-  private static void placements(Pin pin, ValueWriter out) {
+  private static void placements(Pin pin, PeerAliases aliases, ValueWriter out) {
     long updated = pin.updated().toEpochMilli();
     out.name("placements").beginObject();
     List<String> pending = new ArrayList<>();
     for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
       Placement placement = entry.getValue();
-      out.name(entry.getKey()).beginObject();
+      String peer = aliases.assign(entry.getKey());
+      out.name(peer).beginObject();
       out.name("status").integer(placement.status().number());
       if (placement.epoch() != pin.version()) {
         out.name("epoch").integer(placement.epoch());
@@ -141,10 +194,10 @@ final class PinDocument {
       }
       out.end();
       if (!placement.status().isSettled()) {
-        pending.add(pending(entry.getKey(), placement, pin.spec().priority()));
+        pending.add(pending(peer, placement, pin.spec().priority()));
       }
       if (placement.status().intent() == PinIntent.RELEASED && !pin.allocations().isEmpty()) {
-        pending.add(leaving(entry.getKey()));
+        pending.add(leaving(peer));
       }
     }
     out.end();
@@ -154,8 +207,21 @@ final class PinDocument {
   /// Entry of the work queue: peer, lane, due time.
   private static String pending(String peer, Placement placement, Priority priority) {
     Instant due = placement.due();
-    return queue(peer, lane(placement, priority))
-        + hex(due == null ? placement.observed().toEpochMilli() : due.toEpochMilli());
+    return queueEntry(peer, lane(placement, priority), due == null ? placement.observed() : due);
+  }
+
+  /// Returns an entry of a work queue. The time has eight digits in base 64 after an alias, and is
+  /// hexadecimal after a name.
+  static String queueEntry(String peer, char lane, Instant due) {
+    if (!PeerAliases.isAlias(peer)) {
+      return queue(peer, lane) + hex(due.toEpochMilli());
+    }
+    long millis = Math.clamp(due.toEpochMilli(), 0, DUE_MAX);
+    char[] digits = new char[8];
+    for (int i = digits.length - 1; i >= 0; i--, millis >>>= 6) {
+      digits[i] = (char) ('0' + (millis & 63));
+    }
+    return queue(peer, lane) + new String(digits);
   }
 
   /// The index entry of a peer that has a placement but is not among the pin's allocations.
@@ -212,17 +278,18 @@ final class PinDocument {
   }
 
   /// 12 hexadecimal digits that sort as the number; milliseconds fit for 8,000 years.
-  static String hex(long millis) {
+  private static String hex(long millis) {
     return millis >>> 48 == 0
         ? HexFormat.of().toHexDigits(millis, 12)
         : "%012x".formatted(Math.max(0, millis));
   }
 
-  static Pin decode(Cid cid, ValueReader document) {
+  static Pin decode(Cid cid, ValueReader document, PeerAliases aliases) {
     SpecFields.Reader spec = new SpecFields.Reader();
     String name = "";
     List<RequestRef> requests = List.of();
     List<String> allocations = List.of();
+    boolean unallocated = false;
     ValueReader placements = null;
     PinStatus status = PinStatus.QUEUED;
     long size = 0;
@@ -232,7 +299,11 @@ final class PinDocument {
       switch (member.name()) {
         case "name" -> name = member.string();
         case "requests" -> requests = requests(member);
-        case "allocations" -> allocations = SpecFields.readStrings(member);
+        case "allocations" -> {
+          allocations = SpecFields.readStrings(member);
+          allocations.replaceAll(aliases::peer);
+        }
+        case "unallocated" -> unallocated = true;
         case "placements" -> placements = member.children();
         case "status" -> status = PinStatus.of((int) member.integer());
         case "size" -> size = member.integer();
@@ -243,7 +314,7 @@ final class PinDocument {
     }
     TreeMap<String, Placement> read = new TreeMap<>();
     while (placements != null && placements.next()) {
-      read.put(placements.name(), placement(placements, updated, version));
+      read.put(aliases.peer(placements.name()), placement(placements, updated, version));
     }
     return new Pin(
         cid,
@@ -251,7 +322,7 @@ final class PinDocument {
         spec.made(0),
         RequestRef.leading(requests),
         requests,
-        allocations,
+        unallocated ? List.of() : allocations,
         read,
         status,
         size,

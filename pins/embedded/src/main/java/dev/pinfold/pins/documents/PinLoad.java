@@ -36,7 +36,7 @@ public final class PinLoad {
   private final Loader loader;
   private final LoadRules rules;
   private final Clock clock;
-  private final PinStore store;
+  private final DocumentPinStore store;
   private final AtomicLong commands = new AtomicLong();
   private final @Nullable String position;
 
@@ -86,7 +86,7 @@ public final class PinLoad {
         DocumentPinStore.PINS,
         pin.cid().toString(),
         commands.incrementAndGet(),
-        out -> PinDocument.write(pin, out));
+        out -> PinDocument.write(pin, "", store.aliases(), out));
   }
 
   private List<Outcome> apply(List<Submission> submissions) {
@@ -106,13 +106,14 @@ public final class PinLoad {
     if (pin != null) {
       String id = pin.cid().toString();
       long rank = LoadRules.replaces(submission) ? number : -number;
-      loader.put(DocumentPinStore.PINS, id, rank, out -> PinDocument.write(pin, out));
+      loader.put(
+          DocumentPinStore.PINS, id, rank, out -> PinDocument.write(pin, "", store.aliases(), out));
       if (submission.audited()) {
         loader.put(
             DocumentPinStore.EVENTS,
             id,
             rank,
-            out -> EventsDocument.write(change.events(), false, out));
+            out -> EventsDocument.write(change.events(), false, store.aliases(), out));
       }
     }
     return change.outcome();
@@ -141,12 +142,14 @@ public final class PinLoad {
               "two requests were assigned the same id; delete the loaded data and start again"));
     }
     return loader
-        .finish(transaction -> counts.forEach(counting -> counting.addTo(transaction)), progress)
+        .finish(
+            transaction -> counts.forEach(counting -> counting.addTo(transaction, store.aliases())),
+            progress)
         .getOrDefault(DocumentPinStore.PINS, 0L);
   }
 
   private void derive(String id, ValueReader document, CounterDeltas counting) {
-    Pin pin = PinDocument.decode(Cid.parse(id), document);
+    Pin pin = PinDocument.decode(Cid.parse(id), document, store.aliases());
     PinRequest request = LoadRules.onlyRequest(pin);
     loader.put(
         DocumentPinStore.REQUESTS,

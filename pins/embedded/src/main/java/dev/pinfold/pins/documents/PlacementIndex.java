@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// 2. The pins without allocations. They are on all peers, or are being removed.
 /// 3. The pins that are [moving][PinDocument#leaving] from the peer to other peers.
 ///
+/// The first and third range exist both for the name and for the [alias][PeerAliases] of the peer.
+///
 /// The engine maintains the first two ranges from a field that all versions write, so they stay
 /// complete during a rolling upgrade. In an older database, the first listing starts the build of
 /// the index in the background.
@@ -41,10 +43,12 @@ final class PlacementIndex implements AutoCloseable {
   private static final int ENTRIES_PER_RESULT = 100;
 
   private final Database database;
+  private final PeerAliases aliases;
   private final PeriodicTask build;
   private boolean started;
 
-  PlacementIndex(Database database) {
+  PlacementIndex(Database database, PeerAliases aliases) {
+    this.aliases = aliases;
     this.database = database;
     this.build =
         new PeriodicTask(
@@ -96,18 +100,20 @@ final class PlacementIndex implements AutoCloseable {
       byte[] from = after == null ? null : view.sortKey(DocumentPinStore.PINS, after.toString());
       IndexScan byPeer = view.entries(DocumentPinStore.PINS, PinIndexes.BY_PEER);
       IndexScan pending = view.entries(DocumentPinStore.PINS, PinIndexes.BY_PENDING);
-      try (IndexCursor allocated = byPeer.equal(peer).afterDocument(from).open();
-          IndexCursor unallocated =
-              byPeer.equal(OrderedKey.Special.MISSING).afterDocument(from).open();
-          IndexCursor leaving =
-              pending.equal(PinDocument.leaving(peer)).afterDocument(from).open()) {
-        Merge merge = new Merge(view, List.of(allocated, unallocated, leaving));
+      try (Merge merge = new Merge(view)) {
+        merge.add(byPeer.equal(OrderedKey.Special.MISSING).afterDocument(from));
+        for (String stored : aliases.forms(peer)) {
+          merge.add(byPeer.equal(stored).afterDocument(from));
+          merge.add(pending.equal(PinDocument.leaving(stored)).afterDocument(from));
+        }
         long left = (long) ENTRIES_PER_RESULT * max;
         for (String id = merge.next(); id != null; id = merge.next()) {
           if (buckets.get(PinDigests.bucket(id))) {
             Pin pin =
                 PinDocument.decode(
-                    Cid.parse(id), Objects.requireNonNull(view.read(DocumentPinStore.PINS, id)));
+                    Cid.parse(id),
+                    Objects.requireNonNull(view.read(DocumentPinStore.PINS, id)),
+                    aliases);
             if (pin.placements().containsKey(peer)) {
               pins.add(pin.abridged());
             }
@@ -122,17 +128,27 @@ final class PlacementIndex implements AutoCloseable {
   }
 
   /// Merges disjoint index ranges by the sort keys of their documents.
-  private static final class Merge {
+  private static final class Merge implements AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // Heads are ordered, but never tested for equality.
     private record Head(IndexCursor cursor, String id, byte[] sortKey) {}
 
     private final ReadView view;
+    private final List<IndexCursor> cursors = new ArrayList<>();
     private final PriorityQueue<Head> heads =
         new PriorityQueue<>((a, b) -> Arrays.compareUnsigned(a.sortKey(), b.sortKey()));
 
-    Merge(ReadView view, List<IndexCursor> cursors) {
+    Merge(ReadView view) {
       this.view = view;
-      cursors.forEach(this::advance);
+    }
+
+    void add(IndexScan range) {
+      cursors.add(range.open());
+      advance(cursors.getLast());
+    }
+
+    @Override
+    public void close() {
+      cursors.forEach(IndexCursor::close);
     }
 
     private void advance(IndexCursor cursor) {

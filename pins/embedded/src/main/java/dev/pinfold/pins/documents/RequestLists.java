@@ -10,7 +10,6 @@ import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.value.OrderedKey;
 import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.model.Cid;
-import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
@@ -156,8 +155,7 @@ final class RequestLists {
       if (document == null) {
         continue;
       }
-      Pin pin = PinDocument.decode(cid, document);
-      for (RequestRef ref : pin.requests()) {
+      for (RequestRef ref : PinDocument.requestsOf(document)) {
         NewestFirstCursor.Place place =
             new NewestFirstCursor.Place(ref.id().millis(), RequestKey.of(ref.id()));
         if (ref.owner() == query.owner() && (behind == null || place.compareTo(behind) > 0)) {

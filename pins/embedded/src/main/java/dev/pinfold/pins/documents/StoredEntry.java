@@ -1,5 +1,7 @@
 package dev.pinfold.pins.documents;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestRef;
@@ -20,14 +22,16 @@ record StoredEntry(
     boolean isReleased,
     List<RequestRef> shared,
     @Nullable ValueReader meta,
-    @Nullable ValueReader peers)
+    @Nullable ValueReader peers,
+    PeerAliases aliases)
     implements PinsetEntry {
 
-  static PinsetEntry read(String id, ValueReader document) {
+  static PinsetEntry read(String id, ValueReader document, PeerAliases aliases) {
     SpecFields.Reader spec = new SpecFields.Reader();
     String name = "";
     ValueReader meta = null;
     ValueReader peers = null;
+    boolean unallocated = false;
     boolean released = true;
     List<RequestRef> shared = List.of();
     for (ValueReader member = document.children(); member.next(); ) {
@@ -50,11 +54,20 @@ record StoredEntry(
           }
         }
         case "allocations" -> peers = member.children();
-        case "placements", "pending", "status", "size", "updated", "version" -> {}
+        case "unallocated" -> unallocated = true;
+        case EventLog.FIELD, "placements", "pending", "status", "size", "updated", "version" -> {}
         default -> spec.read(member);
       }
     }
-    return new StoredEntry(id, spec.spec(name), spec.made(0), released, shared, meta, peers);
+    return new StoredEntry(
+        id,
+        spec.spec(name),
+        spec.made(0),
+        released,
+        shared,
+        meta,
+        unallocated ? null : peers,
+        aliases);
   }
 
   private static boolean isSingle(ValueReader elements) {
@@ -108,7 +121,15 @@ record StoredEntry(
   @Override
   public void allocations(Texts to) {
     while (peers != null && peers.next()) {
-      peers.string(to::text);
+      peers.string(
+          (bytes, start, length) -> {
+            if (length > 0 && bytes[start] == PinDocument.SEPARATOR) {
+              byte[] name = aliases.peer(new String(bytes, start, length, UTF_8)).getBytes(UTF_8);
+              to.text(name, 0, name.length);
+            } else {
+              to.text(bytes, start, length);
+            }
+          });
     }
   }
 }

@@ -3,7 +3,9 @@ package dev.pinfold.pins.documents;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinfold.documents.Database;
+import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.schema.Schema;
+import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.value.DocumentBody;
 import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.TypeCounts;
@@ -34,12 +36,19 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that arbitrary pins survive encoding and decoding, as bytes and through the engine.
 @Tag("lengths")
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 class RoundTripTest {
 
   private static final boolean AT_LENGTH = Boolean.getBoolean("tests.atLength");
@@ -77,6 +86,21 @@ class RoundTripTest {
           "+200000-01-01T00:00:00Z");
 
   private final Random random = new Random(99);
+
+  @Parameter boolean usesAliases;
+  private Database aliasDatabase;
+  private PeerAliases aliases;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    aliasDatabase = Database.open(directory, DatabaseOptions.DEFAULT.with(Durability.BUFFERED));
+    aliases = new PeerAliases(aliasDatabase, usesAliases);
+  }
+
+  @AfterEach
+  void close() {
+    aliasDatabase.close();
+  }
 
   private String text() {
     return TEXTS.get(random.nextInt(TEXTS.size()));
@@ -220,7 +244,10 @@ class RoundTripTest {
   void pins() {
     for (int i = 0; i < (AT_LENGTH ? 3_000 : 300); i++) {
       Pin pin = pin();
-      assertEquals(pin, PinDocument.decode(pin.cid(), stored(out -> PinDocument.write(pin, out))));
+      assertEquals(
+          pin,
+          PinDocument.decode(
+              pin.cid(), stored(out -> PinDocument.write(pin, "", aliases, out)), aliases));
     }
   }
 
@@ -237,17 +264,21 @@ class RoundTripTest {
   @Test
   void events() {
     List<PinEvent> events = new ArrayList<>();
+    String log = "";
+    assertEquals(events, storedEvents(events, false));
     for (PinEvent.Kind kind : PinEvent.Kind.values()) {
       Instant at = Instant.ofEpochMilli(random.nextLong(1L << 45));
-      events.add(new PinEvent(at, kind, random.nextInt(), text(), text()));
-      assertEquals(
-          events, EventsDocument.decode(stored(out -> EventsDocument.write(events, false, out))));
-      assertEquals(
-          events, EventsDocument.decode(stored(out -> EventsDocument.write(events, true, out))));
+      events.add(new PinEvent(at, kind, random.nextInt(), "peer " + text(), text()));
+      assertEquals(events, storedEvents(events, false));
+      assertEquals(events, storedEvents(events, true));
+      log = EventLog.append(log, List.of(events.getLast()), aliases);
+      assertEquals(events, EventLog.decode(log, aliases));
     }
-    assertEquals(
-        List.of(),
-        EventsDocument.decode(stored(out -> EventsDocument.write(List.of(), false, out))));
+  }
+
+  private List<PinEvent> storedEvents(List<PinEvent> events, boolean gone) {
+    return EventsDocument.history(
+        stored(out -> EventsDocument.write(events, gone, aliases, out)), "", aliases);
   }
 
   @Test
@@ -264,7 +295,9 @@ class RoundTripTest {
         database.transact(
             transaction -> {
               transaction.put(
-                  DocumentPinStore.PINS, pin.cid().toString(), out -> PinDocument.write(pin, out));
+                  DocumentPinStore.PINS,
+                  pin.cid().toString(),
+                  out -> PinDocument.write(pin, "", aliases, out));
               return transaction.put(
                   DocumentPinStore.REQUESTS,
                   RequestKey.of(request.id()),
@@ -276,7 +309,7 @@ class RoundTripTest {
       pins.forEach(
           (cid, pin) -> {
             ValueReader document = database.collection(DocumentPinStore.PINS).read(cid.toString());
-            assertEquals(pin, PinDocument.decode(cid, document));
+            assertEquals(pin, PinDocument.decode(cid, document, aliases));
           });
       requests.forEach(
           (id, request) -> {

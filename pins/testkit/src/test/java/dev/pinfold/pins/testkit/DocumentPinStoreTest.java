@@ -32,11 +32,13 @@ class DocumentPinStoreTest extends PinStoreContract {
     return open();
   }
 
+  Database database() {
+    return Database.open(directory);
+  }
+
   private PinStore open() {
     return new DocumentPinStore(
-        Database.open(directory),
-        new PinRules(Objects.requireNonNull(retries)),
-        Objects.requireNonNull(clock));
+        database(), new PinRules(Objects.requireNonNull(retries)), Objects.requireNonNull(clock));
   }
 
   @Nested

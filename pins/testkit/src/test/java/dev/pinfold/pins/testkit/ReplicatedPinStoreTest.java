@@ -13,6 +13,7 @@ import dev.pinfold.systems.Scale;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -65,7 +66,14 @@ class ReplicatedPinStoreTest extends PinStoreContract {
                 }
               }
             }
-            view.counters("", (name, value) -> transaction.add(name, -value));
+            view.counters(
+                "",
+                (name, value) -> transaction.add(name, name.equals("format-stage") ? 0 : -value));
+            view.counterArrays(
+                "",
+                (name, values) ->
+                    transaction.addToArray(
+                        name, Arrays.stream(values).map(value -> -value).toArray()));
             return true;
           });
     }

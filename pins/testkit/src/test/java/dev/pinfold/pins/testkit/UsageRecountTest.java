@@ -20,8 +20,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that the embedded store recounts the pins that an older version has written.
 class UsageRecountTest {
@@ -31,7 +32,8 @@ class UsageRecountTest {
   private final SettableClock clock = new SettableClock(ContractSection.START);
 
   private DocumentPinStore open(Database database) {
-    return new DocumentPinStore(database, new PinRules(ContractSection.RETRIES), clock);
+    return new DocumentPinStore(
+        OldFormat.keep(database), new PinRules(ContractSection.RETRIES), clock);
   }
 
   private void pin(PinStore store, int number, int owner, long size) {
@@ -62,8 +64,9 @@ class UsageRecountTest {
         });
   }
 
-  @Test
-  void anUpgradeAndAReturnFromARollbackAreCountedWhileCommandsRun() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUpgradeAndAReturnFromARollbackAreCountedWhileCommandsRun(boolean switchesFormat) {
     try (Database database =
         Database.open(directory, DatabaseOptions.DEFAULT.with(Durability.BUFFERED))) {
       for (int round = 1; round <= 2; round++) {
@@ -71,7 +74,10 @@ class UsageRecountTest {
         asOlderVersion(
             database,
             () -> IntStream.range(0, 5).forEach(i -> pin(open(database), base + i, 1, 10)));
-        PinStore upgraded = open(database);
+        if (switchesFormat && round == 2) {
+          database.upgradeFormat();
+        }
+        DocumentPinStore upgraded = open(database);
         assertFalse(upgraded.usage().isComplete());
         upgraded.usage().settle(() -> true);
         assertFalse(upgraded.usage().isComplete());
@@ -87,6 +93,7 @@ class UsageRecountTest {
         assertTrue(upgraded.usage().isComplete());
         assertEquals(new Usage(5L * round, 50L * round), upgraded.usage().of(1));
         Invariants.checkUsage(upgraded);
+        upgraded.stopBackgroundWork();
       }
     }
   }

@@ -19,6 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,11 +54,22 @@ class StoredTest {
 
   @Test
   void thePinsOfAServer() throws Exception {
+    checkServer(4);
+  }
+
+  @Test
+  @Tag("backups")
+  void serve_withTheNewFormat_answersAsTheReleaseDid() throws Exception {
+    checkServer(5);
+  }
+
+  private void checkServer(int format) throws Exception {
     unzip("server.zip");
     Path database = directory.resolve("pins");
     assertClean(database);
     Map<String, String> tokens = Resources.texts("tokens.json");
-    try (Served server = Served.start(directory, "--set", "heartbeat=1s")) {
+    try (Served server =
+        Served.start(directory, "--set", "heartbeat=1s", "--set", "store-format=" + format)) {
       assertNone(
           Answers.differences(Resources.lines("server.txt"), ServerAnswers.of(server, tokens)));
       for (String line : Resources.lines("operations.ndjson")) {
@@ -67,6 +79,9 @@ class StoredTest {
       }
       StoredUsage.check(server);
       GoingOn.check(server);
+      assertEquals(
+          format,
+          JSON.readTree(server.get("admin", "/v1/statistics")).path("store_format").asInt());
     }
     assertClean(database);
   }

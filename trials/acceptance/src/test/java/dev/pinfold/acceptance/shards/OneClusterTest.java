@@ -71,6 +71,37 @@ class OneClusterTest {
   }
 
   @Test
+  void switchFormat_oneMemberRunsTheRelease_waitsForItsSetting() throws Exception {
+    for (int node = 0; node < 3; node++) {
+      serveReleased(node, replicated(node, 0, 1, 2));
+    }
+    awaitHealthy();
+    token = running.get(0).newOwner("alice");
+    for (int node = 0; node < 3; node++) {
+      pin(node);
+      assertEquals(4, status(node).path("format").asInt());
+      stop(node);
+      serve(node, replicated(node, 0, 1, 2) + "store-format: 5\n");
+      awaitReady(node);
+    }
+    pin(0);
+    JsonNode counts =
+        Await.until(
+            "the store is converted",
+            () -> running.get(0).admin().get("/v1/statistics?owner=alice").json(),
+            found ->
+                found.path("store_format").asInt() == 5
+                    && !found.path("store_converting").asBoolean());
+    assertEquals(pins.size(), counts.at("/requests/queued").asInt());
+    awaitHealthy();
+
+    stop(2);
+    serveReleased(2, replicated(2, 0, 1, 2));
+    Await.until("the release rejects the format", () -> running.get(2).log().contains("format 5"));
+    pin(0);
+  }
+
+  @Test
   void aClusterOfPinsGainsDocumentsAndReplacesItsNodes() throws Exception {
     for (int node = 0; node < 3; node++) {
       serveReleased(node, replicated(node, 0, 1, 2));

@@ -17,6 +17,7 @@ import dev.pinfold.pins.PinStore.Feed;
 import dev.pinfold.pins.PinStore.PinChange;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
+import java.util.Map;
 
 /// Serves the change feed and the pin statistics.
 public final class ChangesResource {
@@ -103,6 +104,11 @@ public final class ChangesResource {
                 OwnersResource.counts(store, owner, json);
               }
               PinJson.counts(store.placementCounts(null), json);
+              Map<String, Long> format = store.figures().get("format");
+              if (format != null) {
+                json.number("store_format", format.getOrDefault("version", 0L))
+                    .bool("store_converting", format.getOrDefault("converting", 0L) != 0);
+              }
               json.number("last_change", store.lastChange()).endObject();
             }));
   }
