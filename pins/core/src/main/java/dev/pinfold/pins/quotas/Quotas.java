@@ -1,18 +1,28 @@
 package dev.pinfold.pins.quotas;
 
 import dev.pinfold.pins.PinStore;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Enforces an owner's limit on pin requests exactly. Requests in flight are counted, so parallel
 /// connections cannot exceed the quota. They are never counted twice, so no request is rejected
 /// wrongly.
 ///
-/// Thread-safe.
+/// Thread-safe. Different owners never wait for each other.
 public final class Quotas {
 
   private final PinStore store;
-  private final Map<Integer, Long> underWay = new HashMap<>();
+  private final Map<Integer, Account> accounts = new ConcurrentHashMap<>();
+
+  /// The reservations of one owner. It exists while a call waits for room or has some reserved.
+  private static final class Account {
+    /// Changed only inside the map's atomic operations.
+    int users;
+
+    /// Guarded by the account's monitor.
+    long reserved;
+  }
 
   public Quotas(PinStore store) {
     this.store = store;
@@ -28,21 +38,28 @@ public final class Quotas {
     if (allowed == 0) {
       return count;
     }
+    Account account =
+        accounts.compute(
+            owner,
+            (_, known) -> {
+              Account used = known == null ? new Account() : known;
+              used.users++;
+              return used;
+            });
+    int granted = 0;
     boolean interrupted = false;
     try {
-      synchronized (underWay) {
+      synchronized (account) {
         while (true) {
-          long reserved = underWay.getOrDefault(owner, 0L);
+          long reserved = account.reserved;
           long free = allowed - used(owner);
           if (count <= free - reserved || reserved == 0 || free <= 0) {
-            int granted = Math.clamp(free - reserved, 0, count);
-            if (granted > 0) {
-              underWay.merge(owner, (long) granted, Long::sum);
-            }
+            granted = Math.clamp(free - reserved, 0, count);
+            account.reserved += granted;
             return granted;
           }
           try {
-            underWay.wait();
+            account.wait();
           } catch (InterruptedException _) {
             // Other reservations end soon, as writes to the store do.
             interrupted = true;
@@ -50,6 +67,9 @@ public final class Quotas {
         }
       }
     } finally {
+      if (granted == 0) {
+        leave(owner);
+      }
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
@@ -71,10 +91,15 @@ public final class Quotas {
     if (allowed == 0 || granted == 0) {
       return;
     }
-    synchronized (underWay) {
-      underWay.computeIfPresent(
-          owner, (_, reserved) -> reserved <= granted ? null : reserved - granted);
-      underWay.notifyAll();
+    Account account = Objects.requireNonNull(accounts.get(owner));
+    synchronized (account) {
+      account.reserved -= granted;
+      account.notifyAll();
     }
+    leave(owner);
+  }
+
+  private void leave(int owner) {
+    accounts.computeIfPresent(owner, (_, account) -> --account.users == 0 ? null : account);
   }
 }

@@ -4,14 +4,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.ForwardingPinStore;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.quotas.Quotas;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,6 +91,47 @@ class QuotasTest {
               });
       assertEquals(allowed, has(owner));
       assertEquals(32 * 6 - allowed, refused.stream().mapToLong(n -> n).sum());
+    }
+  }
+
+  @Test
+  void reserve_whileAnotherOwnersCountIsRead_doesNotWait() throws Exception {
+    CompletableFuture<Boolean> reading = new CompletableFuture<>();
+    CompletableFuture<Boolean> resume = new CompletableFuture<>();
+    Quotas quotas =
+        new Quotas(
+            new ForwardingPinStore() {
+              @Override
+              protected PinStore delegate() {
+                return stage.store;
+              }
+
+              @Override
+              public Map<PinStatus, Long> requestCounts(int owner) {
+                if (owner == 1) {
+                  reading.complete(true);
+                  resume.join();
+                }
+                return super.requestCounts(owner);
+              }
+
+              @Override
+              public List<Outcome> apply(List<Submission> batch) {
+                return stage.store.apply(batch);
+              }
+
+              @Override
+              public void close() {}
+            });
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      Future<Integer> slow = threads.submit(() -> quotas.reserve(1, 5, 9));
+      reading.join();
+      try {
+        assertEquals(3, threads.submit(() -> quotas.reserve(2, 5, 3)).get(1, TimeUnit.MINUTES));
+      } finally {
+        resume.complete(true);
+      }
+      assertEquals(5, slow.get());
     }
   }
 
