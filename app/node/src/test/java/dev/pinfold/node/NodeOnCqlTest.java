@@ -15,32 +15,43 @@ import dev.pinfold.cql.pins.CqlPinStore;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.auth.TokenAuthenticator;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Multihash;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.store.Backends;
+import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.jobs.Action;
 import dev.pinfold.pins.jobs.Job;
 import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.jobs.Order;
 import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.RequestSearch;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.SpecEdit;
 import dev.pinfold.pins.service.Wish;
+import dev.pinfold.systems.Poll;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -153,6 +164,86 @@ class NodeOnCqlTest {
       store.statistics().flush();
       assertEquals(List.of(), backends.hotRanges().alerts());
     }
+  }
+
+  @Test
+  @Tag("nodes")
+  @Timeout(600)
+  void statements_idleServerAndWaitingAgents_fallToTheirBudgets() throws Exception {
+    try (TestNode node = TestNode.start(development("node_idle_" + ProcessHandle.current().pid()));
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Services services = node.leader().services();
+      awaitRate(node, 20);
+
+      List<String> peers = List.of("a", "b", "c", "d");
+      peers.forEach(peer -> heartbeat(services, peer));
+      AtomicInteger leased = new AtomicInteger();
+      List<Future<?>> agents = new ArrayList<>();
+      try {
+        peers.forEach(peer -> agents.add(threads.submit(() -> holdWork(services, peer, leased))));
+        // The agents hold a part of the work, and the rest is a backlog in the store.
+        services
+            .pins()
+            .want(
+                services.owners().ensure("alice"),
+                IntStream.range(0, 80).mapToObj(NodeOnCqlTest::wish).toList())
+            .forEach(Outcome::orThrow);
+        Poll.every(200, Duration.ofMinutes(3))
+            .until("the agents are full", () -> leased.get() >= 4 * 32);
+        awaitRate(node, 20 + 5 * peers.size());
+        assertTrue(agents.stream().noneMatch(Future::isDone));
+      } finally {
+        threads.shutdownNow();
+      }
+    }
+  }
+
+  private static Wish wish(int number) {
+    return Wish.of(
+        Cid.v1(Cid.RAW, Multihash.of(Multihash.IDENTITY, new byte[] {(byte) number})),
+        PinSpec.DEFAULT,
+        true);
+  }
+
+  private static void heartbeat(Services services, String peer) {
+    Instant now = Instant.now();
+    services
+        .work()
+        .heartbeat(
+            new Peer(peer, peer, peer, List.of(), "", 1L << 50, 0, Map.of(), "", now, now),
+            "session");
+  }
+
+  private static Void holdWork(Services services, String peer, AtomicInteger leased)
+      throws InterruptedException {
+    while (true) {
+      leased.addAndGet(services.work().work(peer, 1_000, 32, Duration.ofSeconds(10)).size());
+      heartbeat(services, peer);
+    }
+  }
+
+  /// Waits for the one-time work after a change to end: sweeps, cache fills and a scan of the
+  // backlog.
+  /// A slow machine polls less often, so it cannot raise the rate that remains.
+  private static void awaitRate(TestNode node, int perSecond) {
+    Poll.every(1, Duration.ofMinutes(4))
+        .until(
+            "at most " + perSecond + " statements per second",
+            () -> {
+              long start = System.nanoTime();
+              double before = statements(node);
+              Thread.sleep(Duration.ofSeconds(12));
+              return (statements(node) - before) / ((System.nanoTime() - start) / 1e9);
+            },
+            rate -> rate > 0 && rate <= perSecond);
+  }
+
+  private static double statements(TestNode node) {
+    return new String(node.process().metrics().scrape(null).bytes(), StandardCharsets.UTF_8)
+        .lines()
+        .filter(line -> line.startsWith("pinfold_cql_statement_seconds_count{"))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .sum();
   }
 
   /// The names that queries of the dashboard ask for, without what a histogram adds to its own.

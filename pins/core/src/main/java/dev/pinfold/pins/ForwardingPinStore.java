@@ -9,11 +9,13 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.usage.PeerBytes;
 import dev.pinfold.pins.usage.UsageCounters;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -119,6 +121,15 @@ public abstract class ForwardingPinStore implements PinStore {
   }
 
   @Override
+  public List<Pin> work(
+      String peer, PinIntent intent, Instant now, int max, Predicate<Pin> needed) {
+    // For a local store, a subclass that overrides only the other method still sees every call.
+    return idlePollInterval().isZero()
+        ? work(peer, intent, now, max)
+        : call("work", () -> delegate().work(peer, intent, now, max, needed));
+  }
+
+  @Override
   public boolean isIdle(String peer) {
     return call("work", () -> delegate().isIdle(peer));
   }
@@ -144,6 +155,11 @@ public abstract class ForwardingPinStore implements PinStore {
   }
 
   // These calls are cheap and a metrics scrape makes them, so they bypass call().
+
+  @Override
+  public Duration idlePollInterval() {
+    return delegate().idlePollInterval();
+  }
 
   @Override
   public boolean combinesAcknowledgements() {

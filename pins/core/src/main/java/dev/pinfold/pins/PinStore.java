@@ -10,12 +10,14 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.usage.PeerBytes;
 import dev.pinfold.pins.usage.UsageCounters;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Stores pins and their requests. Every implementation guarantees the following:
@@ -229,6 +231,19 @@ public interface PinStore extends AutoCloseable {
   ///
   /// @param intent the kind of work
   List<Pin> work(String peer, PinIntent intent, Instant now, int max);
+
+  /// Returns the same work, but may return an earlier state of a pin for which `needed` is false.
+  /// A remote store then does not read the pins that the caller only counts.
+  default List<Pin> work(
+      String peer, PinIntent intent, Instant now, int max, Predicate<Pin> needed) {
+    return work(peer, intent, now, max);
+  }
+
+  /// Returns how long a background task should wait after a poll that found no work. It is zero if
+  /// reads are local.
+  default Duration idlePollInterval() {
+    return Duration.ZERO;
+  }
 
   /// Whether [#work] stays empty for a peer until a command to this very object assigns it
   /// something: nothing waits for its time, and nobody else writes.

@@ -9,7 +9,6 @@ import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.StageProgress;
 import dev.pinfold.cql.pins.Check;
 import dev.pinfold.cql.pins.CqlPinStore;
-import dev.pinfold.cql.pins.CqlRegistry;
 import dev.pinfold.cql.schema.ClusterChecks;
 import dev.pinfold.cql.session.CqlSessions;
 import dev.pinfold.cql.session.DriverCql;
@@ -93,7 +92,7 @@ final class CqlCheckCommand implements Callable<Integer> {
       try (CqlPinStore store =
           CqlPinStore.openToCheck(cql, new PinRules(config.retry()), clock, "pinfold cql check")) {
         opened = true;
-        return run(store, new CqlRegistry(cql), output).number();
+        return run(store, store.registry(), output).number();
       }
     } finally {
       if (!opened) {

@@ -4,7 +4,6 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.CqlPinStore;
-import dev.pinfold.cql.pins.CqlRegistry;
 import dev.pinfold.cql.pins.load.LoadOptions;
 import dev.pinfold.cql.schema.Checked;
 import dev.pinfold.cql.schema.ClusterChecks;
@@ -212,7 +211,7 @@ public final class Backends implements Mover.Opener, AutoCloseable {
       open = true;
       closing.add("pin store", pins::close);
       cluster = pins;
-      return new Backend(StoreKind.CQL.word(), pins, new CqlRegistry(cql));
+      return new Backend(StoreKind.CQL.word(), pins, pins.registry());
     } finally {
       if (!open) {
         cql.close();

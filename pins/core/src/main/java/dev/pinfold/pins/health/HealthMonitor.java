@@ -311,6 +311,12 @@ public final class HealthMonitor implements AutoCloseable {
     return running.table();
   }
 
+  /// Returns whether the first scan of the pins is in progress.
+  public boolean isScanning() {
+    TableUpdater running = updater;
+    return running != null && !running.isScanned();
+  }
+
   /// Discards the counts and deletes the temporary file. A later step starts a new scan.
   @Override
   public synchronized void close() {

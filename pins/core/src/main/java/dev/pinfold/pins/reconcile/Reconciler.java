@@ -127,6 +127,11 @@ public final class Reconciler {
     return pending;
   }
 
+  /// Returns whether a sweep, a copy or the scan for the health counts is in progress.
+  public boolean isBusy() {
+    return pending > 0 || transfers.count() > 0 || context.health().isScanning();
+  }
+
   /// Returns the state as of the last step, without reading the store.
   public Status status() {
     return new Status(

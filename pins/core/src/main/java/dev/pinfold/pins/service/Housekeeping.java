@@ -10,6 +10,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -30,6 +31,9 @@ public final class Housekeeping implements AutoCloseable {
 
   private static final int FORGET_MAX = 1_000;
 
+  /// No client waits for the deletion of old operations, so it skips this many idle polls.
+  private static final int FORGET_INTERVALS = 20;
+
   /// Peers whose queues are counted in a round.
   private static final int COUNTED_MAX = 8;
 
@@ -48,6 +52,9 @@ public final class Housekeeping implements AutoCloseable {
   private final Clock clock;
   private final Thread thread;
   private Instant refreshed;
+
+  /// All operations before this time have been deleted.
+  private Instant forgotten = Instant.EPOCH;
 
   /// The last peer whose queue was counted; empty to begin.
   private String counted = "";
@@ -100,12 +107,13 @@ public final class Housekeeping implements AutoCloseable {
     while (closing.getCount() > 0) {
       long start = System.nanoTime();
       List<BooleanSupplier> unfinished = advance(tasks);
+      Duration round = roundLength();
 
       // Finished tasks wait for the next round. Polling them can cost far more than a step of a
       // sweep, because an index scan has to skip the entries that were recently deleted.
-      while (closing.getCount() > 0 && System.nanoTime() - start < ROUND.toNanos()) {
+      while (closing.getCount() > 0 && System.nanoTime() - start < round.toNanos()) {
         Duration wait =
-            unfinished.isEmpty() ? ROUND.minusNanos(System.nanoTime() - start) : Duration.ZERO;
+            unfinished.isEmpty() ? round.minusNanos(System.nanoTime() - start) : Duration.ZERO;
         // A finished transfer is replaced at once.
         if (!unfinished.contains(reconcile) && awaitReconciler(wait)) {
           unfinished.add(reconcile);
@@ -113,6 +121,13 @@ public final class Housekeeping implements AutoCloseable {
         unfinished = advance(unfinished);
       }
     }
+  }
+
+  /// A remote store is polled less often, but often enough to see the heartbeats of live peers.
+  private Duration roundLength() {
+    Duration idle =
+        Collections.min(List.of(store.idlePollInterval(), settings.heartbeat().dividedBy(3)));
+    return idle.compareTo(ROUND) <= 0 || sweeps.reconciler().isBusy() ? ROUND : idle;
   }
 
   /// Does some of the work that is due.
@@ -153,7 +168,13 @@ public final class Housekeeping implements AutoCloseable {
 
   private boolean deleteOldOperations() {
     Instant before = clock.instant().minus(settings.operationsKept());
-    return store.forget(before, FORGET_MAX) == FORGET_MAX;
+    Duration interval = store.idlePollInterval().multipliedBy(FORGET_INTERVALS);
+    if (Duration.between(forgotten, before).abs().compareTo(interval) < 0) {
+      return false;
+    }
+    boolean more = store.forget(before, FORGET_MAX) == FORGET_MAX;
+    forgotten = more ? forgotten : before;
+    return more;
   }
 
   /// Counts the queues of the next peers, for allocations.

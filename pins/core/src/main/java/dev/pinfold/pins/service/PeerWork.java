@@ -48,6 +48,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -404,11 +405,13 @@ public final class PeerWork {
     Instant now = clock.instant();
     int leased = leases.count(peer, now);
     List<Pin> candidates = new ArrayList<>();
+    Predicate<Pin> needed = pin -> !leases.covers(peer, pin);
     // Both kinds have a share, so that neither starves.
     if (!mark.holdsUnpins()) {
-      candidates.addAll(store.work(peer, PinIntent.RELEASED, now, leased + Math.max(1, max / 4)));
+      candidates.addAll(
+          store.work(peer, PinIntent.RELEASED, now, leased + Math.max(1, max / 4), needed));
     }
-    candidates.addAll(store.work(peer, PinIntent.HELD, now, leased + max));
+    candidates.addAll(store.work(peer, PinIntent.HELD, now, leased + max, needed));
     UnpinGate gate = gate(peer, now);
     candidates.removeIf(pin -> !gate.admits(pin));
     gate.finish();

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Selects the work of one peer so that no [WorkGroup] can fill the agent's queue.
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// 1. [RecentWork], which needs no read of the store's queue.
 /// 2. The head of the store's queue, for the oldest work, retries and expired leases. It is read
-///    once per second, and whenever a group is unblocked.
+///    once per second unless [QueueWatch] sees no change, and whenever a group is unblocked.
 /// 3. A rate-limited scan of the rest of the store's queue, only while a blocked group occupies the
 ///    head. It finds work that was assigned before a restart or by another server.
 ///
@@ -68,6 +69,7 @@ public final class FairQueue {
   private final Leases leases;
   private final RecentWork recent;
   private final ScanBudget budget;
+  private final QueueWatch watch;
   private final Set<WorkGroup> blocked = ConcurrentHashMap.newKeySet();
   private volatile int perGroup;
   private volatile boolean headChanged = true;
@@ -75,6 +77,11 @@ public final class FairQueue {
   private Instant unpinsRead = Instant.EPOCH;
   private Duration unpinDelay = Duration.ZERO;
   private @Nullable String scanToken;
+  private boolean changedSinceScan;
+  private boolean headTruncated;
+
+  /// Whether the last read left unpins to the [UnpinGate], whose verdict can change at any time.
+  private boolean unpinsWithheld;
 
   /// @param mostUrgent returns the group of a pin's most urgent request
   public FairQueue(
@@ -90,6 +97,7 @@ public final class FairQueue {
     this.leases = leases;
     this.recent = recent;
     this.budget = budget;
+    this.watch = new QueueWatch(store, peer);
   }
 
   /// Makes the next selection read the head of the store's queue.
@@ -114,17 +122,22 @@ public final class FairQueue {
   /// Leases and returns the work that is due.
   public synchronized List<Pin> select(Poll poll) {
     perGroup = poll.perGroup();
-    leases.count(peer, poll.now());
+    int leased = leases.count(peer, poll.now());
     boolean tick = Duration.between(lastTick, poll.now()).abs().compareTo(HEAD_INTERVAL) >= 0;
+    boolean changed = tick && watch.hasChanged(leased, poll.unpins());
+    boolean due = tick && (unpinsWithheld || watch.isReadDue(leased, poll.now()));
+    lastTick = tick ? poll.now() : lastTick;
+    changedSinceScan |= changed;
     boolean unblocked = blocked.removeIf(this::isDrained);
     List<Pin> selected = new ArrayList<>();
     takeRecent(poll, selected, false);
-    if (tick || unblocked || headChanged) {
+    if (changed || due || unblocked || headChanged) {
       headChanged = false;
-      lastTick = tick ? poll.now() : lastTick;
-      if (takeHead(poll, selected) && tick && !blocked.isEmpty()) {
-        scan(poll.now());
-      }
+      headTruncated = takeHead(poll, selected);
+      watch.recordRead(poll.now());
+    }
+    if (tick && headTruncated && !blocked.isEmpty() && (changedSinceScan || scanToken != null)) {
+      scan(poll.now());
     }
     takeRecent(poll, selected, true);
     return selected;
@@ -160,17 +173,21 @@ public final class FairQueue {
 
   /// @return whether the queue of pins continues after the part that was read
   private boolean takeHead(Poll poll, List<Pin> selected) {
+    Predicate<Pin> needed = pin -> !leases.covers(peer, pin) && !isBlocked(pin);
     int unpins = free(WorkGroup.UNPINS, poll);
+    unpinsWithheld &= unpins > 0;
     if (unpins > 0 && Duration.between(unpinsRead, poll.now()).abs().compareTo(unpinDelay) >= 0) {
       int limit = leases.count(peer, WorkGroup.UNPINS) + unpins;
-      takeAll(store.work(peer, PinIntent.RELEASED, poll.now(), limit), poll, selected);
+      List<Pin> released = store.work(peer, PinIntent.RELEASED, poll.now(), limit, needed);
+      takeAll(released, poll, selected);
+      unpinsWithheld = released.stream().anyMatch(needed);
       unpinsRead = poll.now();
       unpinDelay = poll.gate().retryDelay();
     }
     int before = selected.size();
     int limit =
         leases.count(peer, poll.now()) - leases.count(peer, WorkGroup.UNPINS) + poll.perGroup();
-    List<Pin> head = store.work(peer, PinIntent.HELD, poll.now(), limit);
+    List<Pin> head = store.work(peer, PinIntent.HELD, poll.now(), limit, needed);
     takeAll(head, poll, selected);
     boolean truncated = head.size() >= limit;
     // If the last group that was read is blocked now, reading further would only find more of it.
@@ -229,6 +246,7 @@ public final class FairQueue {
     if (!budget.isAvailable()) {
       return;
     }
+    changedSinceScan &= scanToken != null;
     long start = System.nanoTime();
     do {
       // Cleared first, so that a token which the store rejects is not used again.

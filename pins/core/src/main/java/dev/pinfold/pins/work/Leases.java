@@ -113,6 +113,13 @@ public final class Leases {
     return of(peer).leases.containsKey(cid);
   }
 
+  /// Returns whether a pin is leased at its current epoch.
+  public synchronized boolean covers(String peer, Pin pin) {
+    Lease lease = find(peer, pin.cid());
+    Placement placement = pin.placements().get(peer);
+    return lease != null && placement != null && lease.epoch() == placement.epoch();
+  }
+
   /// Leases up to `max` of `pins`, skipping those that are leased at their current epoch.
   public synchronized List<Pin> take(String peer, long turn, List<Pin> pins, int max, Instant now) {
     List<Pin> taken = new ArrayList<>();

@@ -43,6 +43,7 @@ import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinImage;
+import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Rounds;
 import dev.pinfold.pins.Submission;
@@ -51,6 +52,7 @@ import dev.pinfold.pins.usage.PeerBytes;
 import dev.pinfold.pins.usage.UsageCounters;
 import java.lang.System.Logger;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -60,6 +62,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps pins on ScyllaDB or Cassandra; several nodes may serve the same keyspace.
@@ -72,6 +76,8 @@ public final class CqlPinStore implements MovablePinStore {
 
   /// Maximum number of commands in one round.
   private static final int ROUND_MAX = 256;
+
+  private static final Duration IDLE_POLL = Duration.ofSeconds(3);
 
   private final Cql cql;
   private final PinRules rules;
@@ -92,6 +98,7 @@ public final class CqlPinStore implements MovablePinStore {
   private final Scans scans;
   private final Check check;
   private final CqlUsage usage;
+  private final CqlRegistry registry;
   private final Coverage placementCoverage;
   private final LoadTarget loadTarget;
   private volatile @Nullable LoadOptions loadOptions;
@@ -111,6 +118,8 @@ public final class CqlPinStore implements MovablePinStore {
 
     this.numbers = new Numbers(writers::micros, writers.first() - 1);
     writers.publish(numbers::openNumbers);
+    RegistryLog registryLog = new RegistryLog(cql, writers, numbers, this::settled);
+    this.registry = new CqlRegistry(cql, registryLog);
 
     // Secondary data.
     this.counts = new Counts(cql, writers, numbers::openNumbers);
@@ -456,7 +465,18 @@ public final class CqlPinStore implements MovablePinStore {
 
   @Override
   public List<Pin> work(String peer, PinIntent intent, Instant now, int max) {
-    return lists.work(peer, intent, now, max);
+    return work(peer, intent, now, max, _ -> true);
+  }
+
+  @Override
+  public List<Pin> work(
+      String peer, PinIntent intent, Instant now, int max, Predicate<Pin> needed) {
+    return lists.work(peer, intent, now, max, needed);
+  }
+
+  @Override
+  public Duration idlePollInterval() {
+    return IDLE_POLL;
   }
 
   @Override
@@ -548,6 +568,11 @@ public final class CqlPinStore implements MovablePinStore {
   public @Nullable Problem failure() {
     Problem loss = writers.loss();
     return loss == null ? writing.failure() : loss;
+  }
+
+  /// Returns the registry of the keyspace. It can be used until the store is closed.
+  public Registry registry() {
+    return registry;
   }
 
   /// Returns this server's partition statistics.

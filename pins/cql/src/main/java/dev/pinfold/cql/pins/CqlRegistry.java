@@ -3,6 +3,8 @@ package dev.pinfold.cql.pins;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -11,10 +13,12 @@ import dev.pinfold.cql.session.Decision;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,12 +30,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores small records in a table; each write is conditional on the version that was read.
 ///
-/// Each record stores a random *mark* for each of its recent changes, newest first. Writes are
+/// Each record stores a unique *mark* for each of its recent changes, newest first. Writes are
 /// conditional on the marks, which also let a writer determine after a timeout whether its change
 /// was applied.
 ///
-/// Lists are sorted by the code points of the ids.
-public final class CqlRegistry implements Registry {
+/// Lists are sorted by the code points of the ids. Background tasks poll many lists, so pages
+/// are cached. One read of the [RegistryLog] shows whether a cached list is still exact.
+final class CqlRegistry implements Registry {
 
   /// Kinds with one record per owner or per pin.
   private static final Set<String> LARGE =
@@ -58,6 +63,26 @@ public final class CqlRegistry implements Registry {
 
   private static final int MARK_BYTES = 16;
 
+  /// The byte after the change number in a mark. Earlier versions used random UUIDs as marks, which
+  /// never have this value there.
+  private static final byte NUMBERED = 1;
+
+  private static final int CACHED_BYTES_MAX = 8 << 20;
+  private static final int RECORD_OVERHEAD = 128;
+
+  /// Limits the effect of a write that arrives after its server has given up on it.
+  private static final Duration CACHED_FOR = Duration.ofMinutes(10);
+
+  private record Range(String kind, String after, int max) {}
+
+  /// The records of a range, as of the last change of its kind.
+  private record Listing(long lastChange, NavigableMap<String, byte[]> records) {
+    int bytes() {
+      return RECORD_OVERHEAD
+          + records.values().stream().mapToInt(json -> RECORD_OVERHEAD + json.length).sum();
+    }
+  }
+
   /// Number of changes after which a time-out cannot be resolved.
   private static final int MARKS_MAX = 8;
 
@@ -83,6 +108,13 @@ public final class CqlRegistry implements Registry {
       "DELETE FROM registry WHERE kind = ? AND bucket = ? AND id = ? IF marks = ?";
 
   private final Cql cql;
+  private final RegistryLog log;
+  private final Cache<Range, Listing> listings =
+      Caffeine.newBuilder()
+          .maximumWeight(CACHED_BYTES_MAX)
+          .weigher((Range _, Listing listing) -> listing.bytes())
+          .expireAfterWrite(CACHED_FOR)
+          .build();
   private final PreparedStatement get;
   private final PreparedStatement list;
   private final PreparedStatement insert;
@@ -92,7 +124,8 @@ public final class CqlRegistry implements Registry {
   /// Prevents competition within this process for the same record.
   private final Lock[] turns = new Lock[BUCKETS];
 
-  public CqlRegistry(Cql cql) {
+  CqlRegistry(Cql cql, RegistryLog log) {
+    this.log = log;
     this.cql = cql;
     this.get = cql.prepare(GET);
     this.list = cql.prepare(LIST);
@@ -117,6 +150,11 @@ public final class CqlRegistry implements Registry {
 
     ByteBuffer mark() {
       return marks.slice(0, MARK_BYTES);
+    }
+
+    /// Returns the number of the last change, or 0 if an earlier version made it.
+    long number() {
+      return marks.get(Long.BYTES) == NUMBERED ? marks.getLong(0) : 0;
     }
 
     /// Returns whether the change with that mark is one of the last.
@@ -188,22 +226,30 @@ public final class CqlRegistry implements Registry {
         if (json == null && before == null) {
           return null;
         }
-        ByteBuffer mark = mark();
-        Decision decision = cql.decide(statement(kind, id, before, json, mark));
-        if (decision instanceof Decision.Applied) {
-          return json;
-        }
-        // Settles changes in progress, so that a change not seen here is never applied.
-        Found now = Found.of(cql.serial(get.bind(kind, bucket(kind, id), id)));
-        if (decision instanceof Decision.Unknown(Problem problem)) {
-          if (json == null ? isGone(before, now) : now != null && now.has(mark)) {
+        long number = log.reserve(before == null ? 0 : before.number());
+        try {
+          RegistryLog.Entry entry = new RegistryLog.Entry(number, kind, id, json);
+          log.announce(entry);
+          ByteBuffer mark = mark(number);
+          Decision decision = cql.decide(statement(kind, id, before, json, mark));
+          if (decision instanceof Decision.Applied) {
             return json;
           }
-          if (!isUntouched(before, now)) {
-            throw new ProblemException(problem);
+          // Settles changes in progress, so that a change not seen here is never applied.
+          Found now = Found.of(cql.serial(get.bind(kind, bucket(kind, id), id)));
+          if (decision instanceof Decision.Unknown(Problem problem)) {
+            if (json == null ? isGone(before, now) : now != null && now.has(mark)) {
+              return json;
+            }
+            if (!isUntouched(before, now)) {
+              throw new ProblemException(problem);
+            }
           }
+          log.abort(entry);
+          before = now;
+        } finally {
+          log.settle(number);
         }
-        before = now;
       }
       throw new ProblemException(
           Problem.of(
@@ -218,11 +264,11 @@ public final class CqlRegistry implements Registry {
     }
   }
 
-  private static ByteBuffer mark() {
-    UUID random = UUID.randomUUID();
+  private static ByteBuffer mark(long number) {
     return ByteBuffer.allocate(MARK_BYTES)
-        .putLong(random.getMostSignificantBits())
-        .putLong(random.getLeastSignificantBits())
+        .putLong(number)
+        .putLong(UUID.randomUUID().getLeastSignificantBits())
+        .put(Long.BYTES, NUMBERED)
         .flip();
   }
 
@@ -260,6 +306,28 @@ public final class CqlRegistry implements Registry {
 
   @Override
   public SortedMap<String, byte[]> list(String kind, String after, int max) {
+    Range range = new Range(kind, after, max);
+    long lastChange = log.lastChange(kind);
+    Listing cached = listings.getIfPresent(range);
+    if (cached != null && cached.lastChange() == lastChange) {
+      return copy(cached.records());
+    }
+    // This check precedes the read, so that the read cannot miss a change in flight.
+    boolean settled = log.isSettled(lastChange);
+    NavigableMap<String, byte[]> records = read(kind, after, max);
+    if (settled) {
+      listings.put(range, new Listing(lastChange, copy(records)));
+    }
+    return records;
+  }
+
+  private static NavigableMap<String, byte[]> copy(NavigableMap<String, byte[]> records) {
+    NavigableMap<String, byte[]> copy = new TreeMap<>(records.comparator());
+    records.forEach((id, json) -> copy.put(id, json.clone()));
+    return copy;
+  }
+
+  private NavigableMap<String, byte[]> read(String kind, String after, int max) {
     Comparator<String> order = CqlRegistry::compare;
     TreeMap<String, byte[]> records = new TreeMap<>(order);
     int buckets = buckets(kind);

@@ -10,7 +10,6 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.Check;
 import dev.pinfold.cql.pins.CqlPinStore;
-import dev.pinfold.cql.pins.CqlRegistry;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Mutations;
 import dev.pinfold.model.Cid;
@@ -26,6 +25,7 @@ import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore.PinScan;
 import dev.pinfold.pins.PinStore.RequestPage;
+import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.records.RecordKind;
@@ -207,7 +207,7 @@ final class Scenarios {
   }
 
   private void registry() {
-    CqlRegistry registry = new CqlRegistry(cql);
+    Registry registry = one.registry();
     RecordKind.SELFTEST.put(registry, "a", "1".getBytes(UTF_8));
     RecordKind.SELFTEST.put(registry, "b", "2".getBytes(UTF_8));
     RecordKind.SELFTEST.put(registry, "b", "3".getBytes(UTF_8));

@@ -4,7 +4,11 @@ import dev.pinfold.cql.Emptying;
 import dev.pinfold.cql.scylla.AsScylla;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.testkit.RegistryContract;
+import java.time.Clock;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 
 /// The CQL registry keeps the contract when the database behaves like ScyllaDB.
@@ -13,15 +17,27 @@ import org.junit.jupiter.api.Tag;
 class CqlRegistryAsScyllaTest extends RegistryContract {
 
   private final Cql cql = AsScylla.cql();
+  private CqlPinStore store;
 
   @Override
   protected Registry open() {
-    Emptying.empty(cql, "registry");
-    return new CqlRegistry(cql);
+    Emptying.empty(cql);
+    return openStore();
+  }
+
+  private Registry openStore() {
+    store = CqlPinStore.open(cql, new PinRules(RetryPolicy.DEFAULT), Clock.systemUTC(), "test");
+    return store.registry();
+  }
+
+  @AfterEach
+  void closeStore() {
+    store.close();
   }
 
   @Override
   protected Registry reopen() {
-    return new CqlRegistry(cql);
+    store.close();
+    return openStore();
   }
 }

@@ -6,7 +6,6 @@ import dev.pinfold.cassandra.CommitLogSync;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cassandra.RingOptions;
 import dev.pinfold.cql.pins.CqlPinStore;
-import dev.pinfold.cql.pins.CqlRegistry;
 import dev.pinfold.cql.schema.Replication;
 import dev.pinfold.cql.schema.Schema;
 import dev.pinfold.cql.session.Breaking;
@@ -202,8 +201,9 @@ public final class CqlSizes {
 
   /// As owners have them: three records each.
   private void owners(Clock clock) {
-    try (Cql cql = CqlSessions.open(config(ring), Observer.NONE)) {
-      Owners owners = new Owners(new CqlRegistry(cql), clock, new SecureRandom());
+    try (CqlPinStore store =
+        BenchRing.store(CqlSessions.open(config(ring), Observer.NONE), clock, "sizes")) {
+      Owners owners = new Owners(store.registry(), clock, new SecureRandom());
       for (int i = 1; i <= REGISTERED; i++) {
         owners.create("customer-" + i, Quota.UNLIMITED);
         owners.tokens().issue("customer-" + i, "made with it", null, null);

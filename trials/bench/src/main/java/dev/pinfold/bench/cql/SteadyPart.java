@@ -4,8 +4,6 @@ import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.cql.Plan.Part;
 import dev.pinfold.cql.pins.CqlPinStore;
-import dev.pinfold.cql.pins.CqlRegistry;
-import dev.pinfold.cql.session.Cql;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.ForwardingPinStore;
 import dev.pinfold.pins.Outcome;
@@ -67,9 +65,8 @@ final class SteadyPart {
 
   /// Compares combined acknowledgements with one write per acknowledgement.
   void compareReports() throws Exception {
-    try (Cql cql = ring.open("steady");
-        CqlPinStore store = open("steady")) {
-      Registry registry = new CqlRegistry(cql);
+    try (CqlPinStore store = open("steady")) {
+      Registry registry = store.registry();
       List<PinStore> separate = List.of(new NotCombining(store));
       List<Variant> variants =
           List.of(
@@ -106,14 +103,13 @@ final class SteadyPart {
     try {
       List<Variant> variants = new ArrayList<>();
       for (int servers : sizes) {
-        Cql cql = ring.open("scale_" + servers);
-        opened.add(cql);
+
         List<CqlPinStore> stores = new ArrayList<>();
         while (stores.size() < servers) {
           stores.add(open("scale_" + servers));
           opened.add(stores.getLast());
         }
-        variants.add(new Variant(stores, new CqlRegistry(cql), FINAL));
+        variants.add(new Variant(stores, stores.getFirst().registry(), FINAL));
       }
       List<Double> rates = measure(variants);
       for (int i = 0; i < sizes.size(); i++) {

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Secondary indexes: all lists and queues of pins and requests.
@@ -207,8 +208,9 @@ public final class Lists implements AutoCloseable {
   }
 
   /// See [dev.pinfold.pins.PinStore#work].
-  public List<Pin> work(String peer, PinIntent intent, Instant now, int max) {
-    return peers.work(peer, intent, now, max);
+  public List<Pin> work(
+      String peer, PinIntent intent, Instant now, int max, Predicate<Pin> needed) {
+    return peers.work(peer, intent, now, max, needed);
   }
 
   /// See [dev.pinfold.pins.PinStore#due].

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The work queues of peers: one list per peer and lane, ordered by due time.
@@ -51,6 +52,7 @@ final class PeerQueues {
 
   private final SlicedList lists;
   private final CheckedLists checked;
+  private final KnownWork knownWork;
 
   @GuardedBy("beginnings")
   private final Map<ListKey, Beginning> beginnings = Widths.bounded(BEGINNINGS_MAX);
@@ -58,6 +60,7 @@ final class PeerQueues {
   PeerQueues(SlicedList lists, CheckedLists checked) {
     this.lists = lists;
     this.checked = checked;
+    this.knownWork = new KnownWork(checked);
   }
 
   /// Reads a lane. Used by one thread.
@@ -79,7 +82,7 @@ final class PeerQueues {
     }
 
     /// Reads the next entries; null at the end.
-    @Nullable List<CheckedLists.Checked> next() {
+    @Nullable List<SlicedList.Hint> next() {
       Place at = from;
       if (at == null || at.compareTo(to) >= 0) {
         return null;
@@ -87,12 +90,12 @@ final class PeerQueues {
       SlicedList.Block block = lists.read(lane, at, to, Place.max(at, begin), limit, ahead);
       from = block.covered();
       ahead = block.hints().isEmpty() ? Math.min(AHEAD_MAX, 2 * ahead) : 1;
-      return checked.check(block.hints());
+      return block.hints();
     }
   }
 
   /// Due work of a peer, the most urgent first, then the longest waiting.
-  List<Pin> work(String peer, PinIntent intent, Instant now, int max) {
+  List<Pin> work(String peer, PinIntent intent, Instant now, int max, Predicate<Pin> needed) {
     int first = intent == PinIntent.HELD ? Entries.FRESH : Entries.RELEASE;
     int last = intent == PinIntent.HELD ? Entries.RETRY : Entries.RELEASE;
     Place to = Place.before(Entries.position(now) + 1);
@@ -105,9 +108,9 @@ final class PeerQueues {
       Place next = Place.before(Math.max(0, Entries.position(now) - UNDER_WAY_MILLIS));
       long since = known == null ? System.nanoTime() : known.since();
       Reader reader = new Reader(list, Place.FIRST, begin, to, max - work.size());
-      List<CheckedLists.Checked> some = reader.next();
+      List<SlicedList.Hint> some = reader.next();
       while (some != null && work.size() < max) {
-        for (CheckedLists.Checked entry : some) {
+        for (CheckedLists.Checked entry : knownWork.check(some, needed)) {
           Pin pin = entry.found().pin();
           if (entry.holds()) {
             next = Place.min(next, entry.entry().place());
@@ -218,8 +221,8 @@ final class PeerQueues {
       Reader reader =
           new Reader(
               Entries.lane(lane.peer, lane.lane), from, from, Place.END, max + 1 - pins.size());
-      for (List<CheckedLists.Checked> some = reader.next(); some != null; some = reader.next()) {
-        for (CheckedLists.Checked entry : some) {
+      for (List<SlicedList.Hint> some = reader.next(); some != null; some = reader.next()) {
+        for (CheckedLists.Checked entry : checked.check(some)) {
           Pin pin = entry.found().pin();
           // A pin is in the queue of each of its peers; only the first matching one reports it.
           if (pin != null && entry.holds() && lane.peer.equals(first(pin, peers, statuses))) {

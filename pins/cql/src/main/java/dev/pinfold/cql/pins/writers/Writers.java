@@ -47,7 +47,7 @@ public final class Writers implements AutoCloseable {
 
   private static final int TRIES = 64;
   private static final Duration CLOCKS_DIFFER_MAX = Duration.ofSeconds(1);
-  private static final Duration TELLING = Duration.ofMillis(200);
+  private static final Duration TELLING = Duration.ofMillis(500);
   private static final Duration CACHED = Duration.ofMillis(100);
   private static final Duration LATE = Duration.ofSeconds(20);
   private static final Duration LOOK = Duration.ofMillis(50);

@@ -369,14 +369,17 @@ class ListsTest {
       expected.add(Samples.v1(n));
     }
     assertEquals(
-        expected, lists.work("a", PinIntent.HELD, due, 100).stream().map(Pin::cid).toList());
+        expected,
+        lists.work("a", PinIntent.HELD, due, 100, _ -> true).stream().map(Pin::cid).toList());
     assertEquals(
         expected.subList(0, 4),
-        lists.work("a", PinIntent.HELD, due, 4).stream().map(Pin::cid).toList());
+        lists.work("a", PinIntent.HELD, due, 4, _ -> true).stream().map(Pin::cid).toList());
     assertEquals(
-        9, lists.work("a", PinIntent.HELD, due.minusMillis(1), 100).size(), "not before its time");
-    assertEquals(List.of(), lists.work("a", PinIntent.RELEASED, due, 100));
-    assertEquals(List.of(), lists.work("", PinIntent.HELD, due, 100));
+        9,
+        lists.work("a", PinIntent.HELD, due.minusMillis(1), 100, _ -> true).size(),
+        "not before its time");
+    assertEquals(List.of(), lists.work("a", PinIntent.RELEASED, due, 100, _ -> true));
+    assertEquals(List.of(), lists.work("", PinIntent.HELD, due, 100, _ -> true));
   }
 
   @Test
@@ -497,23 +500,23 @@ class ListsTest {
     PinRequest request = request(1, PinStatus.QUEUED);
     Pin queued = made(request, NUMBER, Map.of("a", placement(PlacementStatus.QUEUED, START)));
     Instant later = START.plusSeconds(200);
-    assertEquals(List.of(queued), lists.work("a", PinIntent.HELD, later, 10));
-    assertEquals(List.of(queued), lists.work("a", PinIntent.HELD, later, 10));
+    assertEquals(List.of(queued), lists.work("a", PinIntent.HELD, later, 10, _ -> true));
+    assertEquals(List.of(queued), lists.work("a", PinIntent.HELD, later, 10, _ -> true));
     Pin pinned = pin(request, NUMBER + 1, Map.of("a", placement(PlacementStatus.PINNED, null)));
     change(queued, pinned, List.of(), List.of(), NUMBER + 1);
-    assertEquals(List.of(), lists.work("a", PinIntent.HELD, later, 10));
+    assertEquals(List.of(), lists.work("a", PinIntent.HELD, later, 10, _ -> true));
     made(
         request(2, PinStatus.QUEUED),
         NUMBER,
         Map.of("a", placement(PlacementStatus.QUEUED, later)));
     watched.positions.clear();
-    assertEquals(1, lists.work("a", PinIntent.HELD, later, 10).size());
+    assertEquals(1, lists.work("a", PinIntent.HELD, later, 10, _ -> true).size());
     assertEquals(later.minusSeconds(60).toEpochMilli(), Collections.min(watched.positions));
     // An entry of long ago, such as one that was moved here.
     made(
         request(3, PinStatus.QUEUED),
         NUMBER,
         Map.of("a", placement(PlacementStatus.QUEUED, START)));
-    assertEquals(2, lists.work("a", PinIntent.HELD, later, 10).size());
+    assertEquals(2, lists.work("a", PinIntent.HELD, later, 10, _ -> true).size());
   }
 }

@@ -11,7 +11,6 @@ import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cql.Emptying;
 import dev.pinfold.cql.SharedKeyspace;
 import dev.pinfold.cql.pins.CqlPinStore;
-import dev.pinfold.cql.pins.CqlRegistry;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.BulkLoad;
@@ -59,10 +58,10 @@ class BulkMigrationTest {
     source.awaitSettled();
     Cql to = keyspace.cql();
     target = keyspace.openToLoad(to, new LoadOptions(directory.resolve("work"), "migration", null));
-    Backend other = new Backend("target", target, new CqlRegistry(to));
+    Backend other = new Backend("target", target, target.registry());
     mover =
         Mover.start(
-            new Backend("source", source, new CqlRegistry(from)), _ -> other, Clock.systemUTC());
+            new Backend("source", source, source.registry()), _ -> other, Clock.systemUTC());
   }
 
   @AfterEach
