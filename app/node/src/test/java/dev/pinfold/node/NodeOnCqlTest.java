@@ -222,8 +222,7 @@ class NodeOnCqlTest {
     }
   }
 
-  /// Waits for the one-time work after a change to end: sweeps, cache fills and a scan of the
-  // backlog.
+  /// Waits for the work after a change to end: sweeps, cache fills and a scan of the backlog.
   /// A slow machine polls less often, so it cannot raise the rate that remains.
   private static void awaitRate(TestNode node, int perSecond) {
     Poll.every(1, Duration.ofMinutes(4))

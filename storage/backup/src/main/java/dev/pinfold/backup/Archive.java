@@ -172,6 +172,18 @@ public final class Archive implements AutoCloseable {
     return content == null ? null : new String(content, UTF_8);
   }
 
+  /// Reads an object, or returns null if it is missing or damaged.
+  byte @Nullable [] intact(String name) {
+    try {
+      return get(name);
+    } catch (ProblemException e) {
+      if (e.problem().kind() != Problem.Kind.CORRUPT) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
   /// Reads an object that must exist.
   byte[] require(String name) {
     byte[] content = get(name);

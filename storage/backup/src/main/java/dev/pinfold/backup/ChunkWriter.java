@@ -64,6 +64,15 @@ final class ChunkWriter {
 
   /// Checks that all uploaded chunks still exist, and returns their list.
   byte[] list() {
+    return list(archive, chunks);
+  }
+
+  List<Chunk> chunks() {
+    return List.copyOf(chunks);
+  }
+
+  /// Checks that chunks exist, and returns their list.
+  static byte[] list(Archive archive, List<Chunk> chunks) {
     if (!archive
         .list(Chunk.FOLDER)
         .keySet()

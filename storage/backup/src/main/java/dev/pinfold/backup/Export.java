@@ -14,12 +14,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /// A full logical backup in an archive: one stream of bytes, stored as chunks. It serves stores
-/// whose files and journal are out of reach. [ExportWriter] creates it and [Pruning] deletes it.
+/// whose files and journal are out of reach. An [ExportJob] or an [ExportWriter] creates it, and
+/// [Pruning] deletes it.
 ///
 /// @param number the position among the archive's exports, which does not depend on any clock
 /// @param began every change that was acknowledged before this time is included
 /// @param ended no change after this time is included
-/// @param change the store's last change number at `began`
+/// @param change a change number of the store from no later than `began`
 /// @param pins the store's number of pins at `began`
 /// @param bytes the uncompressed length
 public record Export(
@@ -34,6 +35,11 @@ public record Export(
         .map(n -> new Export(n[0], time(n[1]), time(n[2]), n[3], n[4], n[5]))
         .sorted(Comparator.comparingLong(Export::number).thenComparing(Export::ended))
         .toList();
+  }
+
+  static long nextNumber(Archive archive) {
+    List<Export> all = list(archive);
+    return all.isEmpty() ? 1 : all.getLast().number() + 1;
   }
 
   private static Instant time(long millis) {

@@ -8,7 +8,6 @@ import dev.pinfold.base.ProblemException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,11 +54,25 @@ public final class ExportWriter {
     }
   }
 
+  /// Assigns an unused archive to a database.
+  ///
+  /// @throws ProblemException `backup_of_another_database`
+  public void claim(String database) {
+    if (!database.equals(archive.database())) {
+      requireOwn(database);
+      archive.claim(database);
+    }
+  }
+
   /// Assigns the archive to a database and acquires the lease.
   ///
   /// @throws ProblemException `backup_in_use`, `backup_of_another_database`
   public Turn takeTurn(String database) {
     archive.claim(database);
+    return takeTurn();
+  }
+
+  Turn takeTurn() {
     renew();
     return new Turn();
   }
@@ -107,21 +120,25 @@ public final class ExportWriter {
         ChunkWriter upload = new ChunkWriter(archive, hold, FILE);
         content.accept(
             piece -> {
-              ProblemException loss = lost;
-              if (loss != null) {
-                throw loss;
-              }
+              requireHeld();
               upload.add(piece);
             });
         upload.flush();
         Instant ended = now();
         renew();
         byte[] chunks = upload.list();
-        List<Export> earlier = Export.list(archive);
-        long number = earlier.isEmpty() ? 1 : earlier.getLast().number() + 1;
-        Export export = new Export(number, began, ended, change, pins, upload.bytes());
+        Export export =
+            new Export(Export.nextNumber(archive), began, ended, change, pins, upload.bytes());
         archive.put(export.name(), chunks);
         return export;
+      }
+    }
+
+    /// Throws `backup_in_use` if another server has taken the lease.
+    public void requireHeld() {
+      ProblemException loss = lost;
+      if (loss != null) {
+        throw loss;
       }
     }
 

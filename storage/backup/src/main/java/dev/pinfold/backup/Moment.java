@@ -3,6 +3,7 @@ package dev.pinfold.backup;
 import dev.pinfold.documents.storage.Envelope;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A restore point for point-in-time recovery. It includes everything written up to that point.
@@ -41,6 +42,11 @@ public final class Moment {
   /// Returns whether this restore point includes an entry of its timeline.
   boolean has(Position position) {
     return position.time() <= time && position.entry() <= entry;
+  }
+
+  /// Returns the time in microseconds since 1970.
+  long micros() {
+    return TimeUnit.MILLISECONDS.toMicros(time);
   }
 
   /// Returns whether this restore point includes a time.

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// A plan to delete the objects that the retention policy does not need. Creating the plan changes
 /// nothing. Running it needs no writes and no lease, so it also works on a full target.
@@ -37,6 +38,7 @@ public final class Pruning {
   private final List<String> bases = new ArrayList<>();
   private final List<JournalSegment> pieces;
   private final SortedMap<String, Long> chunks;
+  private final SortedMap<String, Long> changes = new TreeMap<>();
 
   public Pruning(Archive archive, Policy policy, InstantSource clock) {
     this.archive = archive;
@@ -44,6 +46,7 @@ public final class Pruning {
     // The order matters: until a base backup lists a chunk, a hold protects it.
     this.chunks = archive.list(Chunk.FOLDER);
     this.held = !holds(true).isEmpty();
+    ExportJob.unfinishedChunks(archive).forEach(chunk -> chunks.remove(chunk.name()));
     Timeline timeline = archive.timeline();
     List<Export> exports = Export.list(archive);
     boolean unused = timeline.isEmpty() && exports.isEmpty();
@@ -55,20 +58,30 @@ public final class Pruning {
   }
 
   /// Keeps every export of the window, and older ones by the grid. As for base backups, the
-  /// interval between two exports counts for at most half of the window.
+  /// interval between two exports counts for at most half of the window. The start of the
+  /// window needs the export before it, and the changes since.
   private void decide(List<Export> all, Policy policy) {
     long length = policy.everyMoment().toMillis();
     long left = length;
+    ChangeArchive archived = new ChangeArchive(archive);
+    boolean continuous = !all.isEmpty() && archived.head() != null;
+    Instant start = Instant.EPOCH;
     List<Retention.Candidate> candidates = new ArrayList<>();
     for (int i = all.size() - 1; i >= 0; i--) {
       Export export = all.get(i);
+      boolean needed = continuous && (left > 0 || i + 1 == all.size());
+      start = needed ? export.ended() : start;
       if (i + 1 < all.size()) {
         long interval = Duration.between(export.ended(), all.get(i + 1).ended()).toMillis();
         left -= Math.clamp(interval, 0, Math.ceilDiv(length, 2));
       }
+      String reason = needed ? "needed for point-in-time recovery" : "";
       candidates.add(
           new Retention.Candidate(
-              export.name(), export.ended(), i, left > 0 ? "within keep-moments" : ""));
+              export.name(), export.ended(), i, left > 0 ? "within keep-moments" : reason));
+    }
+    if (continuous) {
+      changes.putAll(archived.upTo(start));
     }
     for (Retention.Fate fate : Retention.decide(policy.bases(), candidates)) {
       Export export = all.get((int) fate.candidate().order());
@@ -148,12 +161,13 @@ public final class Pruning {
 
   /// Returns the number of objects to delete.
   public int objects() {
-    return bases.size() + pieces.size() + chunks.size();
+    return bases.size() + pieces.size() + changes.size() + chunks.size();
   }
 
   /// Returns the total size of the objects to delete.
   public long bytes() {
     return pieces.stream().mapToLong(JournalSegment::bytes).sum()
+        + changes.values().stream().mapToLong(Long::longValue).sum()
         + chunks.values().stream().mapToLong(Long::longValue).sum();
   }
 
@@ -175,6 +189,7 @@ public final class Pruning {
     }
     // Delete the newest segment first and chunks last, so that whatever is listed stays restorable.
     archive.delete(pieces.reversed().stream().map(JournalSegment::name).toList());
+    archive.delete(List.copyOf(changes.keySet()));
     archive.delete(bases);
     archive.delete(List.copyOf(chunks.keySet()));
     archive.delete(holds(false));

@@ -1,6 +1,7 @@
 package dev.pinfold.cli.backup;
 
 import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.ChangeArchive;
 import dev.pinfold.backup.DocumentBackup;
 import dev.pinfold.backup.Export;
 import dev.pinfold.backup.Timeline;
@@ -13,6 +14,7 @@ import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.backup.DocumentArchive;
+import dev.pinfold.node.backup.KeyspacePoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +65,12 @@ final class ListCommand implements Callable<Integer> {
       }
       printWindows(windows, output);
       printExports(exports, output);
+      if (!exports.isEmpty() && !output.isJson()) {
+        output.note(
+            "The latest restore point is "
+                + KeyspacePoint.latest(exports.getLast(), new ChangeArchive(opened).head())
+                + ".");
+      }
       printDocuments(documents, output);
     }
     return ExitCode.DONE.number();

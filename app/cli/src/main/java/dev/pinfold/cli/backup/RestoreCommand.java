@@ -1,6 +1,7 @@
 package dev.pinfold.cli.backup;
 
 import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.ChangeArchive;
 import dev.pinfold.backup.Export;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Restoration;
@@ -25,6 +26,7 @@ import dev.pinfold.node.backup.BackupRestore;
 import dev.pinfold.node.backup.DocumentRestore;
 import dev.pinfold.node.backup.ExportRestore;
 import dev.pinfold.node.backup.ExportTrial;
+import dev.pinfold.node.backup.KeyspacePoint;
 import dev.pinfold.node.backup.PastRequests;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.documents.DocumentStore;
@@ -255,7 +257,7 @@ public final class RestoreCommand implements Callable<Integer> {
                   this::warn),
               moment);
     }
-    Export export = restored.export();
+    KeyspacePoint point = restored.point();
     Restoration.Restored documents = withDocuments() ? restoreDocuments(config, moment) : null;
     if (output.isJson()) {
       output.json(
@@ -264,20 +266,22 @@ public final class RestoreCommand implements Callable<Integer> {
               "pins",
               restored.pins(),
               "moment",
-              export.ended().toString(),
+              point.time().toString(),
               "commit",
-              export.change()));
+              ChangeArchive.numberOf(point.time())));
     }
     output.note(String.format("%,d pins restored, with their owners", restored.pins()));
-    tell(export);
+    tell(point);
     tellDocuments(config, documents);
     output.note("Set backup.to to a new location: this one stays with the original keyspace.");
     copy.printNextSteps(output);
     return ExitCode.DONE;
   }
 
-  private void tell(Export export) {
+  private void tell(KeyspacePoint point) {
+    Export export = point.export();
     Output output = common.output();
+    output.note("  as of    " + point.time());
     output.note("  from     the backup taken between " + export.began() + " and " + export.ended());
     output.note("  checked  all checksums" + (check ? ", every pin and index" : ""));
   }
@@ -319,12 +323,12 @@ public final class RestoreCommand implements Callable<Integer> {
             : Files.createTempDirectory("past-pins-");
     try {
       if (!Export.list(opened).isEmpty()) {
-        Export export = ExportRestore.choose(opened, moment, this::warn);
-        try (Database database = restoreAside(new ExportTrial(config, opened), export, aside)) {
+        KeyspacePoint point = ExportRestore.choose(opened, moment, this::warn);
+        try (Database database = restoreAside(new ExportTrial(config, opened), point, aside)) {
           check(database);
           ExitCode code =
               new PinRestorer(common, admin).run(new PastRequests(database, config), pins);
-          tell(export);
+          tell(point);
           return code;
         }
       }
@@ -345,9 +349,10 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private Database restoreAside(ExportTrial trial, Export export, Path aside) throws IOException {
+  private Database restoreAside(ExportTrial trial, KeyspacePoint point, Path aside)
+      throws IOException {
     try (Progress progress = common.output().progress("records", 0)) {
-      return trial.restore(export, aside, ArchiveOptions.counting(common, progress));
+      return trial.restore(point, aside, ArchiveOptions.counting(common, progress));
     }
   }
 

@@ -19,6 +19,7 @@ import dev.pinfold.cli.command.Progress;
 import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.backup.DocumentArchive;
 import dev.pinfold.node.backup.ExportTrial;
+import dev.pinfold.node.backup.KeyspacePoint;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
 import java.io.IOException;
@@ -129,7 +130,11 @@ final class VerifyCommand implements Callable<Integer> {
     try (Progress progress = common.output().progress("lines", 0)) {
       return new Checked(
           export.change(),
-          trial.run(export, scratch, null, ArchiveOptions.counting(common, progress)));
+          trial.run(
+              KeyspacePoint.toVerify(export, trial.archive(), when.moment(common)),
+              scratch,
+              null,
+              ArchiveOptions.counting(common, progress)));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.ChangeArchive;
 import dev.pinfold.backup.Export;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Timeline;
@@ -205,9 +206,12 @@ public final class BackupPart implements Part {
     try (Archive archive = Archives.open(config)) {
       List<Timeline.Stretch> times =
           archive.database() == null ? List.of() : archive.timeline().stretches();
+      ChangeArchive.Head head = new ChangeArchive(archive).head();
       List<Instant> ends =
           times.isEmpty()
-              ? Export.list(archive).stream().map(Export::ended).toList()
+              ? Export.list(archive).stream()
+                  .map(export -> KeyspacePoint.latest(export, head))
+                  .toList()
               : times.stream().map(Timeline.Stretch::to).toList();
       List<Finding> findings = new ArrayList<>();
       findings.add(

@@ -54,6 +54,7 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
               store.config(),
               Backends.host() + "/" + UUID.randomUUID(),
               store.mover().serving()::now,
+              Objects.requireNonNull(store.backends().cqlStore()).changeHistory(),
               archive,
               clock());
       exports.start();

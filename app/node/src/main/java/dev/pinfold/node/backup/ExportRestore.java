@@ -40,7 +40,7 @@ public record ExportRestore(
     Consumer<String> warnings) {
 
   /// The result of a restore.
-  public record Restored(Export export, long pins) {}
+  public record Restored(KeyspacePoint point, long pins) {}
 
   /// Returns whether a restore with this configuration is from the backup of a keyspace.
   public static boolean applies(NodeConfig config) {
@@ -55,16 +55,16 @@ public record ExportRestore(
     }
   }
 
-  /// Returns the newest export up to a restore point whose objects are all intact. They are read
+  /// Returns the latest restore point up to `moment` whose objects are all intact. They are read
   /// before anything is restored, because a partly restored store accepts no other export.
-  public static Export choose(Archive archive, Moment moment, Consumer<String> warnings)
+  public static KeyspacePoint choose(Archive archive, Moment moment, Consumer<String> warnings)
       throws IOException {
     List<Export> candidates = Export.upTo(archive, moment);
     for (int i = 0; ; i++) {
       Export export = candidates.get(i);
       try (InputStream in = export.open(archive)) {
         in.transferTo(OutputStream.nullOutputStream());
-        return export;
+        return KeyspacePoint.after(export, archive, moment, warnings);
       } catch (ProblemException e) {
         if (e.problem().kind() != Problem.Kind.CORRUPT || i + 1 == candidates.size()) {
           throw e;
@@ -79,16 +79,16 @@ public record ExportRestore(
   public Restored run(Moment moment) throws IOException {
     keepServersOut();
     try (Archive archive = Archives.open(Objects.requireNonNull(config.backup()))) {
-      Export export = choose(archive, moment, warnings);
+      KeyspacePoint point = choose(archive, moment, warnings);
       try (Backends backends = backends();
-          InputStream in = export.open(archive)) {
+          InputStream in = point.open(archive)) {
         Backend into =
             config.store() == StoreKind.CQL
-                ? backends.cqlToLoad("the backup of " + export.ended(), null)
+                ? backends.cqlToLoad("the backup of " + point.export().ended(), null)
                 : backends.configured();
         long pins = StateImport.run(in, into, progress, () -> check(into, backends), role).pins();
         UnfinishedRestore.end(config);
-        return new Restored(export, pins);
+        return new Restored(point, pins);
       }
     }
   }

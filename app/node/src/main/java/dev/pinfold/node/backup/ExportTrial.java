@@ -51,11 +51,12 @@ public record ExportTrial(NodeConfig config, Archive archive) {
   ///
   /// @param progress receives the number of lines read so far; may throw to cancel
   /// @return the open database, which the caller closes
-  public Database restore(Export export, Path directory, LongConsumer progress) throws IOException {
-    export.requireRoom(directory);
+  public Database restore(KeyspacePoint point, Path directory, LongConsumer progress)
+      throws IOException {
+    point.export().requireRoom(directory);
     Database database =
         Database.open(directory, DatabaseOptions.DEFAULT.with(EngineOptions.DEFAULT.with(SMALL)));
-    try (InputStream in = export.open(archive)) {
+    try (InputStream in = point.open(archive)) {
       StateImport.run(in, backend(database), progress);
       return database;
     } catch (IOException | RuntimeException e) {
@@ -78,18 +79,20 @@ public record ExportTrial(NodeConfig config, Archive archive) {
   /// @return the number of restored pins
   /// @throws ProblemException `backup_damaged`, `backup_inconsistent`, `backup_no_room`
   public long run(
-      Export export, Path scratch, @Nullable MovablePinStore live, LongConsumer progress)
+      KeyspacePoint point, Path scratch, @Nullable MovablePinStore live, LongConsumer progress)
       throws IOException {
     Disk.deleteTree(scratch);
     Files.createDirectories(scratch);
-    try (Database database = restore(export, scratch, progress)) {
+    try (Database database = restore(point, scratch, progress)) {
       Verification.check(database, _ -> stopIfInterrupted());
       MovablePinStore copy = backend(database).pins();
       if (live != null) {
+        Export export = point.export();
+        Instant included = point.time().equals(export.ended()) ? export.began() : point.time();
         for (List<Pin> page = PinBatches.page(live, null, PAGE);
             !page.isEmpty();
             page = PinBatches.page(live, page.getLast().cid(), PAGE)) {
-          compare(page, live, copy, export.began().minus(MARGIN));
+          compare(page, live, copy, included.minus(MARGIN));
         }
       }
       return copy.pinCount();

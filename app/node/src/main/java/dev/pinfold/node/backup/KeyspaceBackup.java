@@ -1,7 +1,9 @@
 package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.ChangeArchive;
 import dev.pinfold.backup.Export;
+import dev.pinfold.backup.ExportJob;
 import dev.pinfold.backup.ExportWriter;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Pruning;
@@ -9,11 +11,12 @@ import dev.pinfold.backup.Verification;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cql.pins.ChangeHistory;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.doctor.Finding.Status;
 import dev.pinfold.pins.move.Backend;
-import dev.pinfold.pins.state.StateExport;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -29,10 +32,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Backs up the CQL store with scheduled full exports, verifies them and prunes them.
+/// Backs up the CQL store with full exports and archived changes, verifies them and prunes them.
 ///
 /// Every server of the keyspace runs this. The archive is their only shared state: its newest
-/// export and verification show what is due, and its lease selects the server that does the work.
+/// export and verification show what is due, and leases divide the work among the servers.
 /// Thread-safe.
 final class KeyspaceBackup implements RunningBackup {
 
@@ -41,17 +44,20 @@ final class KeyspaceBackup implements RunningBackup {
   private static final Duration LOOK_MAX = Duration.ofMinutes(1);
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  /// Each attempt may read the whole keyspace, so failed work is not repeated sooner.
+  /// A test restore reads the whole keyspace, so a failed one is not repeated sooner.
   private static final Duration RETRY_MAX = Duration.ofMinutes(15);
+
+  /// Each interval with changes adds an object, and those are not merged.
+  private static final Duration SEGMENT_MIN = Duration.ofSeconds(10);
 
   /// Work that runs on a schedule, and waits before it is retried.
   private final class Chore {
     private volatile @Nullable String failure;
     private Instant tried = Instant.EPOCH;
 
-    boolean mayRun() {
+    boolean mayRun(Duration backoff) {
       return failure == null
-          || isOver(tried, Collections.min(List.of(config.baseEvery(), RETRY_MAX)));
+          || isOver(tried, Collections.min(List.of(config.baseEvery(), backoff)));
     }
 
     void run(BackupTask.Step step) throws InterruptedException {
@@ -64,6 +70,10 @@ final class KeyspaceBackup implements RunningBackup {
   private final Supplier<Backend> store;
   private final Archive archive;
   private final ExportWriter writer;
+  private final ExportJob job;
+  private final ChangeArchiver archiver;
+  private final BackupTask archiving;
+  private final Duration interval;
   private final ExportTrial trial;
   private final Clock clock;
   private final Instant started;
@@ -89,11 +99,31 @@ final class KeyspaceBackup implements RunningBackup {
   /// @param holder a name that no other running server has
   /// @param archive the archive, which the caller closes
   KeyspaceBackup(
-      NodeConfig node, String holder, Supplier<Backend> store, Archive archive, Clock clock) {
+      NodeConfig node,
+      String holder,
+      Supplier<Backend> store,
+      ChangeHistory history,
+      Archive archive,
+      Clock clock) {
     this.config = Objects.requireNonNull(node.backup());
     this.store = store;
     this.archive = archive;
     this.writer = new ExportWriter(archive, holder, config.lease(), clock);
+    this.job =
+        new ExportJob(archive, holder, config.lease(), clock, new KeyspaceContent(store, clock));
+    this.archiver = new ChangeArchiver(history, archive, holder, config.lease(), clock);
+    this.interval =
+        Collections.max(
+            List.of(
+                config.every(),
+                Collections.min(List.of(SEGMENT_MIN, config.lease().dividedBy(3)))));
+    this.archiving =
+        new BackupTask(
+            "changes",
+            interval,
+            interval.multipliedBy(2),
+            this::archiveChanges,
+            this::archiveLastChanges);
     this.trial = new ExportTrial(node, archive);
     this.clock = clock;
     this.started = clock.instant();
@@ -105,13 +135,26 @@ final class KeyspaceBackup implements RunningBackup {
   }
 
   void start() {
+    archiving.start();
     tasks.forEach(BackupTask::start);
+  }
+
+  private void archiveChanges() throws IOException {
+    archiver.step(store.get().pins().history());
+  }
+
+  private void archiveLastChanges() throws IOException {
+    archiveChanges();
+    archiver.release();
   }
 
   private void step() throws InterruptedException {
     if (System.nanoTime() - nextLook >= 0) {
       archiveFailure = BackupTask.attempt(this::doWhatIsDue);
-      Duration pause = Collections.min(List.of(config.baseEvery().dividedBy(4), LOOK_MAX));
+      Duration pause =
+          Collections.min(
+              List.of(
+                  config.baseEvery().dividedBy(4), LOOK_MAX, isExportDue() ? interval : LOOK_MAX));
       nextLook = System.nanoTime() + pause.toNanos();
     }
     if (wanted.get() > ended) {
@@ -119,28 +162,32 @@ final class KeyspaceBackup implements RunningBackup {
     }
   }
 
-  private void doWhatIsDue() throws InterruptedException {
+  private void doWhatIsDue() throws IOException, InterruptedException {
     String database = store.get().pins().history();
     writer.requireOwn(database);
     look();
     archiveFailure = null;
-    if (!isExportDue() && !isVerificationDue()) {
-      return;
+    ChangeArchive.Head head = archiver.head();
+    if (head != null && exporting.mayRun(config.lease())) {
+      exporting.run(() -> export(database, head));
     }
-    if (isExportDue()) {
-      // Pruning needs no lease and no writes, so it can free a full destination.
-      pruning.run(this::prune);
+    if (isVerificationDue()) {
+      withLease(
+          database,
+          () -> {
+            if (isVerificationDue()) {
+              verifyNewest();
+            }
+          });
     }
-    try (ExportWriter.Turn turn = writer.takeTurn(database)) {
-      // Another server may have finished just now.
+  }
+
+  /// Runs a step with the archive's current state, unless another server holds the lease.
+  private void withLease(String database, BackupTask.Step step)
+      throws IOException, InterruptedException {
+    try (ExportWriter.Turn _ = writer.takeTurn(database)) {
       look();
-      if (isExportDue()) {
-        exporting.run(() -> export(turn));
-        pruning.run(this::prune);
-      }
-      if (isVerificationDue()) {
-        verifyNewest();
-      }
+      step.run();
     } catch (ProblemException e) {
       if (!e.problem().code().equals(ErrorCodes.BACKUP_IN_USE)) {
         throw e;
@@ -168,15 +215,23 @@ final class KeyspaceBackup implements RunningBackup {
 
   private boolean isExportDue() {
     Export last = newest;
-    return exporting.mayRun()
-        && (last == null || last.equals(damaged) || isOver(last.began(), config.baseEvery()));
+    return last == null
+        || last.equals(damaged)
+        || !isContinued(last.change())
+        || isOver(last.began(), config.baseEvery());
+  }
+
+  /// Returns whether all changes after a number are being archived.
+  private boolean isContinued(long change) {
+    ChangeArchive.Head head = archiver.head();
+    return head != null && head.origin() <= change;
   }
 
   private boolean isVerificationDue() {
     Verification.Passed last = passed;
     return newest != null
         && !config.verifyEvery().isZero()
-        && verifying.mayRun()
+        && verifying.mayRun(RETRY_MAX)
         && (last == null || verifying.failure != null || isOver(last.at(), config.verifyEvery()));
   }
 
@@ -185,18 +240,46 @@ final class KeyspaceBackup implements RunningBackup {
     return Duration.between(since, clock.instant()).abs().compareTo(length) >= 0;
   }
 
-  private void export(ExportWriter.Turn turn) {
-    Backend from = store.get();
-    Export export =
-        turn.write(
-            from.pins().lastChange(),
-            from.pins().pinCount(),
-            sink -> StateExport.write(from, clock, sink));
-    newest = export;
-    LOG.atInfo()
-        .addKeyValue("to", archive.location())
-        .addKeyValue("pins", export.pins())
-        .log("keyspace backup completed");
+  /// Starts a full backup if one is due, and takes part in the unfinished one.
+  private void export(String database, ChangeArchive.Head head)
+      throws IOException, InterruptedException {
+    boolean starting = isExportDue() && unfinished() == null;
+    if (starting || exporting.failure != null) {
+      // Pruning needs no lease and no writes, so it can free a full destination.
+      pruning.run(this::prune);
+    }
+    if (starting) {
+      withLease(database, () -> begin(head));
+    }
+    ExportJob.Plan plan = unfinished();
+    if (plan != null && job.work(plan)) {
+      withLease(database, () -> finish(plan));
+    }
+  }
+
+  private ExportJob.@Nullable Plan unfinished() {
+    ExportJob.Plan plan = ExportJob.plan(archive);
+    return plan != null && isContinued(plan.change()) ? plan : null;
+  }
+
+  private void begin(ChangeArchive.Head head) {
+    if (isExportDue() && unfinished() == null) {
+      long pins = store.get().pins().pinCount();
+      job.begin(head, pins, KeyspaceContent.parts(pins));
+    }
+  }
+
+  private void finish(ExportJob.Plan plan) throws IOException, InterruptedException {
+    ChangeArchive.Head head = archiver.head();
+    Export export = head != null && plan.equals(unfinished()) ? job.finish(plan, head) : null;
+    if (export != null) {
+      newest = export;
+      LOG.atInfo()
+          .addKeyValue("to", archive.location())
+          .addKeyValue("pins", export.pins())
+          .log("keyspace backup completed");
+      pruning.run(this::prune);
+    }
   }
 
   private void prune() {
@@ -215,9 +298,10 @@ final class KeyspaceBackup implements RunningBackup {
           Export export = Export.upTo(archive, Moment.NEWEST).getFirst();
           Path scratch = config.verifyIn().resolve("backup-trial-" + live.pins().history());
           try {
-            long pins = trial.run(export, scratch, live.pins(), _ -> {});
+            KeyspacePoint point = KeyspacePoint.toVerify(export, archive, Moment.NEWEST);
+            long pins = trial.run(point, scratch, live.pins(), _ -> {});
             Verification.Passed now =
-                new Verification.Passed(clock.instant(), export.ended(), export.change(), pins);
+                new Verification.Passed(clock.instant(), point.time(), export.change(), pins);
             Verification.record(archive, now);
             passed = now;
           } catch (ProblemException e) {
@@ -245,14 +329,22 @@ final class KeyspaceBackup implements RunningBackup {
     long verifications = ended;
     Export last = newest;
     Verification.Passed verified = passed;
-    Instant covered = last == null ? started : last.began();
+    ChangeArchive.Head head = archiver.head();
+    boolean continued = last != null && isContinued(last.change());
+    Instant based = last == null ? started : last.began();
+    Instant covered = last != null && continued ? KeyspacePoint.latest(last, head) : based;
     Map<String, String> alerts = new LinkedHashMap<>();
+    BackupWork.put(alerts, "archiving", archiving.failure());
     BackupWork.put(alerts, "archiving", archiveFailure);
     if (last == null && looked) {
       alerts.put("gap", "nothing can be restored until the first backup completes");
     }
-    if (isOver(covered, config.baseEvery().multipliedBy(2).plus(LOOK_MAX))) {
+    if (isOver(
+        covered, (last == null ? config.baseEvery() : interval).multipliedBy(2).plus(LOOK_MAX))) {
       alerts.put("behind", "changes since " + covered + " may not be in any backup");
+    }
+    if (last != null && isOver(based, config.baseEvery().multipliedBy(2).plus(LOOK_MAX))) {
+      alerts.put("base", "the newest full backup started at " + based);
     }
     BackupWork.put(alerts, "base", exporting.failure);
     BackupWork.put(alerts, "pruning", pruning.failure);
@@ -265,7 +357,7 @@ final class KeyspaceBackup implements RunningBackup {
     return new Status(
         archive.location(),
         config.key() != null,
-        last == null ? 0 : last.change(),
+        last == null ? 0 : ChangeArchive.numberOf(covered),
         Duration.between(covered, clock.instant()).abs(),
         last == null ? null : last.ended(),
         verified == null
@@ -280,9 +372,13 @@ final class KeyspaceBackup implements RunningBackup {
     return archive.traffic();
   }
 
-  /// Cancels the work in progress; the next server to get the lease starts it again.
+  /// Archives the last changes, and leaves an unfinished part to another server.
   void close() {
+    archiving.finish();
     tasks.forEach(BackupTask::cancel);
     tasks.forEach(task -> task.await(PATIENCE));
+    if (!archiving.await(PATIENCE)) {
+      archiving.cancel();
+    }
   }
 }

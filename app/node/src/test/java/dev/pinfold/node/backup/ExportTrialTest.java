@@ -93,7 +93,11 @@ class ExportTrialTest {
 
   private long verify(Export export) throws IOException {
     return new ExportTrial(NodeConfig.read(null, Map.of()), archive)
-        .run(export, directory.resolve("trial"), live.pins(), _ -> {});
+        .run(
+            new KeyspacePoint(export, export.ended()),
+            directory.resolve("trial"),
+            live.pins(),
+            _ -> {});
   }
 
   private void assertDamaged(Export export, String how) {

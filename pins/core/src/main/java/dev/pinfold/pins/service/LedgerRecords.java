@@ -197,7 +197,7 @@ public final class LedgerRecords {
   }
 
   /// Returns the numbers of all owners and of their storage class accounts.
-  int[] numbers() {
+  public int[] numbers() {
     return IntStream.concat(OwnerNumbers.assigned(registry), new ClassRecords(registry).accounts())
         .toArray();
   }

@@ -43,7 +43,7 @@ public final class StateExport {
   private final Consumer<byte[]> sink;
   private long lines;
 
-  private StateExport(Backend from, Consumer<byte[]> sink) {
+  StateExport(Backend from, Consumer<byte[]> sink) {
     this.from = from;
     this.sink = sink;
   }
@@ -69,12 +69,23 @@ public final class StateExport {
       page = PinBatches.page(pins, page.getLast().cid(), PINS);
     }
     changed.catchUp(this::again);
+    allButPins(
+        () ->
+            new LedgerRecords(from.registry())
+                .forEachOpenChange(pins, UsageChange.dayOf(clock.instant()), this::openDay));
+    // Owners that came meanwhile may have pins already.
+    changed.catchUp(this::again);
+    line(StateLine.of(new End(lines)));
+  }
+
+  /// Writes the operations and the registry, and runs `openDays` to write the usage of open days.
+  void allButPins(Runnable openDays) {
     // The outcomes of a removed owner contain pin names, and nobody can retry them.
     Set<String> removed = new HashSet<>();
     RecordKind.FORMER_OWNERS.forEach(from.registry(), (number, _) -> removed.add(number));
     String token = null;
     do {
-      OperationPage operations = pins.operations(Instant.EPOCH, PINS, token);
+      OperationPage operations = from.pins().operations(Instant.EPOCH, PINS, token);
       operations.operations().stream()
           .filter(past -> !removed.contains(Integer.toString(past.operation().owner())))
           .forEach(operation -> line(StateLine.of(operation)));
@@ -84,12 +95,8 @@ public final class StateExport {
         .filter(kind -> kind.isExported() && kind != RecordKind.USAGE)
         .forEach(this::records);
     // Open days come first: if one is closed meanwhile, the records below contain it.
-    new LedgerRecords(from.registry())
-        .forEachOpenChange(pins, UsageChange.dayOf(clock.instant()), this::openDay);
+    openDays.run();
     records(RecordKind.USAGE);
-    // Owners that came meanwhile may have pins already.
-    changed.catchUp(this::again);
-    line(StateLine.of(new End(lines)));
   }
 
   /// Writes pins as they are now.
@@ -107,7 +114,7 @@ public final class StateExport {
     images(now.stream().filter(Objects::nonNull).toList());
   }
 
-  private void images(List<Pin> pins) {
+  void images(List<Pin> pins) {
     PinBatches.forEachImage(
         from.pins(),
         pins,
@@ -128,7 +135,7 @@ public final class StateExport {
         (id, value) -> line(StateLine.of(new Small(kind.storedName(), id, tree(value)))));
   }
 
-  private static JsonNode tree(byte[] json) {
+  static JsonNode tree(byte[] json) {
     try {
       return StateJson.MAPPER.readTree(json);
     } catch (IOException e) {

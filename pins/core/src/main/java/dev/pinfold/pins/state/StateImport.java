@@ -34,7 +34,7 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Imports a [StateExport] into an empty store that is not in use.
+/// Imports a [StateExport] or [BackupLines] into an empty store that is not in use.
 ///
 /// The store is marked as incomplete until the import finishes, and [#requireWhole] rejects it. An
 /// interrupted import must be repeated from the start with the same file.
@@ -48,6 +48,11 @@ public final class StateImport {
   private final Backend into;
   private final Map<Cid, PinImage> pins = new LinkedHashMap<>();
   private final List<PastOperation> operations = new ArrayList<>();
+
+  /// The last value of each record, by kind and id. Archived changes often repeat a record.
+  private final Map<List<String>, Small> records = new LinkedHashMap<>();
+
+  private final UsageReplay usage = new UsageReplay();
   private long lines;
   private long batchBytes;
 
@@ -123,7 +128,7 @@ public final class StateImport {
       if (begin == null) {
         throw unreadable("the first line is not the header of a state export", null);
       }
-      if (begin.format() > StateLine.FORMAT) {
+      if (begin.format() > StateLine.BACKUP_FORMAT) {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.INVALID,
@@ -134,22 +139,29 @@ public final class StateImport {
       lines = 1;
       mark(begin.at().toString());
       load = into.pins().bulkLoad();
-      End end = null;
-      while (end == null && read.hasNextValue()) {
+      boolean complete = false;
+      // In a backup, archived changes follow the end of the export.
+      boolean continues = begin.format() >= StateLine.BACKUP_FORMAT;
+      while ((!complete || continues) && read.hasNextValue()) {
         StateLine line = read.nextValue();
-        end = line.end();
-        if (line.pin() == null) {
+        End end = line.end();
+        PinImage image = line.pin();
+        if (image == null || image.pin() == null) {
           finishLoad(progress);
         }
         if (end == null) {
           take(line);
           lines++;
           progress.accept(lines);
+        } else if (end.lines() == lines) {
+          complete = true;
+        } else {
+          break;
         }
       }
       flush();
       long found = into.pins().pinCount();
-      if (end == null || end.lines() != lines) {
+      if (!complete) {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.INVALID,
@@ -157,6 +169,7 @@ public final class StateImport {
                     "the export is truncated or lines are missing; use a complete file")
                 .with("lines", lines));
       }
+      usage.install(into.pins());
       check.run();
       RestoreMark.set(into.registry(), begin.at(), role);
       RecordKind.SERVER.remove(into.registry(), MARK);
@@ -207,7 +220,7 @@ public final class StateImport {
     RecordKind.SERVER.put(into.registry(), MARK, ours);
   }
 
-  private void take(StateLine line) {
+  private void take(StateLine line) throws JsonProcessingException {
     PinImage image = line.pin();
     Cid gone = line.gone();
     PastOperation operation = line.operation();
@@ -230,11 +243,27 @@ public final class StateImport {
       operations.add(operation);
     } else if (small != null && small.kind().equals(StateLine.OPEN_DAY)) {
       installOpenDay(small);
+    } else if (small != null && small.kind().equals(UsageReplay.READING)) {
+      usage.add(
+          owner(small), StateJson.MAPPER.treeToValue(small.value(), UsageReplay.Reading.class));
+    } else if (small != null && small.kind().equals(UsageReplay.CHARGE)) {
+      usage.add(
+          owner(small), StateJson.MAPPER.treeToValue(small.value(), UsageReplay.Charge.class));
     } else if (small != null) {
-      into.registry().put(small.kind(), small.id(), bytes(small));
+      records.put(List.of(small.kind(), small.id()), small);
+      batchBytes += bytes(small).length;
     }
-    if (pins.size() + operations.size() >= BATCH || batchBytes >= MemoryPool.batchBytes()) {
+    if (pins.size() + operations.size() + records.size() >= BATCH
+        || batchBytes >= MemoryPool.batchBytes()) {
       flush();
+    }
+  }
+
+  private int owner(Small small) {
+    try {
+      return Integer.parseInt(small.id());
+    } catch (NumberFormatException e) {
+      throw unreadable("a usage line has an invalid owner", e);
     }
   }
 
@@ -264,6 +293,14 @@ public final class StateImport {
   private void flush() {
     into.pins().install(List.copyOf(pins.values()));
     into.pins().installOperations(List.copyOf(operations));
+    for (Small small : records.values()) {
+      if (small.value().isNull()) {
+        into.registry().remove(small.kind(), small.id());
+      } else {
+        into.registry().put(small.kind(), small.id(), bytes(small));
+      }
+    }
+    records.clear();
     pins.clear();
     operations.clear();
     batchBytes = 0;

@@ -19,8 +19,11 @@ record StateLine(
     @Nullable Small record,
     @Nullable End end) {
 
-  /// The format that is written. Readers take this one and all before it.
+  /// The format of a [StateExport].
   static final int FORMAT = 1;
+
+  /// The format of [BackupLines], and the newest that can be read.
+  static final int BACKUP_FORMAT = 2;
 
   /// The kind of a [Small] that is not a registry record, but an owner's usage change on an open
   /// day.
@@ -34,7 +37,7 @@ record StateLine(
   /// @param pins how many it had
   record Begin(int format, Instant at, String store, long pins) {}
 
-  /// A small record of the registry.
+  /// A small record of the registry. A JSON null removes it.
   record Small(String kind, String id, JsonNode value) {}
 
   /// What makes the lines whole.

@@ -45,6 +45,7 @@ final class ChangePlanner {
   private final Numbers numbers;
   private final Unfinished unfinished;
   private final OperationClaims claims;
+  private final FormerRequests formerRequests;
 
   ChangePlanner(
       PrimaryRowReader truth,
@@ -53,7 +54,9 @@ final class ChangePlanner {
       ChangeLog log,
       Numbers numbers,
       Unfinished unfinished,
-      OperationClaims claims) {
+      OperationClaims claims,
+      FormerRequests formerRequests) {
+    this.formerRequests = formerRequests;
     this.truth = truth;
     this.known = known;
     this.lists = lists;
@@ -226,7 +229,12 @@ final class ChangePlanner {
             bytes,
             lists
                 .placements()
-                .extend(lists.writes(delta, gone, number), change.before(), after, number));
+                .extend(
+                    formerRequests.extend(
+                        lists.writes(delta, gone, number), change, attempt::before, number),
+                    change.before(),
+                    after,
+                    number));
     return true;
   }
 

@@ -62,7 +62,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +98,7 @@ public final class CqlPinStore implements MovablePinStore {
   private final Check check;
   private final CqlUsage usage;
   private final CqlRegistry registry;
+  private final ChangeHistory changeHistory;
   private final Coverage placementCoverage;
   private final LoadTarget loadTarget;
   private volatile @Nullable LoadOptions loadOptions;
@@ -137,6 +137,7 @@ public final class CqlPinStore implements MovablePinStore {
     this.recovery = new Recovery(cql, writers, numbers, feed, log, fence, history, counts, events);
 
     // Commands.
+    FormerRequests formerRequests = new FormerRequests(cql);
     Operations claimed = new Operations(cql);
     Batches batches = new Batches(rows);
     OperationClaims claims = new OperationClaims(cql, claimed, batches, truth, lists, numbers);
@@ -149,7 +150,8 @@ public final class CqlPinStore implements MovablePinStore {
             writers,
             unfinished,
             claims,
-            new ChangePlanner(truth, known, lists, log, numbers, unfinished, claims),
+            new ChangePlanner(
+                truth, known, lists, log, numbers, unfinished, claims, formerRequests),
             new ChangeDecider(
                 cql,
                 slots,
@@ -162,6 +164,9 @@ public final class CqlPinStore implements MovablePinStore {
                 completion),
             completion);
     this.operations = new PastOperations(cql, claimed, claims, truth, lists, numbers);
+    this.changeHistory =
+        new ChangeHistory(
+            feed, this::settled, truth, history, formerRequests, events, operations, registry);
     this.forgetting = new RetentionCleaner(cql, claimed, rows, truth, events, lists, numbers);
 
     this.scans = new Scans(cql, slots, numbers, writers, history);
@@ -568,6 +573,11 @@ public final class CqlPinStore implements MovablePinStore {
   public @Nullable Problem failure() {
     Problem loss = writers.loss();
     return loss == null ? writing.failure() : loss;
+  }
+
+  /// Returns the source of the changes that a backup archives.
+  public ChangeHistory changeHistory() {
+    return changeHistory;
   }
 
   /// Returns the registry of the keyspace. It can be used until the store is closed.

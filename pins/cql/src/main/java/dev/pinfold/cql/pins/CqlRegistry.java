@@ -17,14 +17,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +71,7 @@ final class CqlRegistry implements Registry {
   /// never have this value there.
   private static final byte NUMBERED = 1;
 
+  private static final int COMPARED_MAX = 64;
   private static final int CACHED_BYTES_MAX = 8 << 20;
   private static final int RECORD_OVERHEAD = 128;
 
@@ -264,6 +269,43 @@ final class CqlRegistry implements Registry {
     }
   }
 
+  boolean isLogged() {
+    return log.isComplete();
+  }
+
+  /// Visits the changes of exported records in a settled range of numbers.
+  ///
+  /// The log can contain a change that was never applied, because its server failed. Each changed
+  /// record is therefore read, and visited once more if the log does not end with its last change.
+  void changes(long after, long last, Consumer<RegistryLog.Entry> action) {
+    record Key(String kind, String id) {}
+    Map<Key, Long> logged = new HashMap<>();
+    log.forEach(
+        after,
+        last,
+        entry -> {
+          action.accept(entry);
+          logged.put(new Key(entry.kind(), entry.id()), entry.number());
+        });
+    List<Key> keys = List.copyOf(logged.keySet());
+    for (int from = 0; from < keys.size(); from += COMPARED_MAX) {
+      List<Key> some = keys.subList(from, Math.min(keys.size(), from + COMPARED_MAX));
+      List<List<Row>> rows =
+          cql.all(
+              some.stream()
+                  .map(key -> get.bind(key.kind(), bucket(key.kind(), key.id()), key.id()))
+                  .toList());
+      for (int i = 0; i < some.size(); i++) {
+        Key key = some.get(i);
+        long number = Objects.requireNonNull(logged.get(key));
+        Found now = rows.get(i).isEmpty() ? null : Found.of(rows.get(i).getFirst());
+        if (now != null && now.number() < number) {
+          action.accept(new RegistryLog.Entry(number, key.kind(), key.id(), now.bytes()));
+        }
+      }
+    }
+  }
+
   private static ByteBuffer mark(long number) {
     return ByteBuffer.allocate(MARK_BYTES)
         .putLong(number)
@@ -309,7 +351,7 @@ final class CqlRegistry implements Registry {
     Range range = new Range(kind, after, max);
     long lastChange = log.lastChange(kind);
     Listing cached = listings.getIfPresent(range);
-    if (cached != null && cached.lastChange() == lastChange) {
+    if (cached != null && cached.lastChange() == lastChange && isLogged()) {
       return copy(cached.records());
     }
     // This check precedes the read, so that the read cannot miss a change in flight.

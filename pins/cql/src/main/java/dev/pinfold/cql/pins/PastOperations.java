@@ -25,6 +25,7 @@ import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Lists recorded operations in time order. Their ids come from the retention queue, and their
@@ -78,26 +79,45 @@ final class PastOperations {
     long bytes = 0;
     while (from != null) {
       ExpiryQueues.Noted noted = lists.noted(from, Math.min(LOOK_MAX, max + 1));
-      List<PrimaryRowReader.Wanted> wanted = new ArrayList<>();
-      for (Forgettable.Done each : noted.done()) {
-        Operation operation = new Operation(each.owner(), each.operation(), new byte[0]);
-        wanted.add(new PrimaryRowReader.Wanted(each.cid(), Set.of(), operation));
-      }
-      List<PrimaryRowReader.Seen> seen = truth.read(wanted);
-      for (int i = 0; i < seen.size(); i++) {
-        Forgettable.Done each = noted.done().get(i);
-        PrimaryRowReader.First first = seen.get(i).first();
-        if (first != null && first.at().equals(each.at())) {
-          if (found.size() == max || bytes >= MemoryPool.batchBytes()) {
-            return new OperationPage(found, token(Entries.forget(each).place()));
-          }
-          found.add(past(each, first));
-          bytes += found.getLast().heapBytes();
+      for (PastOperation past : read(noted.done())) {
+        if (found.size() == max || bytes >= MemoryPool.batchBytes()) {
+          return new OperationPage(found, token(Entries.forget(done(past)).place()));
         }
+        found.add(past);
+        bytes += past.heapBytes();
       }
       from = noted.next();
     }
     return new OperationPage(found, null);
+  }
+
+  /// Visits the operations on some pins that were claimed in a period, and possibly later ones.
+  void forEach(Instant first, Instant last, Set<Cid> cids, Consumer<PastOperation> action) {
+    Place from = Place.before(Entries.position(first));
+    while (from != null && from.position() <= Entries.position(last)) {
+      ExpiryQueues.Noted noted = lists.noted(from, Entries.PARTS * LOOK_MAX);
+      read(noted.done().stream().filter(each -> cids.contains(each.cid())).toList())
+          .forEach(action);
+      from = noted.next();
+    }
+  }
+
+  /// Reads the outcomes of queued operations, and omits those without one.
+  private List<PastOperation> read(List<Forgettable.Done> queued) {
+    List<PrimaryRowReader.Wanted> wanted = new ArrayList<>();
+    for (Forgettable.Done each : queued) {
+      Operation operation = new Operation(each.owner(), each.operation(), new byte[0]);
+      wanted.add(new PrimaryRowReader.Wanted(each.cid(), Set.of(), operation));
+    }
+    List<PrimaryRowReader.Seen> seen = truth.read(wanted);
+    List<PastOperation> found = new ArrayList<>();
+    for (int i = 0; i < seen.size(); i++) {
+      PrimaryRowReader.First first = seen.get(i).first();
+      if (first != null && first.at().equals(queued.get(i).at())) {
+        found.add(past(queued.get(i), first));
+      }
+    }
+    return found;
   }
 
   /// See [dev.pinfold.pins.PinStore#outcomesOf].

@@ -36,6 +36,10 @@ final class RegistryLog {
   /// The retention of logged changes, which limits how long a backup can be interrupted.
   static final int KEPT_SECONDS = 3 * 24 * 3_600;
 
+  static final String INSERT =
+      "INSERT INTO registry (kind, bucket, id, json) VALUES (?, ?, ?, ?)"
+          + " USING TIMESTAMP ? AND TTL ?";
+
   private static final long PERIOD_MICROS = 10_000_000;
   private static final int PAGE = 100;
   private static final String LAST_CHANGE = "$last-change";
@@ -64,10 +68,7 @@ final class RegistryLog {
     this.writers = writers;
     this.numbers = numbers;
     this.watermark = watermark;
-    this.insert =
-        cql.prepare(
-            "INSERT INTO registry (kind, bucket, id, json) VALUES (?, ?, ?, ?)"
-                + " USING TIMESTAMP ? AND TTL ?");
+    this.insert = cql.prepare(INSERT);
     this.delete =
         cql.prepare(
             "DELETE FROM registry USING TIMESTAMP ? WHERE kind = ? AND bucket = ? AND id = ?");
@@ -123,7 +124,12 @@ final class RegistryLog {
 
   /// Returns whether all changes up to a number have ended, so that later ones get greater numbers.
   boolean isSettled(long number) {
-    return number < watermark.getAsLong();
+    return isComplete() && number < watermark.getAsLong();
+  }
+
+  /// Returns false while a server of an earlier release runs, because it announces no changes.
+  boolean isComplete() {
+    return writers.areUpgraded();
   }
 
   /// Visits the changes of exported kinds after one number and up to another, in order.

@@ -9,12 +9,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
 /// Blocks on asynchronous responses.
-final class Waiting {
+public final class Waiting {
 
   private Waiting() {}
 
+  /// Returns the result of a future.
+  ///
   /// @throws ProblemException the cause of the future's failure; `interrupted`
-  static <T> T on(CompletableFuture<T> future) {
+  public static <T> T on(CompletableFuture<T> future) {
     try {
       return future.get();
     } catch (InterruptedException e) {

@@ -82,6 +82,11 @@ class KeyspaceBackupTest {
     }
   }
 
+  private static void awaitNextFullBackup(Backup backup) throws Exception {
+    JsonNode last = backup.status().path("base");
+    Await.until("another full backup has ended", () -> !backup.status().path("base").equals(last));
+  }
+
   @Test
   void inADirectory() throws Exception {
     Path archive = directory.resolve("archive");
@@ -105,10 +110,12 @@ class KeyspaceBackupTest {
       String lost = pinned.iterator().next();
       String before = Instant.now().toString();
       Pinset.of(two).unpin(lost);
+      backup.awaitComplete();
       String admin = "--admin=" + two.admin().base();
       PinfoldCommand.run("restore", config, admin, "--to=" + before, "--pins=" + lost, "--yes")
           .orFail();
       assertEquals(older, Pinset.of(two).cids());
+      awaitNextFullBackup(backup);
       backup.awaitComplete();
     }
     assertSays("KEYSPACE-BACKUP", PinfoldCommand.run("backup", "ls", config).orFail());
@@ -141,8 +148,8 @@ class KeyspaceBackupTest {
     assertSays("skipping the backup", again.orFail());
     assertSays("already contains", onKeyspace("b", "restore", config).expect(4));
     try (ServerProcess restored = serve("restored", "b", 0, config)) {
-      // The older backup may be from the moment in which one pin was deleted.
-      assertTrue(Pinset.of(restored).cids().containsAll(pinned.stream().skip(1).toList()));
+      // The archived changes continue the older backup.
+      assertEquals(pinned, Pinset.of(restored).cids());
       restored.pinning(token).get("/pins").expect(200);
       JsonNode status = restored.admin().get("/v1/backup").expect(200).json();
       assertTrue(status.at("/restored/unpins_held").asBoolean(), status::toString);
@@ -172,9 +179,10 @@ class KeyspaceBackupTest {
         pin(server);
         backup.awaitAlert("archiving", "cannot access the backup");
         store.start();
-        for (int i = 0; i < 4; i++) {
-          backup.awaitComplete();
+        for (int i = 0; i < 5; i++) {
+          awaitNextFullBackup(backup);
         }
+        backup.awaitComplete();
       }
       Programs.Ended listed = PinfoldCommand.run("backup", "ls", "--json", config).orFail();
       // The first backup of the week stays, and the second has left the window.

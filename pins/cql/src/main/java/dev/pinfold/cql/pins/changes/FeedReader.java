@@ -102,7 +102,11 @@ public final class FeedReader {
 
   /// See [dev.pinfold.pins.PinStore#changes].
   public Feed changes(long after, int max) {
-    long end = horizon.getAsLong();
+    return changes(after, horizon.getAsLong(), max);
+  }
+
+  /// Returns changes below `end`, which must not exceed the low watermark.
+  public Feed changes(long after, long end, int max) {
     long kept = end - KEPT_MICROS;
     if (after < loaded || (after < kept && kept > born)) {
       throw new ProblemException(

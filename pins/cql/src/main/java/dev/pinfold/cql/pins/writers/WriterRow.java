@@ -18,6 +18,9 @@ record WriterRow(
     int writer, UUID incarnation, @Nullable Instant lease, long horizon, long stamps, String node) {
 
   /// All columns.
+  /// The UUID version of incarnations since schema 2. Earlier servers use version 4.
+  private static final int UPGRADED = 8;
+
   static final String COLUMNS = "writer, incarnation, lease, horizon, stamps, node";
 
   static WriterRow of(Row row) {
@@ -32,5 +35,18 @@ record WriterRow(
 
   boolean isFree() {
     return lease == null;
+  }
+
+  /// Draws an incarnation that identifies its holder as a server of schema 2.
+  static UUID newIncarnation() {
+    UUID random = UUID.randomUUID();
+    return new UUID(
+        (random.getMostSignificantBits() & ~0xF000L) | (UPGRADED << 12),
+        random.getLeastSignificantBits());
+  }
+
+  /// Returns whether the id is free or its holder can read schema 2.
+  boolean isUpgraded() {
+    return isFree() || incarnation.version() == UPGRADED;
   }
 }

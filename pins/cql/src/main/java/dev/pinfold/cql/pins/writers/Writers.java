@@ -70,6 +70,7 @@ public final class Writers implements AutoCloseable {
   private final LongSupplier nanos;
   private final WriterLease own;
   private final boolean alone;
+  private volatile boolean upgraded;
   private final Map<Integer, WriterLease> taken = new ConcurrentHashMap<>();
   private final List<Thread> threads = new ArrayList<>();
 
@@ -109,7 +110,9 @@ public final class Writers implements AutoCloseable {
     checkClock(cql, clock);
     this.own = claim();
     // A writer that is not seen here has yet to see this one.
-    this.alone = table.rows().stream().allMatch(row -> row.isFree() || isOwn(row));
+    List<WriterRow> rows = table.rows();
+    this.upgraded = rows.stream().allMatch(WriterRow::isUpgraded);
+    this.alone = rows.stream().allMatch(row -> row.isFree() || isOwn(row));
   }
 
   private static void checkClock(Cql cql, Clock clock) {
@@ -134,7 +137,7 @@ public final class Writers implements AutoCloseable {
   /// Takes an id. All attempts share one incarnation: an attempt that arrives late, after its
   /// answer timed out, is recognised as this writer's, and no id stays blocked until a lease ends.
   private WriterLease claim() {
-    UUID incarnation = UUID.randomUUID();
+    UUID incarnation = WriterRow.newIncarnation();
     for (int i = 0; i < TRIES; i++) {
       List<WriterRow> rows = table.rows();
       WriterRow from = claimable(rows, incarnation);
@@ -326,6 +329,12 @@ public final class Writers implements AutoCloseable {
 
   // ---- other writers
 
+  /// Returns whether no server of schema 1 held a writer id at the last observation. Such a server
+  /// keeps running after `cql apply`, but cannot start.
+  public boolean areUpgraded() {
+    return upgraded;
+  }
+
   /// The least horizon of the other writers, dead ones included until they are recovered;
   /// `Long.MAX_VALUE` if there are none. Readers take their own horizon before this one.
   public long othersHorizon() {
@@ -375,6 +384,7 @@ public final class Writers implements AutoCloseable {
         }
       }
       seen = next;
+      upgraded = rows.stream().allMatch(WriterRow::isUpgraded);
       observed = now;
     } finally {
       lock.unlock();
@@ -430,7 +440,7 @@ public final class Writers implements AutoCloseable {
             .mapToLong(WriterRow::horizon)
             .findFirst()
             .orElse(dead.row.horizon());
-    WriterLease hold = take(dead.row, writer, UUID.randomUUID(), horizon);
+    WriterLease hold = take(dead.row, writer, WriterRow.newIncarnation(), horizon);
     if (hold == null) {
       return false;
     }

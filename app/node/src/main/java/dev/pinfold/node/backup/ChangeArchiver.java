@@ -1,0 +1,95 @@
+package dev.pinfold.node.backup;
+
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.ChangeArchive;
+import dev.pinfold.backup.ExportWriter;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.cql.pins.ChangeHistory;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Archives the changes of a keyspace while this server holds the lease for that. The other servers
+/// only read the progress.
+///
+/// One thread runs the steps; any thread may read the head.
+final class ChangeArchiver {
+  private static final Logger LOG = LoggerFactory.getLogger(ChangeArchiver.class);
+
+  private final ChangeHistory history;
+  private final ChangeArchive changes;
+  private final ExportWriter owner;
+  private final ExportWriter lease;
+  private ExportWriter.@Nullable Turn turn;
+  private volatile ChangeArchive.@Nullable Head head;
+
+  ChangeArchiver(
+      ChangeHistory history, Archive archive, String holder, Duration lease, Clock clock) {
+    this.history = history;
+    this.changes = new ChangeArchive(archive);
+    this.owner = new ExportWriter(archive, holder, lease, clock);
+    this.lease = new ExportWriter(archive.within("change-writer"), holder, lease, clock);
+  }
+
+  /// Returns the progress as of the last step, or null if nothing is archived.
+  ChangeArchive.@Nullable Head head() {
+    return head;
+  }
+
+  /// Archives all settled changes. A server that fails releases the lease to the others.
+  void step(String database) throws IOException {
+    boolean archived = false;
+    try {
+      owner.claim(database);
+      head = changes.head();
+      ExportWriter.Turn held = turn == null ? lease.takeTurn(database) : turn;
+      turn = held;
+      catchUp(held);
+      archived = true;
+    } catch (ProblemException e) {
+      if (!e.problem().code().equals(ErrorCodes.BACKUP_IN_USE)) {
+        throw e;
+      }
+      LOG.debug("another server is archiving the changes");
+    } finally {
+      if (!archived) {
+        release();
+      }
+    }
+  }
+
+  private void catchUp(ExportWriter.Turn held) throws IOException {
+    long target = history.settled();
+    ChangeArchive.Head known = head;
+    ChangeArchive.Head at = known == null ? changes.restart(target) : known;
+    try {
+      while (at.covered() < target) {
+        held.requireHeld();
+        at = changes.append(at, target, (after, sink) -> history.read(after, target, sink));
+        head = at;
+      }
+    } catch (ProblemException e) {
+      if (!e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
+        throw e;
+      }
+      LOG.warn(
+          "the changes after {} can no longer be archived; a full backup follows",
+          ChangeArchive.timeOf(at.covered()),
+          e);
+      at = changes.restart(target);
+    }
+    head = at;
+  }
+
+  void release() {
+    ExportWriter.Turn held = turn;
+    turn = null;
+    if (held != null) {
+      held.close();
+    }
+  }
+}

@@ -1,0 +1,251 @@
+package dev.pinfold.backup;
+
+import com.github.luben.zstd.ZstdInputStream;
+import com.github.luben.zstd.ZstdOutputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The changes of a keyspace between its [exports][Export]. Each is a line of text with a number,
+/// which is its time in microseconds since 1970. A segment has all lines of a range of numbers.
+///
+/// Thread-safe. Only one server should write at a time, but a late write of another
+/// one is harmless: overlapping segments contain the same changes.
+public final class ChangeArchive {
+  private static final String FOLDER = "changes";
+  private static final String HEAD = "about/changes";
+
+  /// The extent of the newest unbroken sequence of segments.
+  ///
+  /// @param origin the number after which it starts
+  /// @param end the end of its last segment
+  /// @param covered the number up to which nothing has changed since `end`
+  public record Head(long origin, long end, long covered) {}
+
+  /// Reads changes from the store.
+  public interface Source {
+    /// Passes some changes after a number to a thread-safe sink, and returns the number up to which
+    /// they are complete. A restore applies them in this order.
+    long read(long after, ObjLongConsumer<byte[]> sink);
+  }
+
+  private record Segment(long after, long last) {
+    String name() {
+      return Names.of(FOLDER, after, last);
+    }
+  }
+
+  private final Archive archive;
+
+  public ChangeArchive(Archive archive) {
+    this.archive = archive;
+  }
+
+  public static long numberOf(Instant time) {
+    return ChronoUnit.MICROS.between(Instant.EPOCH, time);
+  }
+
+  public static Instant timeOf(long number) {
+    return Instant.EPOCH.plus(number, ChronoUnit.MICROS);
+  }
+
+  /// Returns the head, or null if it is missing or damaged.
+  public @Nullable Head head() {
+    long[] numbers = Names.read(archive, HEAD, 3);
+    return numbers == null ? null : new Head(numbers[0], numbers[1], numbers[2]);
+  }
+
+  /// Starts a new sequence. Only later exports can be continued with it.
+  public Head restart(long origin) {
+    return save(new Head(origin, origin, origin));
+  }
+
+  private Head save(Head head) {
+    Names.write(archive, HEAD, head.origin(), head.end(), head.covered());
+    return head;
+  }
+
+  /// Archives changes until a number is reached or one segment is full.
+  public Head append(Head head, long target, Source source) throws IOException {
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    AtomicLong bytes = new AtomicLong();
+    long position = head.covered();
+    try (DataOutputStream out =
+        new DataOutputStream(new BufferedOutputStream(new ZstdOutputStream(compressed)))) {
+      while (position < target && bytes.get() < Chunk.BYTES) {
+        Archive.stopIfInterrupted();
+        position =
+            source.read(position, (line, number) -> bytes.addAndGet(write(out, line, number)));
+      }
+    }
+    if (bytes.get() == 0) {
+      return save(new Head(head.origin(), head.end(), position));
+    }
+    archive.put(new Segment(head.end(), position).name(), compressed.toByteArray());
+    return save(new Head(head.origin(), position, position));
+  }
+
+  private synchronized int write(DataOutputStream out, byte[] line, long number) {
+    try {
+      out.writeLong(number);
+      out.writeInt(line.length);
+      out.write(line);
+      return line.length;
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot compress a change", e);
+    }
+  }
+
+  private Stream<Segment> segments() {
+    return archive.list(FOLDER).keySet().stream()
+        .flatMap(name -> Names.numbers(name, 2).stream())
+        .map(numbers -> new Segment(numbers[0], numbers[1]))
+        .sorted(Comparator.comparingLong(Segment::after));
+  }
+
+  /// Returns the segments that continue a number without a gap, as far as another one.
+  private List<Segment> route(long after, long last) {
+    List<Segment> route = new ArrayList<>();
+    long position = after;
+    for (Segment segment : segments().toList()) {
+      if (position < last && segment.after() <= position && segment.last() > position) {
+        route.add(segment);
+        position = segment.last();
+      }
+    }
+    return route;
+  }
+
+  /// Reads the segments after a number, and returns how far they are intact, at most `last`.
+  private long reach(@Nullable Head head, long after, long last) {
+    long position = after;
+    for (Segment segment : route(after, last)) {
+      if (archive.intact(segment.name()) == null) {
+        return position;
+      }
+      position = segment.last();
+    }
+    return Math.min(
+        last,
+        head != null && position >= head.end() ? Math.max(position, head.covered()) : position);
+  }
+
+  /// Returns the latest time up to a restore point that an export and the intact changes after it
+  /// can restore.
+  ///
+  /// @param warnings receives a message if changes before the restore point are unavailable
+  public Instant reach(Export export, Moment moment, Consumer<String> warnings) {
+    if (!ExportJob.hasWritten(archive, export)) {
+      return export.ended();
+    }
+    Head head = head();
+    long wanted = moment.micros();
+    long reached = reach(head, numberOf(export.ended()), wanted);
+    if (reached < Math.min(wanted, head == null ? wanted : head.covered())) {
+      warnings.accept(
+          "the archived changes after " + timeOf(reached) + " are pruned, missing or damaged");
+    }
+    // A restore point has whole milliseconds, so that a second attempt can select the same one.
+    return timeOf(reached).truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  /// Opens the lines after one number and up to another.
+  ///
+  /// @throws ProblemException `backup_damaged` if a segment is missing
+  public InputStream open(long after, long last) {
+    Head head = head();
+    List<Segment> route = route(after, last);
+    long end = route.isEmpty() ? after : route.getLast().last();
+    if (end < last && (head == null || end < head.end())) {
+      throw Archive.damaged("the changes after " + timeOf(end) + " are missing");
+    }
+    return new Lines(route.iterator(), after, last);
+  }
+
+  /// Decompresses one segment at a time, and protects the others from pruning.
+  private final class Lines extends InputStream {
+    private final Hold hold = new Hold(archive, InstantSource.system());
+    private final Iterator<Segment> route;
+    private final long last;
+    private long after;
+    private long segmentEnd;
+    private DataInputStream segment = new DataInputStream(nullInputStream());
+    private InputStream line = nullInputStream();
+
+    Lines(Iterator<Segment> route, long after, long last) {
+      this.route = route;
+      this.segmentEnd = after;
+      this.last = last;
+    }
+
+    private InputStream line() throws IOException {
+      hold.keep();
+      while (line.available() == 0) {
+        byte[] first = segment.readNBytes(Long.BYTES);
+        if (first.length > 0) {
+          long number = ByteBuffer.wrap(first).getLong();
+          byte[] bytes = segment.readNBytes(segment.readInt());
+          if (number > after && number <= last) {
+            line = new ByteArrayInputStream(bytes);
+          }
+        } else if (route.hasNext()) {
+          Segment next = route.next();
+          segment.close();
+          segment =
+              new DataInputStream(
+                  new ZstdInputStream(new ByteArrayInputStream(archive.require(next.name()))));
+          after = segmentEnd;
+          segmentEnd = next.last();
+        } else {
+          break;
+        }
+      }
+      return line;
+    }
+
+    @Override
+    public int read() throws IOException {
+      return line().read();
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      return line().read(into, offset, length);
+    }
+
+    @Override
+    public void close() throws IOException {
+      hold.close();
+      segment.close();
+    }
+  }
+
+  /// Returns the sizes of the segments that end no later than a time, by name.
+  SortedMap<String, Long> upTo(Instant time) {
+    SortedMap<String, Long> sizes = archive.list(FOLDER);
+    sizes
+        .keySet()
+        .removeIf(
+            name -> Names.numbers(name, 2).filter(range -> range[1] <= numberOf(time)).isEmpty());
+    return sizes;
+  }
+}

@@ -1,0 +1,189 @@
+package dev.pinfold.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.backup.targets.DirectoryTarget;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.volumes.spec.Grid;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Servers share the parts of an export, and archived changes continue it.
+class ExportJobTest implements ExportJob.Content {
+  private static final Duration LEASE = Duration.ofHours(1);
+  private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
+
+  @TempDir Path directory;
+  private volatile Instant now = START;
+  private Archive archive;
+  private ChangeArchive changes;
+  private final List<Integer> written = new ArrayList<>();
+  private IntConsumer duringPart = _ -> {};
+
+  @BeforeEach
+  void open() {
+    archive = new Archive(new DirectoryTarget(directory.resolve("archive")), new byte[32]);
+    changes = new ChangeArchive(archive);
+    changes.restart(ChangeArchive.numberOf(now));
+  }
+
+  @Override
+  public byte[] header(ExportJob.Plan plan, Instant ended) {
+    return "header\n".getBytes(UTF_8);
+  }
+
+  @Override
+  public void part(ExportJob.Plan plan, int part, Consumer<byte[]> sink) {
+    duringPart.accept(part);
+    written.add(part);
+    sink.accept(("part " + part + " of " + plan.parts() + "\n").getBytes(UTF_8));
+  }
+
+  @Override
+  public byte[] trailer(long lines) {
+    return (lines + " lines\n").getBytes(UTF_8);
+  }
+
+  private ExportJob job(String holder) {
+    return new ExportJob(archive, holder, LEASE, () -> now, this);
+  }
+
+  /// Archives one change per second after a head.
+  private void archiveUntil(ChangeArchive.Head head, int second) throws IOException {
+    now = START.plusSeconds(second);
+    changes.append(
+        head,
+        number(second),
+        (after, sink) -> {
+          long next = after + 1_000_000;
+          sink.accept(((next - number(0)) / 1_000_000 + "\n").getBytes(UTF_8), next);
+          return next;
+        });
+  }
+
+  private static long number(int second) {
+    return ChangeArchive.numberOf(START.plusSeconds(second));
+  }
+
+  private ExportJob.Plan begin(int parts) {
+    job("one").begin(changes.head(), 0, parts);
+    return ExportJob.plan(archive);
+  }
+
+  private Export exportAndArchiveUntil(int second) throws IOException {
+    ExportJob.Plan plan = begin(1);
+    assertTrue(job("one").work(plan));
+    assertNull(job("one").finish(plan, changes.head()));
+    archiveUntil(changes.head(), second);
+    return job("one").finish(plan, changes.head());
+  }
+
+  private static String text(InputStream in) throws IOException {
+    try (in) {
+      return new String(in.readAllBytes(), UTF_8).replace('\n', ',');
+    }
+  }
+
+  private void prune() {
+    new Pruning(archive, new Pruning.Policy(Duration.ofSeconds(15), Grid.parse("1x1w")), () -> now)
+        .run();
+  }
+
+  @Test
+  void work_oneServerFails_keepsFinishedPartsThroughPruning() throws IOException {
+    exportAndArchiveUntil(10);
+    written.clear();
+    ExportJob.Plan plan = begin(3);
+    duringPart =
+        part -> {
+          if (part == 1) {
+            assertFalse(job("two").work(plan));
+            throw new IllegalStateException("the first server fails");
+          }
+        };
+    assertThrows(IllegalStateException.class, () -> job("one").work(plan));
+    duringPart = _ -> {};
+    prune();
+    assertTrue(job("two").work(plan));
+    assertEquals(List.of(0, 2, 1), written);
+    archiveUntil(changes.head(), 20);
+    assertEquals(
+        "header,part 0 of 3,part 1 of 3,part 2 of 3,11,12,6 lines,",
+        text(job("two").finish(plan, changes.head()).open(archive)));
+  }
+
+  @Test
+  void finish_chunkIsMissing_discardsThePlan() throws IOException {
+    ExportJob.Plan plan = begin(1);
+    job("one").work(plan);
+    archiveUntil(changes.head(), 5);
+    archive.delete(List.copyOf(archive.list(Chunk.FOLDER).keySet()));
+    assertThrows(ProblemException.class, () -> job("one").finish(plan, changes.head()));
+    assertNull(ExportJob.plan(archive));
+    assertEquals(List.of(), Export.list(archive));
+  }
+
+  @Test
+  void open_overlappingSegments_returnsEachChangeOnce() throws IOException {
+    ChangeArchive.Head first = changes.head();
+    archiveUntil(first, 3);
+    archiveUntil(first, 6);
+    assertEquals("2,3,4,5,", text(changes.open(number(1), number(5))));
+  }
+
+  @Test
+  void reach_damagedOrMissingSegment_stopsBeforeItAndWarns() throws IOException {
+    Export export = exportAndArchiveUntil(5);
+    archiveUntil(changes.head(), 9);
+    assertEquals(now, changes.reach(export, Moment.NEWEST, Assertions::fail));
+    Path last = directory.resolve("archive").resolve(archive.list("changes").lastKey());
+    List<String> warnings = new ArrayList<>();
+    Files.write(last, new byte[100]);
+    assertEquals(START.plusSeconds(5), changes.reach(export, Moment.NEWEST, warnings::add));
+    Files.delete(last);
+    assertEquals(START.plusSeconds(5), changes.reach(export, Moment.NEWEST, warnings::add));
+    assertEquals(2, warnings.size());
+  }
+
+  @Test
+  void reach_exportOfAnEarlierRelease_endsWithIt() throws IOException {
+    try (ExportWriter.Turn turn =
+        new ExportWriter(archive, "old", LEASE, () -> now).takeTurn("cql-1")) {
+      Export export = turn.write(1, 1, sink -> sink.accept(new byte[1]));
+      archiveUntil(changes.head(), 5);
+      assertEquals(START, changes.reach(export, Moment.NEWEST, Assertions::fail));
+    }
+  }
+
+  @Test
+  void prune_manyExports_keepsEverySecondOfTheWindow() throws IOException {
+    for (int second = 10; second <= 60; second += 10) {
+      exportAndArchiveUntil(second);
+    }
+    prune();
+    assertEquals(3, archive.list("changes").size());
+    for (int second = 45; second <= 60; second++) {
+      Moment moment = Moment.at(START.plusSeconds(second));
+      assertEquals(
+          START.plusSeconds(second),
+          changes.reach(Export.upTo(archive, moment).getFirst(), moment, Assertions::fail));
+    }
+  }
+}
