@@ -57,3 +57,30 @@ jobs:
         with:
           name: reports-${{ matrix.suite }}
           path: target/test-reports
+
+  # This job has never been run, because no ScyllaDB server was available when it was written.
+  scylladb:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - name: Start ScyllaDB
+        run: |
+          docker run --detach --name scylla --publish 127.0.0.1:9042:9042 scylladb/scylla:2025.4 \
+            --smp 2 --memory 4G --overprovisioned 1 --broadcast-rpc-address 127.0.0.1
+          timeout 300 sh -c 'until docker logs scylla 2>&1 | grep -q "Starting listening for CQL clients"; do sleep 2; done'
+      - name: Run the self-test
+        run: ./pinfold cql selftest --cql-hosts 127.0.0.1 --set cql.development=true
+      - name: Run the store contract
+        run: |
+          ./dev test -pl pins/cql -am -Dtest='CqlPinStoreTest*,CqlRegistryTest' \
+            -Dpinfold.cassandra.hosts=127.0.0.1 -Dpinfold.cassandra.dc=datacenter1
+      - name: Print the log of ScyllaDB
+        if: ${{ failure() }}
+        run: docker logs scylla

@@ -18,6 +18,7 @@ import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -89,6 +90,27 @@ final class BenchRing implements AutoCloseable {
     int replicas = Math.min(3, ring.nodes().size());
     Schema.apply(config, new Replication(Map.of(ring.dataCentre(), replicas)));
     return CqlSessions.open(config, Observer.NONE);
+  }
+
+  /// Returns the options of a server that creates a keyspace with one replica.
+  String[] serverOptions(String keyspace) {
+    InetSocketAddress first = ring.contactPoints().getFirst();
+    return new String[] {
+      "--store=cql",
+      "--cql-hosts=" + first.getAddress().getHostAddress() + ":" + first.getPort(),
+      "--set=cql.keyspace=" + keyspace,
+      "--set=cql.development=true",
+      "--set=cql.replication=" + ring.dataCentre() + "=1",
+      "--set=cql.connect-timeout=1m",
+      "--set=cql.request-timeout=2m",
+      "--set=cql.attempt-timeout=1m",
+      "--set=cql.speculate-after=0s"
+    };
+  }
+
+  /// Returns a directory that is deleted with the ring.
+  Path directory() {
+    return directory;
   }
 
   /// The store of a connection, which it closes.

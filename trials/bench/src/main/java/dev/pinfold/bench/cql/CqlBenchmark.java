@@ -40,6 +40,7 @@ public final class CqlBenchmark {
       case CONDITIONAL -> new ConditionalPart(plan, ring, report).run();
       case STEADY -> new SteadyPart(plan, ring, report).compareReports();
       case SCALE_OUT -> new SteadyPart(plan, ring, report).compareServers();
+      case COST -> new CostPart(plan, ring, report).run();
       case VERIFICATION -> new VerificationPart(plan, ring, report).run();
       case QUEUE -> new QueuePart(plan, ring, report).run();
       case EXPORT -> new ExportPart(plan, ring, report).run();

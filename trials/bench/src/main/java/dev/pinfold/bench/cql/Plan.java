@@ -1,6 +1,8 @@
 package dev.pinfold.bench.cql;
 
 import dev.pinfold.bench.Report;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -8,6 +10,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The command-line options of the CQL benchmark.
 ///
@@ -15,6 +18,7 @@ import java.util.Set;
 /// @param rounds the number of rounds per variant
 /// @param rows the queue sizes, ascending
 /// @param optimized whether the nodes use the optimizing compiler
+/// @param baseline the jar of another build for the part `cost`, or null
 record Plan(
     Set<Part> parts,
     int nodes,
@@ -22,17 +26,20 @@ record Plan(
     List<Integer> rows,
     boolean quick,
     boolean json,
-    boolean optimized) {
+    boolean optimized,
+    @Nullable String baseline) {
 
   static final String USAGE =
       """
       Usage: ./dev bench-cql [OPTIONS] [PART...]
 
-      Parts: upsert conditional steady scale-out verification queue export (default: all).
+      Parts: upsert conditional steady scale-out cost verification queue export (default: all).
         --nodes N      Cassandra nodes (3); 1 starts faster, but is less representative
         --rounds N     rounds per comparison (5; with --quick 3)
         --quick        a short smoke test with small data sets
-        --rows N       rows in long queues (1,000,000; with --quick 100,000); short ones have 1%
+        --rows N       rows in long queues (1,000,000; with --quick 100,000); short ones have 1%,
+                       and a round of the part cost has 0.4%
+        --baseline JAR pinfold.jar of another checkout or package, which the part cost also measures
         --large        also measure queues of 10,000,000 rows
         --c1           run the nodes without the optimizing compiler, whose warm-up distorts short runs
         --json         print results as JSON lines on stdout, and everything else on stderr\
@@ -52,6 +59,7 @@ record Plan(
     CONDITIONAL,
     STEADY,
     SCALE_OUT,
+    COST,
     VERIFICATION,
     QUEUE,
     EXPORT;
@@ -71,6 +79,7 @@ record Plan(
     boolean large = false;
     int rows = quick ? 100_000 : 1_000_000;
     boolean json = false;
+    String baseline = null;
     int nodes = 3;
     int rounds = quick ? 3 : 5;
     while (!words.isEmpty()) {
@@ -79,6 +88,7 @@ record Plan(
         case "--quick", "--c1" -> {}
         case "--large" -> large = true;
         case "--json" -> json = true;
+        case "--baseline" -> baseline = file(word, words);
         case "--rows" -> rows = number(word, words, LARGE);
         case "--nodes" -> nodes = number(word, words, NODES_MAX);
         case "--rounds" -> rounds = number(word, words, ROUNDS_MAX);
@@ -93,7 +103,15 @@ record Plan(
         large ? List.of(few, rows, LARGE) : List.of(few, rows),
         quick,
         json,
-        optimized);
+        optimized,
+        baseline);
+  }
+
+  private static String file(String option, Deque<String> words) {
+    if (words.isEmpty() || !Files.isRegularFile(Path.of(words.element()))) {
+      throw new IllegalArgumentException(option + " requires an existing file");
+    }
+    return words.remove();
   }
 
   private static Part part(String word) {

@@ -1,0 +1,194 @@
+package dev.pinfold.bench.cql;
+
+import dev.pinfold.bench.Report;
+import dev.pinfold.bench.Report.Goal;
+import dev.pinfold.bench.served.harness.Client;
+import dev.pinfold.bench.served.harness.Posts;
+import dev.pinfold.bench.served.harness.RawHttp;
+import dev.pinfold.bench.served.harness.ServerProcess;
+import dev.pinfold.bench.served.harness.SimulatedPeers;
+import dev.pinfold.systems.Poll;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongFunction;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Measures the database's cost of a pin, from its HTTP request to `pinned` on two of four peers,
+/// with two server processes. The keyspace has one replica, so rings of any size are comparable.
+///
+/// Builds take turns on the same nodes. Only one runs at a time, because idle servers also poll.
+final class CostPart {
+  private static final int CLIENTS = 64;
+  private static final int OWNERS = 8;
+  private static final int ROWS_PER_PIN = 250;
+  private static final List<String> PEERS = List.of("a", "b", "c", "d");
+  private static final Duration SETTLING_MAX = Duration.ofMinutes(10);
+
+  /// The cost of one pin.
+  ///
+  /// @param spread the processor time of the busiest node, relative to the mean
+  private record Cost(double micros, double statements, double spread) {}
+
+  private final Plan plan;
+  private final BenchRing ring;
+  private final Report report;
+  private final int pins;
+
+  CostPart(Plan plan, BenchRing ring, Report report) {
+    this.plan = plan;
+    this.ring = ring;
+    this.report = report;
+    this.pins = Math.max(CLIENTS, plan.rows().get(1) / ROWS_PER_PIN);
+  }
+
+  void run() throws Exception {
+    Runtime.getRuntime().addShutdownHook(new Thread(ServerProcess::killAll));
+    List<Cost> own = new ArrayList<>();
+    List<Cost> other = new ArrayList<>();
+    String baseline = plan.baseline();
+    for (int round = 0; round < plan.rounds(); round++) {
+      // The nodes get faster as they warm up, so this order can only favour the baseline.
+      own.add(round("cost_" + round, List.of()));
+      if (baseline != null) {
+        other.add(round("baseline_" + round, List.of("--jar", baseline)));
+      }
+    }
+    double micros = median(own, Cost::micros);
+    figure("database CPU per pin", micros, "us", null);
+    figure("statements per pin", median(own, Cost::statements), "", Goal.atMost(16));
+    figure("CPU of the busiest node / mean", median(own, Cost::spread), "times", null);
+    if (baseline != null) {
+      figure("baseline: database CPU per pin", median(other, Cost::micros), "us", null);
+      figure("baseline: statements per pin", median(other, Cost::statements), "", null);
+      figure(
+          "database CPU / baseline",
+          micros / median(other, Cost::micros),
+          "times",
+          Goal.atMost(0.5));
+    }
+  }
+
+  private void figure(String what, double value, String unit, @Nullable Goal goal) {
+    report.figure(Plan.Part.COST, what, pins, value, unit, goal, "nodes: " + plan.nodes());
+  }
+
+  private static double median(List<Cost> costs, ToDoubleFunction<Cost> value) {
+    double[] sorted = costs.stream().mapToDouble(value).sorted().toArray();
+    return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+  }
+
+  private ServerProcess serve(String keyspace, String name, List<String> build) throws IOException {
+    List<String> options = new ArrayList<>(build);
+    // The servers' own time is not measured, and their compilers would compete with the nodes.
+    options.addAll(
+        List.of("--data", ring.directory().toString(), "--jvm", "-XX:TieredStopAtLevel=1"));
+    return ServerProcess.start(
+        dev.pinfold.bench.served.harness.Plan.parse(options.toArray(String[]::new), Set.of()),
+        ring.directory().resolve(keyspace + name),
+        ring.serverOptions(keyspace));
+  }
+
+  private Cost round(String keyspace, List<String> build) throws Exception {
+    try (ServerProcess one = serve(keyspace, "-one", build);
+        ServerProcess two = serve(keyspace, "-two", build);
+        SimulatedPeers first =
+            SimulatedPeers.working(List.of(one), PEERS.subList(0, 2), Duration.ZERO);
+        SimulatedPeers second =
+            SimulatedPeers.working(List.of(two), PEERS.subList(2, 4), Duration.ZERO)) {
+      List<ServerProcess> servers = List.of(one, two);
+      List<String> tokens = new ArrayList<>();
+      for (int i = 0; i < OWNERS; i++) {
+        RawHttp.ask(one.adminPort(), "POST", "/v1/owners", "", "{\"name\": \"owner" + i + "\"}")
+            .orThrow();
+        tokens.add(one.token("owner" + i));
+      }
+      // Each server learns of the other's peers, and the sweeps for new peers end.
+      Thread.sleep(Duration.ofSeconds(plan.quick() ? 7 : 25));
+
+      pin(servers, tokens, pins / 2);
+
+      // A scrape reads the keyspace, most of all the first one.
+      double _ = statements(servers);
+      double statements = statements(servers);
+      long[] before = ring.processorMillis();
+      pin(servers, tokens, pins);
+      long[] after = ring.processorMillis();
+      LongSummaryStatistics millis =
+          IntStream.range(0, after.length)
+              .mapToLong(node -> after[node] - before[node])
+              .summaryStatistics();
+      Cost cost =
+          new Cost(
+              1e3 * millis.getSum() / pins,
+              (statements(servers) - statements) / pins,
+              millis.getMax() / millis.getAverage());
+      first.verifyRunning();
+      second.verifyRunning();
+      report.note(keyspace + ": " + cost);
+      return cost;
+    }
+  }
+
+  private static double statements(List<ServerProcess> servers) throws IOException {
+    double sum = 0;
+    for (ServerProcess server : servers) {
+      sum += server.scrape().sum("pinfold_cql_statement_seconds_count");
+    }
+    return sum;
+  }
+
+  /// Requests pins, and waits until they are pinned.
+  private static void pin(List<ServerProcess> servers, List<String> tokens, int count)
+      throws Exception {
+    long expected = pinned(servers.getFirst(), tokens) + count;
+    AtomicInteger left = new AtomicInteger(count);
+    List<Callable<Integer>> clients = new ArrayList<>();
+    for (int i = 0; i < CLIENTS; i++) {
+      ServerProcess server = servers.get(i / OWNERS % servers.size());
+      LongFunction<byte[]> requests = Posts.fresh(Posts.PINNING, tokens.get(i % OWNERS));
+      clients.add(() -> post(server, requests, left));
+    }
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Future<Integer> client : threads.invokeAll(clients)) {
+        client.get();
+      }
+    }
+    Poll.every(500, SETTLING_MAX)
+        .until("all requests are pinned", () -> pinned(servers.getFirst(), tokens) >= expected);
+  }
+
+  private static int post(ServerProcess server, LongFunction<byte[]> requests, AtomicInteger left)
+      throws IOException, InterruptedException {
+    int sent = 0;
+    try (Client client = Client.pinning(List.of(server))) {
+      while (left.getAndDecrement() > 0) {
+        client.send(requests.apply(sent++)).orThrow();
+      }
+    }
+    return sent;
+  }
+
+  private static long pinned(ServerProcess server, List<String> tokens) throws IOException {
+    long pinned = 0;
+    for (String token : tokens) {
+      pinned +=
+          Client.JSON
+              .readTree(
+                  RawHttp.ask(server.pinningPort(), "GET", "/pins?limit=1", token, "").orThrow())
+              .path("count")
+              .asLong();
+    }
+    return pinned;
+  }
+}
