@@ -73,6 +73,13 @@ final class CqlSettings {
           "false",
           "Development mode: a single replica is accepted, and the server creates the"
               + " keyspace and its tables automatically.");
+  static final Setting<Duration> DAILY_USAGE_KEPT =
+      KEYS.define(
+          "daily-usage-kept",
+          ValueTypes.duration(Duration.ZERO, Duration.ofDays(3_650)),
+          "0s",
+          "Retention of the per-server usage counters of closed days; 0s keeps them forever."
+              + " Bills and reports do not need them.");
   static final Setting<Consistency> CONSISTENCY =
       KEYS.define(
           "consistency",

@@ -25,8 +25,13 @@ import org.jspecify.annotations.Nullable;
 /// @param replication the replication factors; null keeps the current ones
 /// @param development whether one replica is accepted and the server creates the tables
 /// @param driverLog the driver's log level
+/// @param dailyUsageKept the retention of the usage counters of closed days; zero for no limit
 public record CqlStoreConfig(
-    CqlConfig session, @Nullable Replication replication, boolean development, LogLevel driverLog) {
+    CqlConfig session,
+    @Nullable Replication replication,
+    boolean development,
+    LogLevel driverLog,
+    Duration dailyUsageKept) {
 
   /// A placeholder for an invalid session configuration, so that the other keys can still be
   /// checked.
@@ -61,7 +66,8 @@ public record CqlStoreConfig(
         session,
         reader.get(CqlSettings.REPLICATION),
         reader.get(CqlSettings.DEVELOPMENT),
-        reader.get(CqlSettings.DRIVER_LOG));
+        reader.get(CqlSettings.DRIVER_LOG),
+        reader.get(CqlSettings.DAILY_USAGE_KEPT));
   }
 
   /// Builds a record. If its validation fails, records an error for the offending key and returns

@@ -210,6 +210,7 @@ public final class Backends implements Mover.Opener, AutoCloseable {
               : CqlPinStore.openToLoad(cql, rules, clock, name(), load);
       open = true;
       closing.add("pin store", pins::close);
+      pins.keepDailyUsage(settings.dailyUsageKept());
       cluster = pins;
       return new Backend(StoreKind.CQL.word(), pins, pins.registry());
     } finally {

@@ -40,7 +40,8 @@ class CqlStoreConfigTest {
             CqlConfig.of(List.of(new Contact("127.0.0.1", 9042)), "pinfold"),
             null,
             false,
-            LogLevel.WARN),
+            LogLevel.WARN,
+            Duration.ZERO),
         DEFAULTS.cql());
   }
 
@@ -81,6 +82,7 @@ class CqlStoreConfigTest {
               slow-threshold: 9s
               tracing: 0.25
               driver-log: debug
+              daily-usage-kept: 30d
             """
                 .replace("FILE", file.toString()));
     assertEquals(StoreKind.CQL, config.store());
@@ -111,7 +113,8 @@ class CqlStoreConfigTest {
                 new TlsTrust(file, file, file, false)),
             new Replication(Map.of("eu", 3, "us", 3)),
             true,
-            LogLevel.DEBUG),
+            LogLevel.DEBUG,
+            Duration.ofDays(30)),
         config.cql());
     assertFalse(config.toString().contains("secret"));
   }

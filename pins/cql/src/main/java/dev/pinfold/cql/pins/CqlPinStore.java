@@ -97,6 +97,7 @@ public final class CqlPinStore implements MovablePinStore {
   private final Scans scans;
   private final Check check;
   private final CqlUsage usage;
+  private final UsageRetention usageRetention;
   private final CqlRegistry registry;
   private final ChangeHistory changeHistory;
   private final Coverage placementCoverage;
@@ -194,8 +195,14 @@ public final class CqlPinStore implements MovablePinStore {
             feed,
             statistics,
             List.of(coverage, usageCoverage, placementCoverage));
+    this.usageRetention = new UsageRetention(cql, registry, clock);
     this.usage =
-        new CqlUsage(counts, new CountsCheck(counts, numbers), usageCoverage, scans::awaitMoment);
+        new CqlUsage(
+            counts,
+            new CountsCheck(counts, numbers),
+            usageCoverage,
+            scans::awaitMoment,
+            usageRetention);
   }
 
   /// Opens the store in a keyspace with its tables. Closing it closes `cql`.
@@ -578,6 +585,11 @@ public final class CqlPinStore implements MovablePinStore {
   /// Returns the source of the changes that a backup archives.
   public ChangeHistory changeHistory() {
     return changeHistory;
+  }
+
+  /// Sets the retention of the usage counters of closed days. The default, zero, has no limit.
+  public void keepDailyUsage(Duration kept) {
+    usageRetention.keepFor(kept);
   }
 
   /// Returns the registry of the keyspace. It can be used until the store is closed.

@@ -23,8 +23,15 @@ final class CqlUsage implements UsageCounters {
   private final CountsCheck corrections;
   private final Coverage coverage;
   private final Runnable awaitSettled;
+  private final UsageRetention retention;
 
-  CqlUsage(Counts counts, CountsCheck corrections, Coverage coverage, Runnable awaitSettled) {
+  CqlUsage(
+      Counts counts,
+      CountsCheck corrections,
+      Coverage coverage,
+      Runnable awaitSettled,
+      UsageRetention retention) {
+    this.retention = retention;
     this.counts = counts;
     this.corrections = corrections;
     this.coverage = coverage;
@@ -87,7 +94,8 @@ final class CqlUsage implements UsageCounters {
     }
   }
 
-  /// Keeps the rows: only its writer may change a row, and there is one per owner, day and writer.
   @Override
-  public void forget(LocalDate day) {}
+  public void forget(LocalDate day) {
+    retention.forget(day);
+  }
 }
