@@ -174,6 +174,7 @@ public final class Backends implements Mover.Opener, AutoCloseable {
     }
     DocumentPinStore pins = new DocumentPinStore(opened, new PinRules(config.retry()), clock);
     closing.add("pin store tasks", pins::stopBackgroundWork);
+    pins.startConversion();
     return new Backend(StoreKind.EMBEDDED.word(), pins, new DocumentRegistry(opened));
   }
 

@@ -123,7 +123,7 @@ public final class DocumentPinStore implements MovablePinStore {
     this.placements = new PlacementIndex(database, aliases);
     PinIndexes.create(database);
     if (upgraded) {
-      conversion.start(isNew && database.collection(PINS).count() == 0);
+      conversion.switchFormat(isNew && database.collection(PINS).count() == 0);
     }
   }
 
@@ -541,8 +541,14 @@ public final class DocumentPinStore implements MovablePinStore {
     return figures;
   }
 
-  /// Stops index builds and format conversions, and leaves the database open. The next store on
-  /// the database resumes them.
+  /// Starts or resumes the background conversion of an upgraded store. Until it has finished,
+  /// reads of counts and queues consult both formats. Call [#stopBackgroundWork] or [#close]
+  /// before you close the database.
+  public void startConversion() {
+    conversion.start();
+  }
+
+  /// Stops index builds and format conversions, and leaves the database open.
   public void stopBackgroundWork() {
     conversion.close();
     placements.close();

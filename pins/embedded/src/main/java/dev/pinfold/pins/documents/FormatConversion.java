@@ -34,6 +34,7 @@ final class FormatConversion implements AutoCloseable {
   private final Database database;
   private final PeerAliases aliases;
   private final PeriodicTask task;
+  private boolean started;
 
   FormatConversion(Database database, PeerAliases aliases) {
     this.database = database;
@@ -43,13 +44,17 @@ final class FormatConversion implements AutoCloseable {
             Thread.ofPlatform().name("format conversion").daemon(), this::convert, this::failed);
   }
 
-  /// Switches the store to format 5 if necessary, and starts the remaining work. It must be called
-  /// before the first command.
+  /// Switches the store to format 5 if necessary. It must be called before the first command.
   ///
   /// @param isNew whether the store is empty
-  void start(boolean isNew) {
+  void switchFormat(boolean isNew) {
     advance(isNew ? FormatStage.CONVERTED : FormatStage.CONVERTING);
-    if (isUnfinished()) {
+  }
+
+  /// Starts the remaining work, unless the store is read-only.
+  synchronized void start() {
+    if (!started && aliases.isEnabled() && isUnfinished()) {
+      started = true;
       task.start();
     }
   }
@@ -186,7 +191,7 @@ final class FormatConversion implements AutoCloseable {
 
   /// Stops the conversion, which resumes after a restart.
   @Override
-  public void close() {
+  public synchronized void close() {
     task.stop();
     task.join();
   }

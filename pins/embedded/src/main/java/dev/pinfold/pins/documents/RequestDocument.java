@@ -7,7 +7,6 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.RequestQuery.NameMatch;
-import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// search                          the name in lower case; omitted if the name is empty
 /// name                            omitted if it equals search
 /// type, mode, min, max, meta, expires ...    see SpecFields
-/// at, atNanos                     the creation time; omitted if it equals the id's timestamp
+/// at, atNanos                     the creation time; at is omitted if it equals the id's timestamp
 /// ```
 final class RequestDocument {
 
@@ -43,7 +42,9 @@ final class RequestDocument {
       }
     }
     SpecFields.write(request.spec(), out);
-    if (!request.created().equals(Instant.ofEpochMilli(request.id().millis()))) {
+    if (request.created().toEpochMilli() == request.id().millis()) {
+      SpecFields.writeNanos("at", request.created(), out);
+    } else {
       SpecFields.writeTime("at", request.created(), out);
     }
     out.end();

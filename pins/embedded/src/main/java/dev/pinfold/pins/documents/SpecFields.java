@@ -92,6 +92,11 @@ final class SpecFields {
   static void writeTime(String name, Instant time, ValueWriter out) {
     long millis = time.toEpochMilli();
     out.name(name).integer(millis);
+    writeNanos(name, time, out);
+  }
+
+  /// Writes only the fraction of a millisecond, if the time has one.
+  static void writeNanos(String name, Instant time, ValueWriter out) {
     long rest = time.get(ChronoField.NANO_OF_SECOND) % 1_000_000;
     if (rest != 0) {
       out.name(name + "Nanos").integer(rest);

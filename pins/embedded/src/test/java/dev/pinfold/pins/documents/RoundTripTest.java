@@ -161,7 +161,10 @@ class RoundTripTest {
 
   private PinRequest request() {
     RequestId id = id();
-    Instant created = random.nextBoolean() ? Instant.ofEpochMilli(id.millis()) : time();
+    Instant created =
+        random.nextBoolean()
+            ? Instant.ofEpochMilli(id.millis()).plusNanos(random.nextInt(2))
+            : time();
     return new PinRequest(
         id,
         cid(),

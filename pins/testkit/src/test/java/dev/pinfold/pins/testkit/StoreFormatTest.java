@@ -105,7 +105,7 @@ class StoreFormatTest {
   @Test
   void pinAndUnpin_withTwoReplicas_logAtMost6000BytesAnd60Keys() {
     Database database = database("new");
-    try (PinStore store = open(database)) {
+    try (DocumentPinStore store = open(database)) {
       live(store, 0, 0, 6);
       live(store, OWNERS, 0, 3);
       Envelope start = database.beginJournal();
@@ -124,7 +124,7 @@ class StoreFormatTest {
 
   @Test
   void forget_pinHasReturned_keepsItsHistoryUntilItsNextRemoval() {
-    try (PinStore store = open(database("new"))) {
+    try (DocumentPinStore store = open(database("new"))) {
       live(store, 0, 0, 6);
       live(store, 0, 0, 3);
       assertEquals(0, store.forget(clock.instant(), 10));
@@ -140,7 +140,11 @@ class StoreFormatTest {
     createOldStore();
     Database database = database("old");
     database.upgradeFormat();
-    try (PinStore store = open(database)) {
+    try (DocumentPinStore store = open(database)) {
+      // A restore opens the store only to read it, and then closes the database.
+      long opened = store.lastChange();
+      Invariants.check(store);
+      assertEquals(opened, store.lastChange(), "opening starts no background work");
       finishLives(store, database);
     }
   }
@@ -155,7 +159,7 @@ class StoreFormatTest {
     Envelope start = original.beginJournal();
     original.upgradeFormat();
     List<JournalEntry> entries;
-    try (PinStore store = open(original)) {
+    try (DocumentPinStore store = open(original)) {
       awaitConversion(store);
       entries = journal(original, start);
     }
@@ -171,7 +175,7 @@ class StoreFormatTest {
         String name = "after-" + entry.envelope().number();
         replica.reader().checkpoint(directory.resolve(name));
         Database copy = database(name);
-        try (PinStore resumed = open(copy)) {
+        try (DocumentPinStore resumed = open(copy)) {
           assertEquals(expected, contents(resumed));
           finishLives(resumed, copy);
         }
@@ -182,7 +186,7 @@ class StoreFormatTest {
   /// Stores pins in every phase of their lives, and returns the contents.
   private List<Object> createOldStore() {
     Database database = OldFormat.keep(database("old"));
-    try (PinStore store = open(database)) {
+    try (DocumentPinStore store = open(database)) {
       for (int i = 0; i < PINS; i++) {
         live(store, i, 0, 1 + i % 6);
       }
@@ -204,9 +208,13 @@ class StoreFormatTest {
     return all;
   }
 
-  private void finishLives(PinStore store, Database database) {
+  private void finishLives(DocumentPinStore store, Database database) {
     for (int i = 0; i < PINS; i++) {
-      if (i == PINS / 2) {
+      // Commands run before, during and after the conversion.
+      if (i == PINS / 3) {
+        Invariants.check(store);
+        store.startConversion();
+      } else if (i == 2 * PINS / 3) {
         awaitConversion(store);
         Invariants.check(store);
       }
@@ -223,7 +231,8 @@ class StoreFormatTest {
     assertEquals(List.of(), database.check(false, _ -> {}).findings());
   }
 
-  private static void awaitConversion(PinStore store) {
+  private static void awaitConversion(DocumentPinStore store) {
+    store.startConversion();
     Poll.every(5, Duration.ofMinutes(2))
         .until(
             "the store is converted",

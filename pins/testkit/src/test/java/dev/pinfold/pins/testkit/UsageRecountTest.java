@@ -77,7 +77,7 @@ class UsageRecountTest {
         if (switchesFormat && round == 2) {
           database.upgradeFormat();
         }
-        DocumentPinStore upgraded = open(database);
+        PinStore upgraded = open(database);
         assertFalse(upgraded.usage().isComplete());
         upgraded.usage().settle(() -> true);
         assertFalse(upgraded.usage().isComplete());
@@ -93,7 +93,6 @@ class UsageRecountTest {
         assertTrue(upgraded.usage().isComplete());
         assertEquals(new Usage(5L * round, 50L * round), upgraded.usage().of(1));
         Invariants.checkUsage(upgraded);
-        upgraded.stopBackgroundWork();
       }
     }
   }
