@@ -137,7 +137,8 @@ final class Acknowledger {
                       WorkItem.UNLIMITED,
                       true,
                       false,
-                      WorkItem.Backup.NONE));
+                      WorkItem.Backup.NONE,
+                      false));
         }
       }
     }

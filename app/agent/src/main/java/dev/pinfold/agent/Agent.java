@@ -21,6 +21,7 @@ import dev.pinfold.agent.verify.Canaries;
 import dev.pinfold.agent.verify.ConfirmationState;
 import dev.pinfold.agent.verify.Confirmer;
 import dev.pinfold.agent.verify.DamageLedger;
+import dev.pinfold.agent.verify.PinFilter;
 import dev.pinfold.agent.verify.Scrubber;
 import dev.pinfold.agent.verify.StoppedFetches;
 import dev.pinfold.agent.verify.Verification;
@@ -100,6 +101,7 @@ public final class Agent implements AutoCloseable {
   private final SwarmConnector swarm;
   private final Verifier verifier;
   private final VerifiedBuckets verified = new VerifiedBuckets();
+  private final PinFilter filter = new PinFilter();
   private final DamageLedger damage = new DamageLedger();
   private final Scrubber scrubber;
   private final ConfirmationState confirmation = new ConfirmationState();
@@ -197,6 +199,7 @@ public final class Agent implements AutoCloseable {
             canaries,
             stopped,
             damage,
+            filter,
             new Restorer(options.peer(), daemon.blocks(), coordinator, disk, damage),
             counters);
     this.supervisor = new Supervisor(times, daemon, table, outbox, dialer);
@@ -298,7 +301,8 @@ public final class Agent implements AutoCloseable {
                   this::confirmed,
                   this::isAdoptable,
                   random,
-                  verified));
+                  verified,
+                  filter));
       if (result.adopted() > 0) {
         sizes.requestScan();
       }
@@ -393,6 +397,7 @@ public final class Agent implements AutoCloseable {
 
   /// The peer's replicas justify no unpin on another peer until all of them have been checked.
   private void suspectLoss() {
+    filter.invalidate();
     confirmation.withdraw();
     heartbeats.hurry();
     verifier.request();

@@ -1,12 +1,11 @@
 package dev.pinfold.agent;
 
-import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.agent.verify.PinFilter;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.blocks.BlockChecker;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
-import dev.pinfold.content.kubo.KuboClient.PinKind;
 import dev.pinfold.model.Cid;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -15,15 +14,17 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Pins and unpins content that the daemon already has, without using the network.
+/// Pins content that the daemon already has, without using the network.
 ///
-/// CIDs that arrive while a call is in flight share the next call, which saves the daemon
-/// the cost of a request per pin. A CID that arrives alone is sent immediately. Calls have a short
-/// timeout, and the
-/// members of a failed batch are retried individually, so one large or missing DAG does not delay
-/// the others for long.
+/// CIDs that arrive while a call is in flight share the next call. A CID that arrives alone is sent
+/// immediately. Calls have a short timeout, and the members of a failed batch are retried
+/// individually, so one large or missing DAG does not delay the others for long.
+///
+/// An existing pin must not be pinned again: Kubo removes it first, drops its name, and does not
+/// restore it if the call fails. Asking for a pin takes one call per CID. That call is skipped in a
+/// batch if neither the server nor the [PinFilter] knows of a pin. One CID per batch is still
+/// checked, and a pin that the filter lacks invalidates it, because another program is pinning.
 ///
 /// Thread-safe.
 final class LocalPins {
@@ -44,31 +45,34 @@ final class LocalPins {
     INCOMPLETE
   }
 
+  /// @param checked whether the daemon has reported that it has no pin
   /// @param result completes with INCOMPLETE if the batch failed for any reason but this CID's root
-  private record Member(String cid, CompletableFuture<Result> result) {}
+  private record Member(String cid, boolean checked, CompletableFuture<Result> result) {}
 
   private final KuboClient daemon;
+  private final PinFilter filter;
   private final Queue<Member> waiting = new ArrayDeque<>();
   private int calls;
 
   /// Batches fail at their first missing block, so they are used only while content is local.
   private volatile boolean batching = true;
 
-  LocalPins(KuboClient daemon) {
+  LocalPins(KuboClient daemon, PinFilter filter) {
     this.daemon = daemon;
+    this.filter = filter;
   }
 
   /// Pins a CID if all its blocks are local.
   ///
-  /// It asks for an existing pin first, because Kubo replaces one: it drops the pin's name and
-  /// traverses the whole DAG again.
-  Result pin(String cid, boolean recursive) {
-    if (daemon.holds(cid, recursive)) {
+  /// @param fresh see [Run#fresh]
+  Result pin(String cid, boolean recursive, boolean fresh) {
+    boolean skipsCheck = fresh && recursive && batching && !filter.mayContain(cid);
+    if (!skipsCheck && holds(cid, recursive)) {
       return Result.PINNED;
     }
-    if (recursive && batching) {
+    if (skipsCheck || (recursive && batching)) {
       // Not interruptible, so that an unpin of this CID cannot overtake the batch.
-      Result result = enqueue(cid).join();
+      Result result = enqueue(cid, !skipsCheck).join();
       if (result != Result.INCOMPLETE) {
         return result;
       }
@@ -77,8 +81,7 @@ final class LocalPins {
       }
     }
     try {
-      daemon.pinLocal(
-          List.of(cid), recursive, Collections.min(List.of(GRACE, daemon.timeouts().pinStall())));
+      daemon.pinLocal(List.of(cid), recursive, grace());
       batching = true;
       return Result.PINNED;
     } catch (ProblemException e) {
@@ -94,27 +97,16 @@ final class LocalPins {
     }
   }
 
-  /// Removes a pin, if there is one.
-  ///
-  /// Kubo rejects every call on a CID that its own denylist blocks, whether it is pinned or not.
-  /// Only the list of all pins then has the answer. That list is expensive, so retries do not read
-  /// it.
-  void unpin(WorkItem item) {
-    try {
-      daemon.pinRm(item.cid());
-    } catch (ProblemException e) {
-      if (!DaemonProblem.isBlocked(e) || item.attempts() > 0 || isListed(item.cid())) {
-        throw e;
-      }
-    }
+  private Duration grace() {
+    return Collections.min(List.of(GRACE, daemon.timeouts().pinStall()));
   }
 
-  private boolean isListed(String cid) {
-    AtomicBoolean listed = new AtomicBoolean();
-    for (PinKind kind : List.of(PinKind.RECURSIVE, PinKind.DIRECT)) {
-      daemon.pinLs(kind, pin -> listed.compareAndSet(false, pin.cid().equals(cid)));
+  private boolean holds(String cid, boolean recursive) {
+    boolean held = daemon.holds(cid, recursive);
+    if (held && !filter.mayContain(cid)) {
+      filter.invalidate();
     }
-    return listed.get();
+    return held;
   }
 
   private boolean isMissing(String cid) {
@@ -128,8 +120,8 @@ final class LocalPins {
         : Result.INCOMPLETE;
   }
 
-  private synchronized CompletableFuture<Result> enqueue(String cid) {
-    Member member = new Member(cid, new CompletableFuture<>());
+  private synchronized CompletableFuture<Result> enqueue(String cid, boolean checked) {
+    Member member = new Member(cid, checked, new CompletableFuture<>());
     waiting.add(member);
     if (calls == 0 || (calls < CALLS_MAX && waiting.size() >= BATCH_MAX)) {
       calls++;
@@ -149,10 +141,26 @@ final class LocalPins {
     return batch;
   }
 
+  private void send(List<Member> batch) {
+    List<String> cids = new ArrayList<>();
+    boolean sampled = false;
+    for (Member member : batch) {
+      boolean asks = !member.checked() && (!sampled || filter.mayContain(member.cid()));
+      sampled |= asks;
+      if (!asks || !holds(member.cid(), true)) {
+        cids.add(member.cid());
+      }
+    }
+    if (!cids.isEmpty()) {
+      // A timeout could interrupt the replacement of a pin that was not checked.
+      daemon.pinLocal(cids, true, sampled ? grace() : Duration.ZERO);
+    }
+  }
+
   private void sendBatches() {
     for (List<Member> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
       try {
-        daemon.pinLocal(batch.stream().map(Member::cid).toList(), true, Duration.ZERO);
+        send(batch);
         batch.forEach(member -> member.result().complete(Result.PINNED));
       } catch (ProblemException e) {
         // Any other error occurs again, and is reported, when its CID is pinned alone.

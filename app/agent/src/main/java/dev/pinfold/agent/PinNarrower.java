@@ -2,6 +2,7 @@ package dev.pinfold.agent;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.pinfold.agent.verify.PinFilter;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Kubo needs an unpin and a pin for that. In between, a *guard* protects the root block from
 /// garbage collection: a pinned inline node that links to the block as raw data. After a crash, the
 /// repeated item or the unpin of the CID removes the guard.
-record PinNarrower(KuboClient daemon) {
+record PinNarrower(KuboClient daemon, PinFilter filter) {
 
   /// Kubo's limit for inline blocks. It excludes guards only for digests of over 100 bytes.
   private static final int INLINE_BYTES_MAX = 128;
@@ -24,7 +25,11 @@ record PinNarrower(KuboClient daemon) {
     if (daemon.holds(cid, true)) {
       String guard = guard(cid);
       if (guard != null && !daemon.holds(guard, true)) {
-        daemon.pinLocal(List.of(guard), true, daemon.timeouts().pinStall());
+        try {
+          daemon.pinLocal(List.of(guard), true, daemon.timeouts().pinStall());
+        } finally {
+          filter.add(guard);
+        }
       }
       daemon.pinRm(cid);
       daemon.pinLocal(List.of(cid), false, daemon.timeouts().pinStall());
@@ -34,7 +39,7 @@ record PinNarrower(KuboClient daemon) {
 
   void removeGuard(String cid) {
     String guard = guard(cid);
-    if (guard != null && daemon.holds(guard, true)) {
+    if (guard != null && filter.mayContain(guard) && daemon.holds(guard, true)) {
       daemon.pinRm(guard);
     }
   }

@@ -22,11 +22,17 @@ final class Run implements DiskBudget.Fetch {
     NO_SPACE
   }
 
+  /// How long the server's statement that an item is [WorkItem#fresh()] is relied on.
+  private static final Duration FRESH_FOR = Duration.ofSeconds(5);
+
   final Task task;
   final Stage stage;
 
   /// The item at the start of the run.
   final WorkItem item;
+
+  /// Whether the server has just stated that it knows of no pin of the CID on the daemon.
+  final boolean fresh;
 
   private final long startedNanos = System.nanoTime();
   private volatile long progressNanos = startedNanos;
@@ -40,6 +46,8 @@ final class Run implements DiskBudget.Fetch {
     this.task = task;
     this.stage = task.stage;
     this.item = task.item;
+    this.fresh =
+        item.fresh() && !task.check && startedNanos - task.offeredNanos < FRESH_FOR.toNanos();
   }
 
   void start(Runnable body) {

@@ -9,6 +9,7 @@ import dev.pinfold.agent.session.Outbox;
 import dev.pinfold.agent.space.DiskBudget;
 import dev.pinfold.agent.verify.Canaries;
 import dev.pinfold.agent.verify.DamageLedger;
+import dev.pinfold.agent.verify.PinFilter;
 import dev.pinfold.agent.verify.StoppedFetches;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
@@ -52,7 +53,9 @@ final class Worker {
 
   private final boolean mayUnpin;
   private final KuboClient daemon;
+  private final PinFilter filter;
   private final LocalPins localPins;
+  private final Unpinner unpinner;
   private final PinNarrower narrower;
   private final OriginDialer dialer;
   private final WorkTable table;
@@ -81,12 +84,15 @@ final class Worker {
       Canaries canaries,
       StoppedFetches stopped,
       DamageLedger damage,
+      PinFilter filter,
       Restorer restorer,
       Counter.Board counters) {
     this.mayUnpin = mayUnpin;
     this.daemon = daemon;
-    this.localPins = new LocalPins(daemon);
-    this.narrower = new PinNarrower(daemon);
+    this.filter = filter;
+    this.localPins = new LocalPins(daemon, filter);
+    this.unpinner = new Unpinner(daemon);
+    this.narrower = new PinNarrower(daemon, filter);
     this.dialer = dialer;
     this.table = table;
     this.outbox = outbox;
@@ -125,6 +131,10 @@ final class Worker {
       LOG.log(Level.ERROR, "internal error in a work item: cid=" + run.item.cid(), e);
       failed(run, e.toString());
     } finally {
+      if (run.stage != Stage.UNPIN) {
+        // Even a call that has failed may have pinned.
+        filter.add(run.item.cid());
+      }
       // The result is in the outbox by now, so a duplicate of the item cannot start in between.
       dialer.end(run);
       if (next == null) {
@@ -141,7 +151,7 @@ final class Worker {
 
     return switch (run.stage) {
       case LOCAL ->
-          switch (localPins.pin(item.cid(), item.recursive())) {
+          switch (localPins.pin(item.cid(), item.recursive(), run.fresh)) {
             case PINNED -> repairer.isIntact(run) ? null : restoreOr(Stage.TRANSFER, run);
             case ROOT_MISSING -> restoreOr(Stage.SEARCH, run);
             case INCOMPLETE -> restoreOr(Stage.TRANSFER, run);
@@ -156,7 +166,7 @@ final class Worker {
 
         // Content of a single block is complete now, and needs no transfer slot.
         yield table.allowsLocalPins()
-                && localPins.pin(item.cid(), item.recursive()) == LocalPins.Result.PINNED
+                && localPins.pin(item.cid(), item.recursive(), false) == LocalPins.Result.PINNED
                 && repairer.isIntact(run)
             ? null
             : Stage.TRANSFER;
@@ -179,7 +189,7 @@ final class Worker {
                   "ipfs unpinning is disallowed by configuration on this peer"));
         }
         canaries.remove(item.cid());
-        localPins.unpin(item);
+        unpinner.unpin(item);
         narrower.removeGuard(item.cid());
         damage.forget(item.cid());
         yield null;

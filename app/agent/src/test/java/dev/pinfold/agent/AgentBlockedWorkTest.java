@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.agent.verify.PinFilter;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.KuboTimeouts;
 import java.time.Duration;
@@ -21,7 +22,8 @@ final class AgentBlockedWorkTest extends AgentFixture {
   void incompleteDagIsNotPinnedOutsideATransferSlot() {
     LocalPins.Result result;
     try (KuboClient client = new KuboClient(proxy.api(), KuboTimeouts.DEFAULT)) {
-      result = new LocalPins(client).pin(parentOf(parentOf(absent())), true);
+      result =
+          new LocalPins(client, new PinFilter()).pin(parentOf(parentOf(absent())), true, false);
     }
     assertEquals(LocalPins.Result.INCOMPLETE, result);
     assertEquals(List.of(), proxy.added());
@@ -40,7 +42,9 @@ final class AgentBlockedWorkTest extends AgentFixture {
     Thread collection = Thread.ofVirtual().start(() -> daemon.repoGc(_ -> {}));
     Await.until(
         "the collection blocks pins",
-        () -> new LocalPins(daemon).pin(local(), false) == LocalPins.Result.INCOMPLETE);
+        () ->
+            new LocalPins(daemon, new PinFilter()).pin(local(), false, false)
+                == LocalPins.Result.INCOMPLETE);
 
     Duration brief = Duration.ofSeconds(3);
     Agent agent =

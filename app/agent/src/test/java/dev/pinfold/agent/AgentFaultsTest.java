@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.agent.session.DaemonMonitor;
+import dev.pinfold.agent.verify.PinFilter;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.KuboTimeouts;
@@ -56,7 +57,8 @@ final class AgentFaultsTest extends AgentFixture {
           }
         });
     try (KuboClient faulty = new KuboClient(proxy.api(), KuboTimeouts.DEFAULT)) {
-      assertThrows(ProblemException.class, () -> new PinNarrower(faulty).narrow(root));
+      assertThrows(
+          ProblemException.class, () -> new PinNarrower(faulty, new PinFilter()).narrow(root));
     }
 
     kubo.run("repo", "gc");
@@ -84,7 +86,8 @@ final class AgentFaultsTest extends AgentFixture {
         WorkItem.UNLIMITED,
         false,
         true,
-        WorkItem.Backup.NONE);
+        WorkItem.Backup.NONE,
+        false);
   }
 
   @Test

@@ -65,7 +65,8 @@ final class AgentRepairTest extends AgentFixture {
             WorkItem.UNLIMITED,
             true,
             false,
-            WorkItem.Backup.NONE));
+            WorkItem.Backup.NONE,
+            false));
     return cid;
   }
 

@@ -68,7 +68,8 @@ final class AgentSchedulingTest extends AgentFixture {
             WorkItem.UNLIMITED,
             true,
             false,
-            WorkItem.Backup.NONE));
+            WorkItem.Backup.NONE,
+            false));
     await(checked, Status.PINNED);
   }
 

@@ -81,7 +81,8 @@ final class AgentVerificationTest extends AgentFixture {
             1,
             false,
             false,
-            WorkItem.Backup.NONE));
+            WorkItem.Backup.NONE,
+            false));
     await(cid, Status.FAILED);
 
     provide(leaf);

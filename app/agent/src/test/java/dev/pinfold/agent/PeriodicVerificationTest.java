@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.agent.protocol.Drift;
 import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.agent.session.AgentOptions;
+import dev.pinfold.agent.verify.PinFilter;
 import dev.pinfold.agent.verify.Verification;
 import dev.pinfold.agent.verify.VerifiedBuckets;
 import dev.pinfold.model.PinDigests;
@@ -48,7 +49,8 @@ final class PeriodicVerificationTest extends AgentFixture {
             _ -> {},
             _ -> true,
             new SplittableRandom(1),
-            verified)
+            verified,
+            new PinFilter())
         .runOnChanged();
     BitSet listed = new BitSet();
     server.listedBuckets.forEach(listed::or);

@@ -159,7 +159,8 @@ final class Wire {
           case "first" -> WorkItem.Backup.FIRST;
           case "fallback" -> WorkItem.Backup.FALLBACK;
           default -> WorkItem.Backup.NONE;
-        });
+        },
+        node.path("fresh").asBoolean());
   }
 
   static ObjectNode encode(Acknowledgement acknowledgement) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param bytesMax the size above which the fetch must stop, or [#UNLIMITED]
 /// @param check whether to hash all blocks before the pin is acknowledged
 /// @param narrow whether to convert a recursive pin of the CID into a direct one
+/// @param fresh whether the server knows of no upload or earlier attempt that may have left a pin
 public record WorkItem(
     String cid,
     Action action,
@@ -29,7 +30,8 @@ public record WorkItem(
     long bytesMax,
     boolean check,
     boolean narrow,
-    Backup backup) {
+    Backup backup,
+    boolean fresh) {
 
   public static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -57,7 +59,8 @@ public record WorkItem(
         UNLIMITED,
         false,
         false,
-        Backup.NONE);
+        Backup.NONE,
+        false);
   }
 
   /// An item of normal priority whose owner is unknown.

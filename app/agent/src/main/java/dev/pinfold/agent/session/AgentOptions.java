@@ -80,7 +80,7 @@ public record AgentOptions(
   /// Limits on concurrency and memory.
   ///
   /// @param pins concurrent transfers; twelve times as many root-block searches may run beside them
-  /// @param unpins concurrent unpins
+  /// @param unpins concurrent unpins, which share calls to the daemon
   /// @param queuedItems items waiting for a slot
   /// @param acknowledgements unsent acknowledgements; further ones are dropped, and the server
   ///     hands their work out again
@@ -101,7 +101,7 @@ public record AgentOptions(
 
     /// The number of concurrent transfers is the same as in IPFS Cluster.
     public static final Limits DEFAULT =
-        new Limits(10, 4, 4_096, 10_000, 500, 1_000, 10_000_000, 50);
+        new Limits(10, 32, 4_096, 10_000, 500, 1_000, 10_000_000, 50);
 
     public Limits {
       if (pins < 1 || unpins < 1 || queuedItems < 1 || acknowledgements < 2) {

@@ -68,6 +68,7 @@ public final class Verification {
   private final Predicate<Placement> adoptable;
   private final RandomGenerator random;
   private final VerifiedBuckets verified;
+  private final PinFilter filter;
 
   /// The buckets to compare.
   private final BitSet buckets = PinDigests.allBuckets();
@@ -95,7 +96,8 @@ public final class Verification {
       Consumer<Placement> onConfirmed,
       Predicate<Placement> adoptable,
       RandomGenerator random,
-      VerifiedBuckets verified) {
+      VerifiedBuckets verified,
+      PinFilter filter) {
     this.peer = options.peer();
     this.limits = options.limits();
     this.daemon = daemon;
@@ -105,6 +107,7 @@ public final class Verification {
     this.adoptable = adoptable;
     this.random = random;
     this.verified = verified;
+    this.filter = filter;
   }
 
   /// Compares the buckets whose digests show possible drift.
@@ -185,16 +188,19 @@ public final class Verification {
   private VerifiedBuckets.@Nullable Sample listAll(BiConsumer<String, Boolean> consumer) {
     Digests server = coordinator.digests(peer);
     VerifiedBuckets.Sample now = server == null ? null : new VerifiedBuckets.Sample(server);
+    filter.beginList();
     for (PinKind kind : OWN_KINDS) {
       list(
           kind,
           pin -> {
+            filter.add(pin.cid());
             consumer.accept(pin.cid(), kind == PinKind.RECURSIVE);
             if (now != null) {
               now.add(pin.cid(), kind == PinKind.RECURSIVE);
             }
           });
     }
+    filter.endList(!truncated);
     return truncated ? null : now;
   }
 

@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.model.PinDigests;
+import dev.pinfold.pins.reconcile.PendingUploads;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.GarbageCollections;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The server's side of what agents and the server say to each other.
 class AgentProtocolTest {
@@ -70,6 +75,20 @@ class AgentProtocolTest {
         .path("p1")
         .path("status")
         .asText();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', 0", "another-daemon, 8"})
+  void work_burst_isFreshUnlessTheDaemonHasAnUpload(String uploadDaemon, int fresh) {
+    server.beat("p1", "s1");
+    String key = PendingUploads.ROOT_KEY + uploadDaemon + " " + TestServer.cid("0");
+    RecordKind.SERVER.put(server.mover.serving().registry(), key, "{}".getBytes(UTF_8));
+    for (int i = 0; i < 8; i++) {
+      pin(TestServer.cid(Integer.toString(i)), "{}");
+    }
+    List<JsonNode> items = work();
+    assertEquals(8, items.size());
+    assertEquals(fresh, items.stream().filter(item -> item.path("fresh").asBoolean()).count());
   }
 
   @Test

@@ -193,9 +193,14 @@ public final class KuboClient implements AutoCloseable {
 
   /// Removes a pin, recursive or direct; returns false if there was none.
   public boolean pinRm(String cid) {
+    return pinRm(List.of(cid));
+  }
+
+  /// Removes pins in order. Stops and returns false at the first CID that is not pinned.
+  public boolean pinRm(List<String> cids) {
     try {
       rpc.object(
-          RpcCall.of("pin/rm").arg(cid).with("recursive", "true"), Deadline.in(timeouts.unpin()));
+          RpcCall.of("pin/rm").args(cids).with("recursive", "true"), Deadline.in(timeouts.unpin()));
       return true;
     } catch (ProblemException e) {
       if (notPinned(e)) {

@@ -12,14 +12,21 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the uploads that still depend on a draining peer's daemon. Their temporary pins have no
-/// placement, so the drain's sweep does not see them.
+/// Finds the uploads that still depend on a peer's daemon. Their temporary pins have no placement,
+/// so a drain's sweep does not see them.
 public record PendingUploads(PinStore store, Registry registry) {
   /// The start of the key of a temporary pin's record. The daemon's ID, a space and the root
   /// follow.
   public static final String ROOT_KEY = "upload ";
 
   private static final int PAGE = 500;
+
+  /// Returns whether the daemon with this ID may have the temporary pin of an upload.
+  public boolean existOn(String daemonId) {
+    String prefix = ROOT_KEY + daemonId + " ";
+    return RecordKind.SERVER.list(registry, prefix, 1).keySet().stream()
+        .anyMatch(key -> key.startsWith(prefix));
+  }
 
   /// Returns the first page of uploads that lack their minimum of safe replicas, or null if there
   /// are none.

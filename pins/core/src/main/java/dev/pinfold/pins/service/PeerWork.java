@@ -20,6 +20,7 @@ import dev.pinfold.pins.hosts.PoolReport;
 import dev.pinfold.pins.quotas.FetchLimits;
 import dev.pinfold.pins.quotas.RootMeasurements;
 import dev.pinfold.pins.quotas.SizeDisputes;
+import dev.pinfold.pins.reconcile.PendingUploads;
 import dev.pinfold.pins.reconcile.Reconciler;
 import dev.pinfold.pins.rules.DirectRules;
 import dev.pinfold.pins.rules.NoSpace;
@@ -359,6 +360,14 @@ public final class PeerWork {
   /// Returns the most bytes that a peer may fetch for a pin, or [ByteQuotas#UNLIMITED].
   public long bytesMax(Pin pin) {
     return fetchLimits.of(pin);
+  }
+
+  /// Returns whether uploads or another peer may have pinned content on a peer's daemon.
+  public boolean mayHaveOtherPins(String peer) {
+    Peer known = peers.find(peer);
+    return known == null
+        || peers.sharesDaemon(peer)
+        || new PendingUploads(store, peers.registry()).existOn(known.ipfsId());
   }
 
   /// Returns whether a peer should convert its recursive pin of this CID into a direct one.

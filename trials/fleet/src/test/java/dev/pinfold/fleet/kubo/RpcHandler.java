@@ -76,10 +76,15 @@ public final class RpcHandler {
     }
   }
 
-  private void run(String command, byte[] body) throws InterruptedException {
-    if (daemon.blocked.stream().map(Cid::toString).anyMatch(arguments::contains)) {
+  private void requireAllowed(String argument) {
+    if (daemon.blocked.stream().map(Cid::toString).anyMatch(argument::equals)) {
       throw new KuboError("the path is blocked and cannot be provided");
     }
+  }
+
+  private void run(String command, byte[] body) throws InterruptedException {
+    // A batch of unpins takes effect up to its first blocked CID.
+    (command.equals("pin/rm") ? arguments.subList(0, 1) : arguments).forEach(this::requireAllowed);
     if (isOnGuard(command, arguments.isEmpty() ? "" : arguments.getFirst())) {
       runOnGuard(command);
       return;
@@ -110,9 +115,11 @@ public final class RpcHandler {
       case "swarm/connect" -> connect();
       case "pin/add" -> pin();
       case "pin/rm" -> {
-        Block root = Contents.of(cid());
-        daemon.unpin(root, () -> listener.unpinning(root));
-        json("{'Pins':['" + cid() + "']}");
+        for (Block root : roots()) {
+          requireAllowed(root.cid().toString());
+          daemon.unpin(root, () -> listener.unpinning(root));
+        }
+        array("Pins", arguments.stream().map(cid -> "'" + cid + "'"));
       }
       case "pin/ls" -> listPins();
       case "refs" -> roots().forEach(this::refs);

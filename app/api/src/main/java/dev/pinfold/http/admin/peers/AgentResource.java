@@ -57,6 +57,9 @@ import org.jspecify.annotations.Nullable;
 /// All routes but the heartbeat return 404 for a peer that is not registered.
 public final class AgentResource {
 
+  /// Marking items as fresh costs a read of the store, and saves calls only in a burst.
+  private static final int FRESH_ITEMS_MIN = 8;
+
   private static final int PAGE_MAX = 1_000;
   private static final int CID_CHARS_MAX = 2_048;
   private static final int ERROR_CHARS_MAX = 1_000;
@@ -209,18 +212,21 @@ public final class AgentResource {
               Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The server is shutting down."),
           e);
     }
+    boolean fresh = pins.size() >= FRESH_ITEMS_MIN && !work.mayHaveOtherPins(peer);
     exchange.stream(
         Ndjson.CONTENT_TYPE,
         WhenEmpty.EMPTY_BODY,
         sink -> {
           for (Pin pin : pins) {
             Assignment assignment = work.assignment(peer, pin);
-            sink.item(Json.document(json -> item(peer, assignment, work.bytesMax(pin), json)));
+            sink.item(
+                Json.document(json -> item(peer, assignment, work.bytesMax(pin), fresh, json)));
           }
         });
   }
 
-  private void item(String peer, Assignment assignment, long bytesMax, JsonWriter json) {
+  private void item(
+      String peer, Assignment assignment, long bytesMax, boolean fresh, JsonWriter json) {
     Pin pin = assignment.pin();
     Placement placement = assignment.placement();
     boolean held = placement.status().intent() == PinIntent.HELD;
@@ -249,6 +255,9 @@ public final class AgentResource {
       }
       if (work.needsCheck(peer, pin)) {
         json.bool("check", true);
+      }
+      if (fresh && placement.attempts() == 0) {
+        json.bool("fresh", true);
       }
       if (work.needsNarrowing(peer, pin)) {
         json.bool("narrow", true);
