@@ -37,11 +37,11 @@ final class Deployment implements AutoCloseable {
   private final List<ServerProcess> servers = new CopyOnWriteArrayList<>();
 
   /// Starts the servers on a copy of the loaded pins, and waits until they are ready.
-  Deployment(Options options, PinSets sets) throws IOException, InterruptedException {
-    Plan plan = options.plan();
+  Deployment(Plan plan, boolean cluster, PinSets sets) throws IOException, InterruptedException {
+
     this.archive = sets.empty("archive");
     this.lake = sets.empty("lake");
-    int size = options.cluster() ? 3 : 1;
+    int size = cluster ? 3 : 1;
     int[] ports = ServerProcess.freePorts(size);
     String members =
         IntStream.range(0, size)
@@ -50,7 +50,7 @@ final class Deployment implements AutoCloseable {
     for (int node = 0; node < size; node++) {
       String name = "m" + node;
       List<String> words = new ArrayList<>(commonSettings());
-      if (options.cluster()) {
+      if (cluster) {
         words.addAll(List.of("--store=replicated", "--cluster=" + members, "--member=" + name));
       }
       Path data = node == 0 ? sets.copy(sets.loadedOnly(plan.pins()), name) : sets.empty(name);

@@ -2,19 +2,16 @@ package dev.pinfold.bench.endurance;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.bench.Crew;
-import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
 import dev.pinfold.bench.served.ServedBenchmark;
-import dev.pinfold.bench.served.harness.Client;
 import dev.pinfold.bench.served.harness.PinSets;
 import dev.pinfold.bench.served.harness.Plan;
 import dev.pinfold.bench.served.harness.Schedule;
-import dev.pinfold.bench.served.harness.Scrape;
 import dev.pinfold.bench.served.harness.ServerProcess;
-import dev.pinfold.bench.served.harness.SimulatedPeers;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +24,7 @@ public final class EnduranceBenchmark {
   private static final Report.Part PART = () -> "endurance";
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final Duration REAL_PEER_STEP = Duration.ofMillis(200);
-  private static final Duration PEER_BATCH_TIME = Duration.ofMillis(50);
-  private static final int P99_MILLIS_MAX = 25;
+
   private static final double TREND_MAX = 1.1;
 
   /// A run of two hours ages the store for twelve minutes, and measures the peak rate for four.
@@ -40,33 +36,19 @@ public final class EnduranceBenchmark {
   private final Plan plan;
   private final Report report;
   private final PinSets sets;
+  private final Testbed bed;
   private final Deployment deployment;
-  private final WebhookReceiver webhooks;
-  private final SimulatedPeers simulated;
   private final RealPeer real;
-  private final Workload workload;
-  private final SlowRequests slow = new SlowRequests(Duration.ofMillis(P99_MILLIS_MAX));
-  private final Generator generator;
 
   private EnduranceBenchmark(
-      Options options,
-      Report report,
-      PinSets sets,
-      Deployment deployment,
-      WebhookReceiver webhooks,
-      SimulatedPeers simulated,
-      RealPeer real)
-      throws IOException, InterruptedException {
+      Options options, Report report, PinSets sets, Testbed bed, RealPeer real) {
     this.options = options;
     this.plan = options.plan();
     this.report = report;
     this.sets = sets;
-    this.deployment = deployment;
-    this.webhooks = webhooks;
-    this.simulated = simulated;
+    this.bed = bed;
+    this.deployment = bed.deployment;
     this.real = real;
-    this.workload = new Workload(deployment.servers(), webhooks, plan.pins());
-    this.generator = new Generator(workload, slow);
   }
 
   public static void main(String[] arguments) throws IOException {
@@ -88,28 +70,35 @@ public final class EnduranceBenchmark {
   }
 
   private static void run(Options options, Report report) throws Exception {
-    PinSets sets = new PinSets(options.plan(), report);
-    try (WebhookReceiver webhooks = new WebhookReceiver();
-        Deployment deployment = new Deployment(options, sets);
-        SimulatedPeers simulated =
-            SimulatedPeers.working(deployment.servers(), PinLines.PEERS, PEER_BATCH_TIME);
-        RealPeer real = new RealPeer(options.plan(), deployment.servers(), sets.empty("blocks"))) {
-      new EnduranceBenchmark(options, report, sets, deployment, webhooks, simulated, real).run();
+    Plan plan = options.plan();
+    PinSets sets = new PinSets(plan, report);
+    Path baseline = options.baseline();
+    BuildComparison comparison =
+        baseline == null ? null : new BuildComparison(plan, plan.forBaseline(baseline), report);
+    if (comparison != null) {
+      comparison.startup();
+      comparison.agents();
+    }
+    try (Testbed bed = new Testbed(plan, options.cluster(), report)) {
+      if (comparison != null) {
+        comparison.mixedLoad(bed, options.minutes());
+      }
+      if (options.overload()) {
+        new Overload(plan, bed, report).run();
+      } else if (comparison == null) {
+        try (RealPeer real = new RealPeer(plan, bed.deployment.servers(), sets.empty("blocks"))) {
+          new EnduranceBenchmark(options, report, sets, bed, real).run();
+        }
+      }
     }
   }
 
   private void run() throws IOException, InterruptedException {
-    report.note("waiting for the first base backup, the search index and the Parquet files");
-    Await.until(
-        "the first base backup",
-        () -> deployment.scrapeLeader().sum("pinfold_backup_base_timestamp_seconds") > 0);
-    awaitFeed(Deployment.FEED);
-    Await.until("the search indexes", deployment::areIndexed);
-    awaitBacklogs();
     Double given = plan.rate();
     report.note("warming up");
     // A lower rate leaves processor time to the compilers.
-    generator.run(Schedule.fromNow(200, Duration.ofSeconds(plan.quick() ? 5 : 30)), () -> false);
+    bed.generator.run(
+        Schedule.fromNow(200, Duration.ofSeconds(plan.quick() ? 5 : 30)), () -> false);
     burst();
     summarize(load(given == null ? peakRate() / 2 : given));
     audit();
@@ -141,42 +130,8 @@ public final class EnduranceBenchmark {
     return requests * 1e9 / (System.nanoTime() - start);
   }
 
-  /// Sends requests at full speed, waits until their backlogs are gone, and returns their number.
   private long burst() throws IOException, InterruptedException {
-    Schedule burst = Schedule.fromNow(0, Duration.ofSeconds(plan.quick() ? 15 : 45));
-    long requests = generator.run(burst, () -> false);
-    awaitBacklogs();
-    double rate = requests * 1e9 / (System.nanoTime() - burst.start());
-    report.note("burst: " + Report.print(rate) + " requests per second");
-    return requests;
-  }
-
-  private void awaitBacklogs() throws IOException, InterruptedException {
-    Await.until(
-        "the peers, the webhooks and the search index",
-        () -> {
-          simulated.verifyRunning();
-          Scrape leader = deployment.scrapeLeader();
-          // Expiries keep creating a little work.
-          return Sampler.unfinishedPlacements(leader) < 500
-              && leader.sum("pinfold_webhook_pending_messages") < 500
-              && Sampler.feedLag(leader, "index") < 2;
-        });
-  }
-
-  /// Waits until a feed has delivered every change that was made before this call.
-  private void awaitFeed(String feed) throws IOException, InterruptedException {
-    long start = System.nanoTime();
-    try (Client admin = Client.admin(deployment.servers())) {
-      Await.until(
-          "the feed " + feed,
-          () -> {
-            long waited = (System.nanoTime() - start) / 1_000_000;
-            JsonNode status = admin.get("/v1/feeds/" + feed);
-            return status.path("state").asText().equals("following")
-                && status.path("lag_ms").asLong() < waited;
-          });
-    }
+    return bed.burst(Duration.ofSeconds(plan.quick() ? 15 : 45));
   }
 
   private Sampler load(double rate) throws IOException, InterruptedException {
@@ -184,15 +139,15 @@ public final class EnduranceBenchmark {
     Files.createDirectories(options.out());
     Duration time = MINUTE.multipliedBy(options.minutes());
     MachineProbe probe = new MachineProbe();
-    Sampler sampler = new Sampler(deployment, generator, webhooks, probe);
-    slow.begin(options.out().resolve("slow.csv"));
+    Sampler sampler = new Sampler(deployment, bed.generator, bed.webhooks, probe);
+    bed.slow.begin(options.out().resolve("slow.csv"));
     Schedule schedule = Schedule.fromNow(rate, time);
     Crew.run(
         4,
         (member, crew) -> {
           BooleanSupplier stopped = () -> crew.hasFailed() || schedule.isOverAt(System.nanoTime());
           switch (member) {
-            case 0 -> generator.run(schedule, crew::hasFailed);
+            case 0 -> bed.generator.run(schedule, crew::hasFailed);
             case 1 -> sampleEachMinute(sampler, schedule.start(), crew);
             case 2 -> probe.run(sets.empty("probe"), stopped);
             default -> {
@@ -210,11 +165,11 @@ public final class EnduranceBenchmark {
       throws IOException, InterruptedException {
     for (int minute = 1; minute <= options.minutes() && !crew.hasFailed(); minute++) {
       Schedule.sleepUntil(start + minute * MINUTE.toNanos());
-      simulated.verifyRunning();
+      bed.simulated.verifyRunning();
       sampler.sample();
       Series.writeCsv(sampler.all(), options.out().resolve("minutes.csv"));
       SeriesPlot.write(sampler.all(), options.out().resolve("minutes.svg"));
-      slow.appendTo(options.out().resolve("slow.csv"));
+      bed.slow.appendTo(options.out().resolve("slow.csv"));
       double p99 = sampler.get(Sampler.P99).values().getLast();
       report.note("minute " + minute + ": p99 " + Report.print(p99) + " ms");
       if (options.cluster()
@@ -228,12 +183,18 @@ public final class EnduranceBenchmark {
 
   private void summarize(Sampler sampler) {
     Series p99 = sampler.get(Sampler.P99);
-    long late = p99.values().stream().filter(millis -> millis > P99_MILLIS_MAX).count();
+    long late = p99.values().stream().filter(millis -> millis > Testbed.P99_MILLIS_MAX).count();
+    figure(
+        "p99 of the median minute",
+        p99.values().stream().sorted().toList().get(p99.values().size() / 2),
+        "ms",
+        null,
+        "");
     figure(
         "p99 of the worst minute",
         p99.max(),
         "ms",
-        options.cluster() ? null : Goal.atMost(P99_MILLIS_MAX),
+        options.cluster() ? null : Goal.atMost(Testbed.P99_MILLIS_MAX),
         late + " of " + options.minutes() + " minutes are above the limit for one server");
     for (Series series : sampler.all()) {
       // A trend compares thirds of the run.
@@ -249,19 +210,20 @@ public final class EnduranceBenchmark {
     report.note("waiting for the last expiries");
     Thread.sleep(Workload.expiryTime());
     Await.until("the peers", () -> Sampler.unfinishedPlacements(deployment.scrapeLeader()) == 0);
-    List<Account> accounts = new ArrayList<>(workload.accounts());
+    List<Account> accounts = new ArrayList<>(bed.workload.accounts());
     accounts.add(real.account());
     long settled = System.nanoTime();
-    Audit audit = new Audit(plan, report, accounts, workload.loaded());
+    Audit audit = new Audit(plan, report, accounts, bed.workload.loaded());
     List<String> differing = new ArrayList<>();
     compared(differing, "the lists", audit.lists(deployment.servers()), "owners");
     compared(differing, "the bill", audit.bill(deployment.servers()), "owners");
     compared(differing, "the pins of Kubo", real.differences(), "CIDs");
-    compared(differing, "the webhook events", webhooks.overdue() + webhooks.gaps(), "events");
+    compared(
+        differing, "the webhook events", bed.webhooks.overdue() + bed.webhooks.gaps(), "events");
     JsonNode scrub = real.scrub();
     figure("pins scrubbed on Kubo", scrub.path("pins").asDouble(), "", Goal.atLeast(1), "");
     compared(differing, "the scrubbed blocks", scrub.path("damaged").asLong(), "CIDs");
-    awaitFeed(Deployment.FEED);
+    bed.awaitFeed(Deployment.FEED);
     Await.until(
         "the backup",
         () ->
@@ -271,7 +233,7 @@ public final class EnduranceBenchmark {
     compared(differing, "the feed", audit.feed(deployment.lake(), sets.empty("report")), "owners");
     int restored = audit.backup(deployment.archive(), sets.empty("restored"));
     compared(differing, "the restored backup", restored, "owners");
-    simulated.close();
+    bed.simulated.close();
     deployment.close();
     for (ServerProcess server : deployment.servers()) {
       compared(

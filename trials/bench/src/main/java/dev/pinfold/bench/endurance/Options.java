@@ -2,12 +2,14 @@ package dev.pinfold.bench.endurance;
 
 import dev.pinfold.bench.served.harness.Plan;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The command-line options of the endurance benchmark.
 ///
@@ -15,7 +17,16 @@ import java.util.Set;
 /// @param cluster whether three members serve, instead of one server
 /// @param failoverMinutes the interval between kills of the leader
 /// @param out the directory for the table and the plot
-record Options(Plan plan, int minutes, boolean cluster, int failoverMinutes, Path out) {
+/// @param baseline the jar of a build to compare with, or null
+/// @param overload whether to measure the behavior at twice the peak rate
+record Options(
+    Plan plan,
+    int minutes,
+    boolean cluster,
+    int failoverMinutes,
+    Path out,
+    @Nullable Path baseline,
+    boolean overload) {
 
   static final String USAGE =
       """
@@ -29,6 +40,10 @@ record Options(Plan plan, int minutes, boolean cluster, int failoverMinutes, Pat
         --out DIR      where to write minutes.csv, minutes.svg and slow.csv (target/endurance)
         --quick        a short smoke test with a small store
 
+      Either or both of these options replace the endurance run:
+        --against JAR  compare startup, CPU time and memory with the pinfold.jar of another build;
+                       each build gets --minutes (2) of load at --rate (395)
+        --overload     offer twice the peak rate
       --data, --json, --jvm, --jfr and --jar are those of ./dev bench-pins.\
       """;
 
@@ -36,7 +51,9 @@ record Options(Plan plan, int minutes, boolean cluster, int failoverMinutes, Pat
   static Options parse(String[] arguments) throws IOException {
     Deque<String> words = new ArrayDeque<>(List.of(arguments));
     boolean quick = words.contains("--quick");
-    int minutes = quick ? 3 : 120;
+    Path baseline = null;
+    boolean overload = false;
+    int minutes = words.contains("--against") ? 2 : quick ? 3 : 120;
     int failoverMinutes = quick ? 1 : 10;
     boolean cluster = false;
     Path out = Path.of("target", "endurance");
@@ -47,12 +64,17 @@ record Options(Plan plan, int minutes, boolean cluster, int failoverMinutes, Pat
         case "--minutes" -> minutes = positive(word, words);
         case "--failover" -> failoverMinutes = positive(word, words);
         case "--cluster" -> cluster = true;
+        case "--against" -> baseline = Path.of(value(word, words));
+        case "--overload" -> overload = true;
         case "--out" -> out = Path.of(value(word, words));
         default -> shared.add(word);
       }
     }
+    if (baseline != null && (cluster || !Files.isRegularFile(baseline))) {
+      throw new IllegalArgumentException("--against needs an existing jar, and excludes --cluster");
+    }
     Plan plan = Plan.parse(shared.toArray(String[]::new), Set.of());
-    return new Options(plan, minutes, cluster, failoverMinutes, out);
+    return new Options(plan, minutes, cluster, failoverMinutes, out, baseline, overload);
   }
 
   private static String value(String option, Deque<String> words) {

@@ -119,6 +119,12 @@ final class Workload {
       this.random = random;
     }
 
+    /// See [Client#reportRejections]. After a rejection, the record no longer matches the store.
+    void reportRejections() {
+      admin.reportRejections();
+      pinning.reportRejections();
+    }
+
     /// Sends a random request, and returns its kind. An owner without pins lists them instead of
     /// removing one.
     ///

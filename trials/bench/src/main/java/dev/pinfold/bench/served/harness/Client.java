@@ -20,7 +20,17 @@ public final class Client implements AutoCloseable {
   private static final Duration RETRY_FOR = Duration.ofMinutes(2);
   private static final Duration BACKOFF = Duration.ofMillis(100);
 
+  /// A response with the status 503.
+  public static final class RejectedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    RejectedException(String body) {
+      super("the server is unavailable: " + body);
+    }
+  }
+
   private final int[] ports;
+  private boolean retriesRejections = true;
   private int current;
   private @Nullable RawHttp http;
   private int retries;
@@ -34,8 +44,17 @@ public final class Client implements AutoCloseable {
     return new Client(servers, ServerProcess::adminPort);
   }
 
+  public static Client cluster(List<ServerProcess> servers) {
+    return new Client(servers, ServerProcess::clusterPort);
+  }
+
   public static Client pinning(List<ServerProcess> servers) {
     return new Client(servers, ServerProcess::pinningPort);
+  }
+
+  /// Makes this client throw a [RejectedException] instead of retrying after a 503.
+  public void reportRejections() {
+    retriesRejections = false;
   }
 
   /// Sends a request without credentials, and returns the body of its successful response.
@@ -58,10 +77,13 @@ public final class Client implements AutoCloseable {
         }
         RawHttp.Answer answer = http.ask(request);
         if (answer.status() == 503) {
-          throw new IOException("the server is unavailable: " + answer.body());
+          throw new RejectedException(answer.body());
         }
         return answer;
       } catch (IOException e) {
+        if (e instanceof RejectedException && !retriesRejections) {
+          throw e;
+        }
         close();
         if (System.nanoTime() - start > RETRY_FOR.toNanos()) {
           throw e;

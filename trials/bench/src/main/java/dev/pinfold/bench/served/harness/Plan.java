@@ -223,6 +223,24 @@ public record Plan(
     return Duration.ofSeconds(quick ? 3 : 15);
   }
 
+  /// Returns this plan for another build, whose data sets are in a subdirectory.
+  public Plan forBaseline(Path otherJar) {
+    return new Plan(
+        parts,
+        sizes,
+        peerPins,
+        directory.resolve("baseline"),
+        keep,
+        quick,
+        json,
+        loaded,
+        plain,
+        jvm,
+        jfr,
+        rate,
+        otherJar);
+  }
+
   /// Returns this plan with a JVM option for its servers, which the user's options override.
   public Plan withJvmOption(String option) {
     List<String> options = new ArrayList<>(jvm);

@@ -295,6 +295,11 @@ public final class ServerProcess implements AutoCloseable {
 
   /// A figure of its memory as Linux has it, in bytes: `VmHWM` is the most that it has had.
   public long memoryBytes(String name) throws IOException {
+    return memoryBytes(process, name);
+  }
+
+  /// Returns a memory figure of any process, in bytes.
+  public static long memoryBytes(Process process, String name) throws IOException {
     for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"))) {
       if (line.startsWith(name + ":")) {
         return Long.parseLong(line.replaceAll("[^0-9]", "")) << 10;
