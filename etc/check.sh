@@ -106,10 +106,12 @@ run_suites() {
   fi
   # The tests start the server several hundred times.
   archive_server "$JAVA_HOME" "$root/app/cli/target"
+  local archive=
+  if find_archive "$JAVA_HOME" "$root/app/cli/target" classes-server; then options+=(-Dpinfold.classes="$archive"); fi
   "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions \
     -cp "$runner/classes:$(cat "$runner/classpath")" dev.pinfold.runner.Runner \
     "$root" "$RESULTS/durations.properties" "$(modules | paste -sd, -)" "$(IFS=, && echo "${suites[*]}")" \
-    -Dpinfold.classes="$(classes_of "$JAVA_HOME" "$root/app/cli/target" classes-server)" "${options[@]}" </dev/null || status=1
+    "${options[@]}" </dev/null || status=1
   wait || status=1
   trap - INT TERM
   if $whole; then record_results; fi

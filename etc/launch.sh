@@ -2,61 +2,62 @@
 # Sourced by ./pinfold and by the installed command: starts the JVM. Written in POSIX sh, which starts faster than bash.
 #
 # launch JAVA_HOME FOLDER [ARGUMENTS]   replaces the shell with FOLDER/pinfold.jar
-# archive_commands JAVA_HOME FOLDER     creates the class data sharing (CDS) archive of the agent and of short commands
-# archive_server JAVA_HOME FOLDER       creates the CDS archive of the server
+# archive_commands JAVA_HOME FOLDER     creates the ahead-of-time (AOT) cache of the agent and of short commands
+# archive_server JAVA_HOME FOLDER       creates the AOT cache of the server
 
-# Prints the path of the CDS archive named $3 for the Java in $1 and the jar in $2.
-classes_of() {
+# Sets $archive to the path of the cache named $3 for the Java in $1 and the jar in $2. Succeeds if that cache is current.
+#
+# JDK 25.0.3 runs the cached classes even after a jar has changed (JDK-8377932). A cache therefore has the modification time
+# of the newest jar, $newest, and any other time marks it as stale. An unpacked upgrade can be older than the cache.
+find_archive() {
   while IFS='"' read -r name value _; do
     [ "$name" != JAVA_VERSION= ] || version=$value
   done <"$1/release"
-  printf '%s/%s-%s.jsa' "$2" "$3" "$version"
+  archive=$2/$3-$version.aot newest=$2/pinfold.jar
+  for library in "$2"/lib/*.jar; do
+    [ ! "$library" -nt "$newest" ] || newest=$library
+  done
+  [ -f "$archive" ] && [ ! "$archive" -nt "$newest" ] && [ ! "$archive" -ot "$newest" ]
 }
 
-# A short command and a server's startup spend most of their time loading classes, which a CDS archive avoids. The JVM rejects
-# the archive if a jar has changed. The arguments after the archive's name are the commands whose classes it contains.
+# Converts picocli in the folder $2 to a class file version that the cache can store. The packages ship it converted.
+upgrade_picocli() {
+  "$1/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$2/pinfold.jar" dev.pinfold.cli.ClassVersionUpgrade "$2"/lib/picocli-*.jar
+}
+
+# A short command and a server's startup spend most of their time loading and linking classes, which the cache avoids. This
+# creates the cache named $3 from the training run $4, unless it is current.
 archive_classes() (
-  java=$1/bin/java jar=$(cd "$2" && pwd)/pinfold.jar
-  archive=$(classes_of "$1" "${jar%/*}" "$3")
-  exec 9>"$2/.classes-lock" >/dev/null 2>&1 </dev/null
-  shift 3
-  # If two commands start together, one creates the archive and the other runs without it.
+  folder=$(cd "$2" && pwd) java_home=$(cd "$1" && pwd)
+  exec 9>"$folder/.classes-lock"
+  # If two commands start together, one creates the cache and the other runs without it.
   if command -v flock >/dev/null && ! flock -n 9; then exit; fi
+  if find_archive "$java_home" "$folder" "$3"; then exit; fi
+  exec >"$folder/$3.log" 2>&1 </dev/null
   scratch=$(mktemp -d) && cd "$scratch" || exit
-  for words in "$@"; do
-    # The empty environment keeps the operator's settings and profiles away from these runs.
-    # shellcheck disable=SC2086
-    env -i XDG_CONFIG_HOME="$scratch" "$java" -Xshare:auto -XX:DumpLoadedClassList=list -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
-      -Djava.library.path="${jar%/*}/native" --enable-native-access=ALL-UNNAMED -jar "$jar" $words || true
-    # picocli is compiled for Java 5: its classes can be archived only if no pre-resolved entry refers to them.
-    grep -v -e '^@cp' -e '^@lambda-proxy.*picocli' -e source: list | sed 's/ id: [0-9]*//' >>names
-  done
-  "$java" -Xshare:dump -XX:SharedClassListFile=names -XX:SharedArchiveFile="$archive.new" -XX:+UseG1GC \
-    --enable-native-access=ALL-UNNAMED -cp "$jar" || true
-  rm -rf "$scratch"
-  # The JVM ignores an empty archive, and its presence stops the next command from retrying.
-  mv "$archive.new" "$archive" || : >"$archive"
+  upgrade_picocli "$java_home" "$folder" || true
+  find_archive "$java_home" "$folder" "$3" || touch -r "$newest" build
+  # The empty environment keeps the operator's settings away from this run. An empty cache stops the next command from retrying.
+  env -i LC_ALL=C.UTF-8 "$java_home/bin/java" -XX:AOTCacheOutput="$archive.new" -XX:+UseG1GC -Xmx512m -XX:TieredStopAtLevel=1 \
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining -XX:-AOTAdapterCaching -Djava.library.path="$folder/native" \
+    --enable-native-access=ALL-UNNAMED -cp "$folder/pinfold.jar" dev.pinfold.cli.CacheTraining "$4" || : >"$archive.new"
+  touch -r build "$archive.new" && mv -f "$archive.new" "$archive"
+  rm -rf "$scratch" "$archive.new.config"
 )
 
-# Nothing listens on port 0. The server's classes stay out of this archive, because every mapped class costs memory.
+# The server's classes stay out of this cache, because every cached class costs time and memory.
 archive_commands() {
-  archive_classes "$1" "$2" classes 'plan --pins 1k --json' --help 'agent --help' \
-    'pin ls QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn --host http://127.0.0.1:0'
+  set -- "$1" "$2" "$2"/lib/pinfold-http-kernel-*.jar
+  # The agent package lacks the libraries of the other commands.
+  if [ -f "$3" ]; then archive_classes "$1" "$2" classes commands; else archive_classes "$1" "$2" classes agent; fi
 }
 
-archive_server() {
-  any=127.0.0.1:0
-  archive_classes "$1" "$2" classes-server \
-    "demo --simulated --exit --cluster-listen $any --pinning-listen $any --admin-listen $any"
-}
+archive_server() { archive_classes "$1" "$2" classes-server server; }
 
 launch() {
   java_home=$1 folder=$2 command=${3:-} tuned=
   shift 2
-  case "$command" in
-    serve | demo) archive=$(classes_of "$java_home" "$folder" classes-server) ;;
-    *) archive=$(classes_of "$java_home" "$folder" classes) ;;
-  esac
+  overrides="${PINFOLD_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}"
   # Options are prepended. Of two conflicting options the JVM uses the last, so the operator's options override the defaults.
   # The variable is unquoted because it contains several options.
   # shellcheck disable=SC2086
@@ -67,12 +68,15 @@ launch() {
     # The reasons for all of these are in docs/adr/0003-virtual-machine.md.
     serve | demo)
       set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=12 -XX:-UseDynamicNumberOfCompilerThreads \
-        $less_inlining -XX:TrimNativeHeapInterval=60000 "$@"
+        -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 \
+        -XX:Tier4BackEdgeThreshold=400000 $less_inlining -XX:TrimNativeHeapInterval=60000 "$@"
       tuned='-XX:+UseG1GC -Xms64m -XX:G1HeapRegionSize=8m -XX:G1PeriodicGCInterval=60000'
       ;;
     agent | follow)
       set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=2 -XX:CompileCommand=quiet \
         '-XX:CompileCommand=MaxNodeLimit,*::*,1' '-XX:CompileCommand=MaxNodeLimit,sun.security.provider.*::*,80000' \
+        -XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileBranches -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls \
+        -XX:-C1ProfileInlinedCalls -XX:-C1ProfileCheckcasts \
         -XX:TrimNativeHeapInterval=60000 "$@"
       tuned='-XX:+UseSerialGC -Xms12m -Xmn6m'
       ;;
@@ -89,27 +93,34 @@ launch() {
   if [ -n "$tuned" ]; then
     # Skip the tuning if the operator may have chosen a collector (the JVM rejects two) or a heap size, also in an options file.
     # shellcheck disable=SC2086
-    case "${PINFOLD_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+    case "$overrides" in
       *-XX:+Use*GC* | *GCTimeRatio* | *-Xm* | *HeapSize* | *RAM* | *@* | *OptionsFile* | *Flags=*) ;;
       *) set -- $tuned "$@" ;;
     esac
   fi
-  if [ ! "$archive" -nt "$folder/pinfold.jar" ] && [ -w "$folder" ]; then
-    case "$command" in
-      # Creating an archive would delay the start of a service by more than it saves.
-      serve | demo | agent | follow) ;;
-      *)
-        [ ! -t 2 ] || echo 'pinfold: creating a class archive to speed up later commands' >&2
-        archive_commands "$java_home" "$folder" || true
-        ;;
-    esac
-  fi
-  if [ "$command" = init ] && [ -w "$folder" ] &&
-    [ ! "$(classes_of "$java_home" "$folder" classes-server)" -nt "$folder/pinfold.jar" ]; then
+  if [ "$command" = init ] && [ -w "$folder" ] && ! find_archive "$java_home" "$folder" classes-server; then
     [ ! -t 2 ] || echo "pinfold: creating a class archive to speed up the server's startup" >&2
     archive_server "$java_home" "$folder" || true
   fi
-  if [ "$archive" -nt "$folder/pinfold.jar" ]; then set -- -XX:SharedArchiveFile="$archive" "$@"; fi
+  case "$command" in
+    # Creating a cache would delay the start of a service by more than it saves.
+    serve | demo) find_archive "$java_home" "$folder" classes-server || archive= ;;
+    agent | follow) find_archive "$java_home" "$folder" classes || archive= ;;
+    *)
+      if ! find_archive "$java_home" "$folder" classes; then
+        if [ -w "$folder" ]; then
+          [ ! -t 2 ] || echo 'pinfold: creating a class archive to speed up later commands' >&2
+          archive_commands "$java_home" "$folder" || true
+        fi
+        find_archive "$java_home" "$folder" classes || archive=
+      fi
+      ;;
+  esac
+  case "$overrides" in
+    # The JVM rejects a cache together with an option for class data sharing, which can also be in an options file.
+    *-Xshare* | *Shared* | *ArchiveClasses* | *ClassList* | *@* | *OptionsFile* | *Flags=*) ;;
+    *) [ ! -s "$archive" ] || set -- -XX:AOTCache="$archive" -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining "$@" ;;
+  esac
   # Without this name, the first connection opens every jar in search of another provider.
   if [ -d /proc/sys/fs/epoll ]; then set -- -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider "$@"; fi
 

@@ -29,6 +29,8 @@ import dev.pinfold.cli.command.ArgumentOrder;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Failures;
 import dev.pinfold.cli.command.Interruption;
+import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.LeanCommand;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.RootCommand;
 import dev.pinfold.cli.command.StandardOutput;
@@ -47,6 +49,7 @@ import dev.pinfold.cli.server.PlanCommand;
 import dev.pinfold.cli.server.ServeCommand;
 import dev.pinfold.cli.setup.InitCommand;
 import dev.pinfold.cli.volume.ZfsGroup;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -54,6 +57,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -89,14 +94,18 @@ public final class Pinfold implements RootCommand, Runnable {
     this.interruption = interruption;
   }
 
-  /// Runs one command and exits with its exit code.
-  public static void main(String[] arguments) {
+  static void configurePicocli() {
     // Otherwise picocli opens every jar to look for Groovy and loads converters that no option
     // uses.
     System.setProperty("picocli.disable.closures", "true");
     System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
     // Colors would be escaped like any other control sequence.
     System.setProperty("picocli.ansi", "false");
+  }
+
+  /// Runs one command and exits with its exit code.
+  public static void main(String[] arguments) {
+    configurePicocli();
     OutputStream out = TerminalStream.install();
     int code;
     boolean isEnding;
@@ -137,14 +146,7 @@ public final class Pinfold implements RootCommand, Runnable {
     StandardOutput out = new StandardOutput(stream);
     try {
       requireReadable(arguments);
-      CommandLine commandLine = commandLine(new Pinfold(in, environment, interruption), arguments);
-      int code =
-          commandLine
-              .setOut(out)
-              .setErr(err)
-              .setExecutionExceptionHandler(failures)
-              .setParameterExceptionHandler(failures)
-              .execute(ArgumentOrder.of(commandLine, arguments).toArray(String[]::new));
+      int code = new Pinfold(in, environment, interruption).execute(arguments, out, err, failures);
       out.flush();
       if (code == ExitCode.DONE.number()) {
         out.check();
@@ -154,6 +156,38 @@ public final class Pinfold implements RootCommand, Runnable {
     } catch (Throwable e) {
       return failures.tell(e, err).number();
     }
+  }
+
+  private int execute(List<String> arguments, PrintWriter out, PrintWriter err, Failures failures)
+      throws IOException, ReflectiveOperationException {
+    // Scripts run the pin commands in loops, so their startup time matters most.
+    if (arguments.size() > 1
+        && arguments.getFirst().equals(PinCommand.NAME)
+        && !Boolean.getBoolean(AgentPackage.PROPERTY)
+        && PinCommand.commands().create(arguments.get(1)) instanceof Callable<?> command) {
+      Json.preload();
+      CommandLine lean =
+          LeanCommand.parse(
+              this,
+              "pinfold pin " + arguments.get(1),
+              command,
+              arguments.subList(2, arguments.size()));
+      if (lean != null) {
+        lean.setOut(out).setErr(err);
+        try {
+          return (Integer) Objects.requireNonNull(command.call());
+        } catch (Exception e) {
+          return failures.handleExecutionException(e, lean, lean.getParseResult());
+        }
+      }
+    }
+    CommandLine commandLine = commandLine(this, arguments);
+    return commandLine
+        .setOut(out)
+        .setErr(err)
+        .setExecutionExceptionHandler(failures)
+        .setParameterExceptionHandler(failures)
+        .execute(ArgumentOrder.of(commandLine, arguments).toArray(String[]::new));
   }
 
   /// Rejects arguments that Java could not decode. Under an ASCII locale it substitutes U+FFFD for

@@ -29,6 +29,20 @@ public final class Json {
 
   private Json() {}
 
+  /// Initializes the parser's classes on another thread, which saves a short command about 10 ms.
+  public static void preload() {
+    Thread.ofPlatform()
+        .daemon()
+        .start(
+            () -> {
+              try {
+                FACTORY.createParser(new byte[0]).close();
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            });
+  }
+
   /// Builds an ordered map from alternating names and values.
   public static Map<String, Object> object(Object... namesAndValues) {
     Map<String, Object> object = new LinkedHashMap<>();

@@ -1,9 +1,13 @@
 package dev.pinfold.acceptance.launch;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.acceptance.fixtures.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +25,34 @@ class LaunchTest {
   })
   void theOperatorsOptionsHold(String variable, String options, String flag, @TempDir Path folder)
       throws Exception {
+    String flags = flags(folder, variable, options);
+    assertTrue(flags.contains("-XX:" + flag), flags);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "20, 10, '', true",
+    "10, 20, '', true",
+    "20, 30, '', false",
+    "10, 10, '', false",
+    "20, 10, -Xshare:off, false"
+  })
+  void launch_cache_isUsedOnlyWithItsOwnBuild(
+      int jarTime, int libraryTime, String options, boolean used, @TempDir Path folder)
+      throws Exception {
+    write(folder.resolve("classes-server-" + System.getProperty("java.version") + ".aot"), 20);
+    write(folder.resolve("pinfold.jar"), jarTime);
+    write(Files.createDirectory(folder.resolve("lib")).resolve("library.jar"), libraryTime);
+    String flags = flags(folder, "PINFOLD_JAVA_OPTS", options);
+    assertEquals(used, flags.contains("-XX:AOTCache="), flags);
+  }
+
+  private static void write(Path file, int seconds) throws IOException {
+    Files.setLastModifiedTime(
+        Files.writeString(file, "content"), FileTime.fromMillis(1_000L * seconds));
+  }
+
+  private static String flags(Path folder, String variable, String options) throws Exception {
     List<String> command =
         List.of(
             "sh",
@@ -32,7 +64,6 @@ class LaunchTest {
     launch.environment().keySet().removeIf(name -> name.contains("JAVA_"));
     launch.environment().put("PINFOLD_JAVA_OPTS", "-XX:+PrintCommandLineFlags -version");
     launch.environment().merge(variable, options, (ours, theirs) -> theirs + " " + ours);
-    String flags = Programs.run(launch, command).expect(0).output();
-    assertTrue(flags.contains("-XX:" + flag), flags);
+    return Programs.run(launch, command).expect(0).output();
   }
 }

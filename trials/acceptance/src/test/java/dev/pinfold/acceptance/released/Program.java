@@ -83,7 +83,7 @@ public final class Program {
     return archive == null
         ? List.of("-cp", classPath())
         : List.of(
-            "-XX:SharedArchiveFile=" + archive,
+            "-XX:AOTCache=" + archive,
             "-Djava.library.path=" + NATIVE_LIBRARIES,
             "-Xlog:disable",
             "-Xlog:all=warning,aot*=off,cds*=off:stderr",
