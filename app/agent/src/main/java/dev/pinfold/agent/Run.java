@@ -46,8 +46,7 @@ final class Run implements DiskBudget.Fetch {
     this.task = task;
     this.stage = task.stage;
     this.item = task.item;
-    this.fresh =
-        item.fresh() && !task.check && startedNanos - task.offeredNanos < FRESH_FOR.toNanos();
+    this.fresh = item.fresh() && startedNanos - task.offeredNanos < FRESH_FOR.toNanos();
   }
 
   void start(Runnable body) {
