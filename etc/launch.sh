@@ -88,7 +88,7 @@ launch() {
       ;;
     import | export | restore | backup | migrate | events | db | zfs | cql) set -- -XX:+UseSerialGC "$@" ;;
     # Short commands do not benefit from the optimizing JIT compiler.
-    *) set -- -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "$@" ;;
+    *) set -- -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 "$@" ;;
   esac
   if [ -n "$tuned" ]; then
     # Skip the tuning if the operator may have chosen a collector (the JVM rejects two) or a heap size, also in an options file.

@@ -36,6 +36,7 @@ public final class ClassVersionUpgrade {
     boolean changed = false;
     try (ZipFile in = new ZipFile(jar.toFile());
         ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(copy))) {
+      out.setComment("Modified by Pinfold: the class files are converted to the format of Java 8.");
       for (ZipEntry entry : Collections.list(in.entries())) {
         byte[] bytes = in.getInputStream(entry).readAllBytes();
         ClassModel model = entry.getName().endsWith(".class") ? ClassFile.of().parse(bytes) : null;
