@@ -62,6 +62,9 @@ final class Workload {
   /// The bill is correct if a request is removed at most this long after it expires.
   private static final Duration EXPIRY_DELAY_MAX = Duration.ofSeconds(30);
 
+  /// A replaced root is billed until its successor is pinned, which may take this long.
+  private static final Duration RETENTION_MAX = Duration.ofSeconds(30);
+
   private final List<ServerProcess> servers;
   private final WebhookReceiver webhooks;
   private final List<Account> accounts = new ArrayList<>();
@@ -202,7 +205,10 @@ final class Workload {
         return Kind.FIRST_PAGE;
       }
       expect(owner, "pin.removed", old.cid(), System.currentTimeMillis());
-      owner.bill(old.created(), pin(owner, "/pins/" + old.id()));
+      Time replaced = pin(owner, "/pins/" + old.id());
+      owner.bill(
+          old.created(),
+          new Time(replaced.earliest(), replaced.latest() + RETENTION_MAX.toSeconds()));
       return Kind.REPLACE;
     }
 
