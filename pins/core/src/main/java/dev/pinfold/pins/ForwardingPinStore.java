@@ -50,6 +50,11 @@ public abstract class ForwardingPinStore implements PinStore {
   }
 
   @Override
+  public @Nullable Pin recentPin(PinChange change) {
+    return delegate().recentPin(change);
+  }
+
+  @Override
   public @Nullable Pin cachedPin(Cid cid) {
     return call("pin", () -> delegate().cachedPin(cid));
   }

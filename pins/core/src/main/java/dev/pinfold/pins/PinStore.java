@@ -98,6 +98,12 @@ public interface PinStore extends AutoCloseable {
   /// Returns pins in the order of `cids`, with null for each missing pin.
   List<@Nullable Pin> pins(List<Cid> cids);
 
+  /// Returns the pin as of a change or later if the store has it in memory, and otherwise null.
+  /// This saves a read for a follower of the feed, which will also see all later changes.
+  default @Nullable Pin recentPin(PinChange change) {
+    return null;
+  }
+
   /// A request, or null.
   @Nullable PinRequest request(RequestId id);
 

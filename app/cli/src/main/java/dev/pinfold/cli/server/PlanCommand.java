@@ -83,7 +83,7 @@ public final class PlanCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "100",
       description =
-          "The number of requests for the most requested CID within three days (default:"
+          "The number of requests for the most requested CID within ten days (default:"
               + " ${DEFAULT-VALUE}).")
   String busiestPin = "";
 

@@ -9,6 +9,8 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.health.HealthTable.Row;
 import java.time.Clock;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -149,9 +151,20 @@ final class TableUpdater {
 
   private boolean followFeed() {
     PinStore.Feed feed = store.changes(position, FEED_PAGE);
+    Map<Cid, PinStore.PinChange> latest = new LinkedHashMap<>();
+    feed.changes().forEach(change -> latest.put(change.cid(), change));
+    List<Cid> unread = new ArrayList<>();
+    for (PinStore.PinChange change : latest.values()) {
+      Pin recent = store.recentPin(change);
+      if (recent == null) {
+        unread.add(change.cid());
+      } else {
+        put(recent);
+      }
+    }
     PinBatches.forEach(
         store,
-        feed.changes().stream().map(PinStore.PinChange::cid).distinct().toList(),
+        unread,
         (cids, pins) -> {
           for (int i = 0; i < cids.size(); i++) {
             Pin pin = pins.get(i);

@@ -9,7 +9,7 @@ import dev.pinfold.pins.rules.PinRules;
 ///
 /// @param pins the number of CIDs
 /// @param requestsPerPin the mean number of requests per CID
-/// @param busiestPin the most requests on one CID, all created within three days
+/// @param busiestPin the most requests on one CID, all created within ten days
 /// @param owners the number of owners with requests
 /// @param largestOwner the number of requests of the largest owner
 /// @param peers the number of IPFS peers

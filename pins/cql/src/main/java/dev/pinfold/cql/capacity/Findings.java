@@ -32,8 +32,9 @@ final class Findings {
               "split this many pins across several keyspaces; more slots would require another schema"),
           Map.entry(
               "pins.before",
-              "reduce the rate of changes per CID, or use several keyspaces; these rows expire after 3"
+              "reduce the rate of changes per CID, or use several keyspaces; these rows expire after 10"
                   + " days"),
+          Map.entry("pin_history", "add servers to reduce the writes per server"),
           Map.entry("pins.outcomes", "shorten the retention of operations (operations-kept)"),
           Map.entry("requests_by_owner", "reduce the request rate per owner, or split the owner"),
           Map.entry("pins_by_peer", "add peers to reduce the work per peer"),

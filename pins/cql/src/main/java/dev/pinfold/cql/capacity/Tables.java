@@ -52,6 +52,7 @@ final class Tables {
     return List.of(
         pins(),
         before(),
+        history(),
         outcomes(),
         lists(),
         names(),
@@ -103,41 +104,40 @@ final class Tables {
         new Sizes.Row(
             (demand.pins() * pin.data() + others * other.data()) / rows,
             (demand.pins() * pin.disk() + others * other.disk()) / rows);
-    return inSlots("pins", rows, mean, demand.busiestPin(), 0);
+    return inSlots("pins", rows, mean, demand.busiestPin());
   }
 
   private TableLoad before() {
     double rows = workload.changes() * StoreBounds.BEFORE_SECONDS;
-    Sizes.Row row = sizes.row("pins.before").with(morePin(demand.requestsPerPin()));
+    return inSlots("pins.before", rows, sizes.row("pins.before"), demand.busiestPin());
+  }
+
+  /// Every change except the creation of a pin leaves a former state.
+  private TableLoad history() {
+    double perSecond = workload.changes() - workload.gone();
+    double rows = perSecond * StoreBounds.BEFORE_SECONDS;
     // Each request on the busiest pin was a change, with a former state of one request less.
     double busiest = demand.busiestPin();
-    double references = busiest * (busiest - 1) / 2 * REFERENCE_BYTES;
-    return inSlots("pins.before", rows, row, busiest, references);
+    double references = busiest * (busiest - 1) / 2 / Math.max(1, rows);
+    return TableLoad.of(
+        "pin_history",
+        rows,
+        writers * StoreBounds.BEFORE_SECONDS / StoreBounds.HISTORY_BUCKET_SECONDS,
+        most(perSecond / writers * StoreBounds.HISTORY_BUCKET_SECONDS),
+        sizes.row("pin_history").with(morePin(demand.requestsPerPin() + references)),
+        "one second of one server");
   }
 
   private TableLoad outcomes() {
     double rows = 2 * workload.operations() * KEPT_SECONDS;
-    return inSlots("pins.outcomes", rows, sizes.row("pins.outcomes").with(moreRequest()), 0, 0);
+    return inSlots("pins.outcomes", rows, sizes.row("pins.outcomes").with(moreRequest()), 0);
   }
 
   /// @param busiest rows of the largest pin
-  /// @param busiestBytes additional bytes of those rows
-  private static TableLoad inSlots(
-      String table, double rows, Sizes.Row row, double busiest, double busiestBytes) {
+  private static TableLoad inSlots(String table, double rows, Sizes.Row row, double busiest) {
     double most = most(rows / StoreBounds.SLOTS) + busiest;
-    TableLoad load =
-        TableLoad.of(
-            table, rows, StoreBounds.SLOTS, most, row, "2^24 slots; all pins.* share them");
-    return new TableLoad(
-        table,
-        rows,
-        load.partitions(),
-        load.meanRows(),
-        load.worstRows(),
-        load.dataBytes(),
-        load.diskBytes(),
-        load.worstBytes() + (rows > 0 ? busiestBytes : 0),
-        load.bound());
+    return TableLoad.of(
+        table, rows, StoreBounds.SLOTS, most, row, "2^24 slots; all pins.* share them");
   }
 
   // ---- lists

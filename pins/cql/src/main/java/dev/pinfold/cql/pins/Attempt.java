@@ -28,6 +28,12 @@ final class Attempt {
   final Cid cid;
   final @Nullable Operation operation;
 
+  /// The time of the command.
+  Instant now = Instant.EPOCH;
+
+  /// Whether another node overtook the last change, although it was based on a read.
+  boolean overtaken;
+
   /// The claim of the operation's id; null before it is made.
   Operations.Claimed.@Nullable Claim claim;
 
@@ -44,6 +50,9 @@ final class Attempt {
 
   /// The change to decide.
   @Nullable Planned planned;
+
+  /// The columns of the marker that the change inserts beside the pin.
+  Map<String, Object> marker = Map.of();
 
   /// The outcome, or null while it is undecided.
   @Nullable Outcome outcome;
@@ -82,13 +91,26 @@ final class Attempt {
     // claimed now and the operation was done all the same, the condition of its outcome's row
     // refuses it.
     boolean done = operation != null && (claim == null || !claim.made());
-    Stored stored = reads || done ? null : known.guess(cid);
+    if (reads || done) {
+      return false;
+    }
+    Stored stored = isRequest() && known.isProbablyNew(cid) ? Stored.NOTHING : known.guess(cid);
     if (stored != null) {
       seen = new PrimaryRowReader.Seen(stored, Map.of(), null);
       guessed = hasAll();
       return guessed;
     }
     return false;
+  }
+
+  /// Returns whether the proposal can create a pin.
+  boolean isRequest() {
+    return !proposal.makes(null).isEmpty();
+  }
+
+  /// Returns whether the pin had no row, as far as this attempt knows.
+  boolean isNew() {
+    return seen.stored().version() == 0;
   }
 
   /// Uses the state that was read.

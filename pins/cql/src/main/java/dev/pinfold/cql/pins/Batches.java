@@ -46,7 +46,7 @@ record Batches(PinRows rows) {
             stored.version(),
             after == null && plan.version() == plan.number() ? PinRows.GONE_SECONDS : 0));
     batch.addStatement(
-        rows.insert(attempt.cid, RowKey.before(plan.number()), before, PinRows.BEFORE_SECONDS));
+        rows.marker(attempt.cid, plan.number(), attempt.marker));
     requestRows(attempt, batch);
     if (attempt.operation != null && plan.change().outcome() instanceof Outcome.Done done) {
       outcomeRows(past(attempt, done), batch);

@@ -6,22 +6,19 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.Attempt.Planned;
 import dev.pinfold.cql.pins.changes.ChangeLog;
 import dev.pinfold.cql.pins.changes.Fence;
-import dev.pinfold.cql.pins.changes.IntentGroups;
 import dev.pinfold.cql.pins.lists.Lists;
+import dev.pinfold.cql.pins.rows.History;
 import dev.pinfold.cql.pins.rows.Slots;
+import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Decision;
 import dev.pinfold.cql.session.Mutations;
 import dev.pinfold.pins.Outcome;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
 
 /// Commits planned changes. It writes their intents and new list entries, and then executes the
 /// conditional batches that decide whether they are applied.
@@ -34,7 +31,8 @@ final class ChangeDecider {
   private final Writers writers;
   private final KnownPins known;
   private final Lists lists;
-  private final IntentGroups intentGroups;
+  private final ChangeLog log;
+  private final History history;
   private final Batches batches;
   private final Fence fence;
   private final Completion completion;
@@ -45,7 +43,8 @@ final class ChangeDecider {
       Writers writers,
       KnownPins known,
       Lists lists,
-      IntentGroups intentGroups,
+      ChangeLog log,
+      History history,
       Batches batches,
       Fence fence,
       Completion completion) {
@@ -54,53 +53,51 @@ final class ChangeDecider {
     this.writers = writers;
     this.known = known;
     this.lists = lists;
-    this.intentGroups = intentGroups;
+    this.log = log;
+    this.history = history;
     this.batches = batches;
     this.fence = fence;
     this.completion = completion;
   }
 
-  /// Writes everything that must be durable before the decisions. Refuses all if that fails.
+  /// Writes everything that must be durable before the decisions.
   ///
-  /// @return whether the changes may be decided
-  boolean prepare(List<Attempt> planned, Instant now) {
-    List<Statement<?>> writes = new ArrayList<>();
-    List<ChangeLog.Intent> intents = new ArrayList<>();
-    for (Attempt attempt : planned) {
-      Planned plan = attempt.plan();
-      writes.addAll(plan.lists().puts());
-      boolean removed = plan.change().after() == null;
-      intents.add(new ChangeLog.Intent(plan.number(), attempt.cid, removed, now, attempt.events()));
-    }
-    CompletableFuture<@Nullable Void> written =
-        intentGroups.write(planned.getFirst().plan().segment(), intents);
+  /// @throws ProblemException if that fails, after aborting all changes
+  void prepare(List<Attempt> planned) {
     try {
-      try {
-        cql.write(Mutations.joined(writes));
-      } finally {
-        // Also after a failure: a refused change has nothing in flight.
-        await(written);
+      List<Statement<?>> writes = new ArrayList<>();
+      for (Attempt attempt : planned) {
+        Planned plan = attempt.plan();
+        writes.addAll(plan.lists().puts());
+        boolean removed = plan.change().after() == null;
+        writes.add(
+            log.write(
+                plan.segment(),
+                new ChangeLog.Intent(
+                    plan.number(), attempt.cid, removed, plan.at(), attempt.events())));
+        attempt.marker = marker(attempt, writes);
       }
+      cql.write(Mutations.packed(cql, writes));
       // After the intents: a node that takes the writer id over later finds them.
       writers.checkLease();
     } catch (ProblemException e) {
       // Some intents may be written, or may still arrive.
       completion.abort(planned);
-      planned.forEach(attempt -> attempt.refuse(e.problem()));
-      return false;
+      throw e;
     }
     for (Attempt attempt : planned) {
       lists.written(attempt.plan().lists(), attempt.plan().number());
     }
-    return true;
   }
 
-  private static void await(CompletableFuture<@Nullable Void> written) {
-    try {
-      written.join();
-    } catch (CompletionException e) {
-      throw Decided.problem(e);
+  /// Returns the columns of a change's marker, and adds the write of the state that it refers to.
+  private Map<String, Object> marker(Attempt attempt, List<Statement<?>> writes) {
+    Stored before = attempt.seen.stored();
+    if (before.pin() == null || !writers.areUpgraded()) {
+      return before.columns();
     }
+    writes.add(history.write(writers.number(), attempt.plan().number(), before));
+    return History.reference(writers.number());
   }
 
   /// Decided changes. Those with an unknown outcome are in neither list.
@@ -113,14 +110,18 @@ final class ChangeDecider {
       List<Decided> decisions = Decided.all(cql, wave.stream().map(batches::of).toList());
       for (int i = 0; i < wave.size(); i++) {
         Attempt attempt = wave.get(i);
+        boolean cached = attempt.guessed && !attempt.isNew();
         switch (decisions.get(i)) {
           case Decided.Was(Decision.Applied _) -> {
             Planned plan = attempt.plan();
-            known.applied(attempt.cid, plan.after(), attempt.guessed, plan.bytes());
+            known.applied(attempt.cid, plan.after(), cached, plan.bytes());
+            if (attempt.guessed && attempt.isNew()) {
+              known.requested(true);
+            }
             applied.add(attempt);
           }
           case Decided.Was(Decision.Refused _) -> {
-            known.overtaken(attempt.cid, attempt.guessed);
+            known.overtaken(attempt.cid, cached);
             attempt.haveRead();
             aborted.add(attempt);
           }

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 public final class ChangeHistory {
-  /// Former states expire after three days, and a read must end before that.
+  /// Former requests and the registry log expire after three days, and a read must end earlier.
   private static final long KEPT_MICROS = TimeUnit.HOURS.toMicros(70);
 
   // The limits of one read.

@@ -7,7 +7,9 @@ import dev.pinfold.cql.pins.changes.Unfinished;
 import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.pins.Outcome;
+import java.lang.System.Logger;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -23,11 +25,22 @@ import org.jspecify.annotations.Nullable;
 /// Completion        delete old entries, write events and counts    secondary data, retried
 /// ```
 ///
+/// Concurrent callers share their first round through these stages ([RoundCombiner]). Each retries
+/// by itself, so that a contended pin or an unavailable partition fails only its own caller.
+///
 /// A change refused by its condition is aborted and retried with a read and a new number. So is an
 /// answer without a decision if the pin came from the cache ([KnownPins]).
 ///
 /// Safe for use by many threads.
 final class ChangePipeline {
+
+  private static final Logger LOG = System.getLogger(ChangePipeline.class.getName());
+
+  /// A round with this many changes does not wait for its predecessor.
+  private static final int ROUND_FULL = 128;
+
+  /// Limits how long a stalled round delays the next one.
+  private static final Duration ROUND_WAIT_MAX = Duration.ofMillis(500);
 
   private final Clock clock;
   private final Slots slots;
@@ -38,6 +51,8 @@ final class ChangePipeline {
   private final ChangeDecider deciding;
   private final Completion completion;
   private final SlotLocks locks = new SlotLocks();
+  private final RoundCombiner<List<Attempt>> rounds =
+      new RoundCombiner<>(this::firstRound, List::size, ROUND_FULL, ROUND_WAIT_MAX);
   private volatile @Nullable Error abortedBy;
 
   ChangePipeline(
@@ -72,16 +87,19 @@ final class ChangePipeline {
         writers.awaitLease();
         unfinished.checkRoom();
         claims.claim(attempts, now);
-        boolean overtaken = false;
-        for (int tried = 0; tried < Tries.MAX; tried++) {
+        attempts.forEach(attempt -> attempt.now = now);
+        // The slot locks guarantee that the CIDs of a round are distinct.
+        rounds.run(left(attempts));
+        for (int tried = 1; tried < Tries.MAX; tried++) {
           List<Attempt> left = left(attempts);
           if (left.isEmpty()) {
             break;
           }
-          if (overtaken) {
+          if (left.stream().anyMatch(attempt -> attempt.overtaken)) {
             Tries.pause(tried);
           }
-          overtaken = attempt(left, now);
+          left.forEach(attempt -> attempt.overtaken = false);
+          commit(planning.plan(left));
         }
         refuse(left(attempts), busy());
       } catch (ProblemException e) {
@@ -129,15 +147,32 @@ final class ChangePipeline {
         .with("tries", Tries.MAX);
   }
 
-  /// @return whether another node overtook a change that was based on a read
-  private boolean attempt(List<Attempt> attempts, Instant now) {
-    List<Attempt> planned = planning.plan(attempts, now);
-    if (planned.isEmpty() || !deciding.prepare(planned, now)) {
-      return false;
+  /// Makes the first attempt for one or more callers. If a shared round fails before its decisions,
+  /// the callers repeat it separately, and only those that cause the failure receive it.
+  private void firstRound(List<List<Attempt>> callers) {
+    List<Attempt> attempts = callers.stream().flatMap(List::stream).toList();
+    List<Attempt> planned = null;
+    try {
+      planned = planning.plan(attempts);
+      commit(planned);
+    } catch (RuntimeException e) {
+      boolean undecided = planned == null || e instanceof ProblemException;
+      if (undecided && callers.size() > 1) {
+        LOG.log(Logger.Level.DEBUG, "a shared round failed; retrying its changes separately", e);
+      } else {
+        throw e;
+      }
     }
+  }
+
+  private void commit(List<Attempt> planned) {
+    if (planned.isEmpty()) {
+      return;
+    }
+    deciding.prepare(planned);
     ChangeDecider.Results results = deciding.decide(planned);
     completion.abort(results.aborted());
     completion.finish(results.applied());
-    return results.aborted().stream().anyMatch(attempt -> !attempt.guessed);
+    results.aborted().forEach(attempt -> attempt.overtaken = !attempt.guessed);
   }
 }

@@ -69,7 +69,7 @@ final class ChangePlanner {
   /// Plans the changes of unanswered attempts. Answers those without a change.
   ///
   /// @return attempts with a change to decide
-  List<Attempt> plan(List<Attempt> attempts, Instant now) {
+  List<Attempt> plan(List<Attempt> attempts) {
     look(attempts);
     List<Attempt> open = new ArrayList<>();
     for (Attempt attempt : attempts) {
@@ -82,7 +82,7 @@ final class ChangePlanner {
     }
     checkIds(open);
     open.removeIf(attempt -> !attempt.goesOn());
-    return open.isEmpty() ? List.of() : number(open, now);
+    return open.isEmpty() ? List.of() : number(open);
   }
 
   // ---- the present state
@@ -108,6 +108,9 @@ final class ChangePlanner {
         Attempt attempt = unread.get(i);
         attempt.see(seen.get(i));
         known.read(attempt.cid, attempt.seen.stored());
+        if (attempt.isRequest()) {
+          known.requested(attempt.isNew());
+        }
         if (!attempt.hasAll()) {
           again.add(attempt);
         }
@@ -146,7 +149,7 @@ final class ChangePlanner {
   // ---- the change
 
   /// Reserves change numbers and applies the rules. Settles the unused numbers.
-  private List<Attempt> number(List<Attempt> attempts, Instant now) {
+  private List<Attempt> number(List<Attempt> attempts) {
     long newest = 0;
     for (Attempt attempt : attempts) {
       newest = Math.max(newest, attempt.seen.stored().number());
@@ -161,7 +164,7 @@ final class ChangePlanner {
     try {
       for (int i = 0; i < attempts.size(); i++) {
         long number = reserved.first() + i;
-        if (plan(attempts.get(i), number, reserved.segment(), now)) {
+        if (plan(attempts.get(i), number, reserved.segment())) {
           planned.add(attempts.get(i));
           unused.remove(number);
         }
@@ -176,7 +179,8 @@ final class ChangePlanner {
     }
   }
 
-  private boolean plan(Attempt attempt, long number, long segment, Instant now) {
+  private boolean plan(Attempt attempt, long number, long segment) {
+    Instant now = attempt.now;
     Stored stored = attempt.seen.stored();
     // Greater than all change numbers of the pin; the version of an imported pin may be greater
     // still.

@@ -9,6 +9,7 @@ import dev.pinfold.cql.pins.changes.Fence;
 import dev.pinfold.cql.pins.changes.Unfinished;
 import dev.pinfold.cql.pins.counts.CountDeltas;
 import dev.pinfold.cql.pins.counts.Counts;
+import dev.pinfold.cql.pins.rows.RecentPins;
 import dev.pinfold.cql.pins.stats.SlotStatistics;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.session.Cql;
@@ -38,6 +39,7 @@ final class Completion {
   private final Numbers numbers;
   private final Unfinished unfinished;
   private final SlotStatistics statistics;
+  private final RecentPins recent;
 
   Completion(
       Cql cql,
@@ -47,7 +49,9 @@ final class Completion {
       Counts counts,
       Numbers numbers,
       Unfinished unfinished,
-      SlotStatistics statistics) {
+      SlotStatistics statistics,
+      RecentPins recent) {
+    this.recent = recent;
     this.statistics = statistics;
     this.cql = cql;
     this.fence = fence;
@@ -76,15 +80,16 @@ final class Completion {
     List<Applied> changes = new ArrayList<>();
     for (Attempt attempt : attempts) {
       Applied change = applied(attempt);
-      change.count(counts);
       statistics.changed(attempt.cid, attempt.plan().change(), attempt::before);
+      recent.add(attempt.cid, attempt.plan().after());
       changes.add(change);
       attempt.outcome = attempt.plan().change().outcome();
     }
+    counts.inOneRound(() -> changes.forEach(change -> change.count(counts)));
     try {
       List<Statement<?>> writes = new ArrayList<>();
       changes.forEach(change -> writes.addAll(change.writes()));
-      cql.write(Mutations.joined(writes));
+      cql.write(Mutations.packed(cql, writes));
       trim(attempts);
       long end = System.nanoTime() + LONGEST_COUNTING.toNanos();
       for (Applied change : changes) {
@@ -119,9 +124,10 @@ final class Completion {
     }
     try {
       cql.write(
-          attempts.stream()
-              .map(attempt -> log.voids(attempt.plan().segment(), attempt.plan().number()))
-              .toList());
+          Mutations.joined(
+              attempts.stream()
+                  .map(attempt -> log.voids(attempt.plan().segment(), attempt.plan().number()))
+                  .toList()));
       attempts.forEach(attempt -> numbers.settle(attempt.plan().number()));
     } catch (ProblemException _) {
       for (Attempt attempt : attempts) {

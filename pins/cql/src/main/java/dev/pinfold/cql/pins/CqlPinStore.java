@@ -7,7 +7,6 @@ import dev.pinfold.cql.pins.changes.ChangeLog;
 import dev.pinfold.cql.pins.changes.Events;
 import dev.pinfold.cql.pins.changes.FeedReader;
 import dev.pinfold.cql.pins.changes.Fence;
-import dev.pinfold.cql.pins.changes.IntentGroups;
 import dev.pinfold.cql.pins.changes.Recovery;
 import dev.pinfold.cql.pins.changes.Unfinished;
 import dev.pinfold.cql.pins.counts.CountSubject;
@@ -21,7 +20,9 @@ import dev.pinfold.cql.pins.load.LoadTarget;
 import dev.pinfold.cql.pins.rows.History;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.PrimaryRowReader;
+import dev.pinfold.cql.pins.rows.RecentPins;
 import dev.pinfold.cql.pins.rows.Slots;
+import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.cql.pins.stats.SlotStatistics;
 import dev.pinfold.cql.pins.writers.LeaseTimes;
 import dev.pinfold.cql.pins.writers.Numbers;
@@ -43,6 +44,7 @@ import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinImage;
+import dev.pinfold.pins.PinStore.PinChange;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Rounds;
@@ -115,7 +117,8 @@ public final class CqlPinStore implements MovablePinStore {
     this.statistics = new SlotStatistics(cql, slots, writers.number());
     PinRows rows = new PinRows(cql, slots, statistics::read);
     History history = new History(cql, rows, slots);
-    this.truth = new PrimaryRowReader(cql, rows);
+    RecentPins recent = new RecentPins(writers::micros);
+    this.truth = new PrimaryRowReader(cql, rows, recent);
 
     this.numbers = new Numbers(writers::micros, writers.first() - 1);
     writers.publish(numbers::openNumbers);
@@ -143,7 +146,7 @@ public final class CqlPinStore implements MovablePinStore {
     Batches batches = new Batches(rows);
     OperationClaims claims = new OperationClaims(cql, claimed, batches, truth, lists, numbers);
     Completion completion =
-        new Completion(cql, fence, log, events, counts, numbers, unfinished, statistics);
+        new Completion(cql, fence, log, events, counts, numbers, unfinished, statistics, recent);
     this.writing =
         new ChangePipeline(
             clock,
@@ -154,15 +157,7 @@ public final class CqlPinStore implements MovablePinStore {
             new ChangePlanner(
                 truth, known, lists, log, numbers, unfinished, claims, formerRequests),
             new ChangeDecider(
-                cql,
-                slots,
-                writers,
-                known,
-                lists,
-                new IntentGroups(cql, log),
-                batches,
-                fence,
-                completion),
+                cql, slots, writers, known, lists, log, history, batches, fence, completion),
             completion);
     this.operations = new PastOperations(cql, claimed, claims, truth, lists, numbers);
     this.changeHistory =
@@ -377,6 +372,12 @@ public final class CqlPinStore implements MovablePinStore {
   @Override
   public List<@Nullable Pin> pins(List<Cid> cids) {
     return truth.pins(cids);
+  }
+
+  @Override
+  public @Nullable Pin recentPin(PinChange change) {
+    Stored recent = truth.recent(change.cid());
+    return recent.number() >= change.number() ? recent.pin() : null;
   }
 
   @Override

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// only while nearly all recent entries proved current, as measured by reads that happen anyway. If
 /// other nodes change the same pins, this node bypasses the cache.
 ///
+/// By the same rule, a request for an uncached CID assumes that it has no pin yet.
+///
 /// Safe for use by many threads.
 final class KnownPins {
 
@@ -51,6 +53,10 @@ final class KnownPins {
   @GuardedBy("this")
   private double right;
 
+  /// Share of recent requests whose CID had no row, as a moving average.
+  @GuardedBy("this")
+  private double absent;
+
   private KnownPins(double rightMin) {
     this.rightMin = rightMin;
   }
@@ -69,6 +75,16 @@ final class KnownPins {
   @Nullable Stored guess(Cid cid) {
     Known known = isTrusted() ? pins.getIfPresent(cid) : null;
     return known == null ? null : known.stored();
+  }
+
+  /// Returns whether a request for this CID probably creates its pin.
+  synchronized boolean isProbablyNew(Cid cid) {
+    return absent >= RIGHT_MIN && pins.getIfPresent(cid) == null;
+  }
+
+  /// Records whether a request found that its CID had no row.
+  synchronized void requested(boolean isNew) {
+    absent += ((isNew ? 1 : 0) - absent) / REMEMBERED;
   }
 
   private synchronized boolean isTrusted() {

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Local locks on slots, which keep this node's threads from contending for one partition. A
-/// rejected conditional write costs as much as a successful one. Correctness does not depend on
-/// these locks.
+/// rejected conditional write costs as much as a successful one. They also keep two changes of one
+/// pin out of the same round.
 ///
 /// Locks are acquired in ascending order.
 final class SlotLocks {

@@ -8,6 +8,7 @@ import dev.pinfold.cql.pins.lists.Entries;
 import dev.pinfold.cql.pins.lists.ListTable;
 import dev.pinfold.cql.pins.lists.Slice;
 import dev.pinfold.cql.pins.lists.Widths;
+import dev.pinfold.cql.pins.rows.History;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.pins.writers.WriterTable;
@@ -22,6 +23,9 @@ public final class StoreBounds {
 
   /// Retention of former states of pins.
   public static final long BEFORE_SECONDS = PinRows.BEFORE_SECONDS;
+
+  /// Duration of one writer's partition of former states.
+  public static final double HISTORY_BUCKET_SECONDS = (1L << History.BUCKET_BITS) / 1e6;
 
   /// Retention of the rows of removed pins.
   public static final long GONE_SECONDS = PinRows.GONE_SECONDS;

@@ -23,7 +23,7 @@ record SchemaVersion(int number, List<String> statements) {
   static final int GRACE_SECONDS = 10_800;
 
   /// The version of this program.
-  static final int CURRENT = 1;
+  static final int CURRENT = 2;
 
   SchemaVersion {
     statements = List.copyOf(statements);

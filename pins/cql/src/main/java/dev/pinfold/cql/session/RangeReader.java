@@ -47,7 +47,7 @@ public final class RangeReader {
       return false;
     }
 
-    /// Returns a key of an aborted range that may have many tombstones by itself, or null.
+    /// Returns a key of an aborted range that may have many tombstones of its own, or null.
     default byte @Nullable [] suspect(byte[] from, byte[] to) {
       return null;
     }

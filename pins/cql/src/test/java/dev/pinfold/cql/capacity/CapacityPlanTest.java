@@ -61,12 +61,13 @@ class CapacityPlanTest {
   }
 
   @Test
-  void aPinOfManyRequestsMakesItsPartitionLarge() {
-    TableLoad quiet = table(plan(Demands.of(1e6).changing(10, 0, 0, 2)), "pins.before");
+  void history_pinOfManyRequests_takesDiskButNoLargePartition() {
+    TableLoad quiet = table(plan(Demands.of(1e6).changing(10, 0, 0, 2)), "pin_history");
     CapacityPlan busy = plan(Demands.of(1e6).changing(10, 0, 0, 2).busiest(10_000));
-    // Before the n-th request there were n - 1 of 54 bytes.
-    assertTrue(table(busy, "pins.before").worstBytes() > quiet.worstBytes() + 54.0 * 9_999 * 5_000);
-    assertTrue(beyond(busy, Severity.BROKEN).contains("pins.before"));
+    // Before the n-th request there were n - 1 of 54 bytes, which compress to half.
+    assertEquals(
+        quiet.diskBytes() + 27.0 * 9_999 * 5_000, table(busy, "pin_history").diskBytes(), 1);
+    assertEquals(Set.of(), beyond(busy, Severity.BROKEN));
   }
 
   @Test

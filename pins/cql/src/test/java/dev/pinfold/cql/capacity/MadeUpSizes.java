@@ -21,6 +21,7 @@ final class MadeUpSizes {
           "forget_queue",
           "operations",
           "pin_events",
+          "pin_history",
           "feed",
           "pin_counts",
           "counted_peers",

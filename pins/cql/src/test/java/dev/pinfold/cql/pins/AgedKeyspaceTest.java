@@ -1,6 +1,7 @@
 package dev.pinfold.cql.pins;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -58,6 +59,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -88,7 +90,9 @@ class AgedKeyspaceTest {
           .iterator();
   private final Set<Cid> expected = new HashSet<>();
   private Clock clock;
+  private final AtomicLong skippedNanos = new AtomicLong();
   private Cql cql;
+  private Writers writers;
   private CqlPinStore store;
   private int requests;
 
@@ -102,6 +106,7 @@ class AgedKeyspaceTest {
       Schema.apply(config, new Replication(Map.of(ring.dataCentre(), 1)));
       try (CqlPinStore _ = open(config, 0)) {
         editHeavily();
+        killAServerAfterItsCommit();
       }
       Files.writeString(
           node.directory().resolve("conf/cassandra.yaml"),
@@ -115,6 +120,10 @@ class AgedKeyspaceTest {
         try (CqlPinStore _ = open(config, days)) {
           assertAborted("pins");
           if (days == 4) {
+            long uncounted = store.usage().totalBytes();
+            KilledTest.bury(writers, skippedNanos);
+            store.recover();
+            assertEquals(uncounted + 7, store.usage().totalBytes());
             addReleasedHistory(create(1), 10);
             drainLists();
           }
@@ -127,14 +136,16 @@ class AgedKeyspaceTest {
   private CqlPinStore open(CqlConfig config, int days) {
     clock = Clock.offset(Clock.systemUTC(), Duration.ofDays(days));
     cql = CqlSessions.open(config, Observer.NONE);
-    Writers writers = new Writers(cql, "test", KilledTest.TIMES, clock, System::nanoTime);
+    writers =
+        new Writers(
+            cql, "test", KilledTest.TIMES, clock, () -> System.nanoTime() + skippedNanos.get());
     store =
         CqlPinStore.open(cql, new PinRules(RetryPolicy.DEFAULT), clock, writers, KnownPins.bold());
     return store;
   }
 
   private void editHeavily() {
-    List<Cid> cids = create(20);
+    List<Cid> cids = create(10);
     report(cids, Observation.PINNING);
     report(cids, Observation.PINNED);
     addReleasedHistory(cids.subList(2, cids.size()), 2);
@@ -142,7 +153,25 @@ class AgedKeyspaceTest {
     Cid shared = cids.getFirst();
     apply(IntStream.rangeClosed(2, PINS).mapToObj(owner -> want(shared, owner)));
     apply(IntStream.range(2, PINS).mapToObj(owner -> release(shared, owner)));
-    remove(cids.subList(1, 5));
+    remove(cids.subList(1, 3));
+  }
+
+  /// Leaves a change without its counts, and a later change of the same pin.
+  private void killAServerAfterItsCommit() {
+    Cid cid = create(1).getFirst();
+    Severed severed = new Severed(cql);
+    Writers dying = new Writers(severed, "dying", KilledTest.TIMES, clock, System::nanoTime);
+    try (CqlPinStore other =
+        CqlPinStore.open(
+            severed, new PinRules(RetryPolicy.DEFAULT), clock, dying, KnownPins.bold())) {
+      severed.answers(Severed.Answers.FATAL);
+      assertInstanceOf(
+          Outcome.Unknown.class,
+          other.apply(
+              new Command.Acknowledge(
+                  cid, "a", store.pin(cid).version(), Observation.PINNED, "", 7)));
+    }
+    apply(Stream.of(want(cid, 2), release(cid, 2)));
   }
 
   /// Writes former states as the releases up to a89aa045 did: a cell per column, for three days.
@@ -170,7 +199,7 @@ class AgedKeyspaceTest {
     assertEquals(
         List.of(last.getFirst(), first.getFirst()),
         store.requests(queued, 2, null).requests().stream().map(PinRequest::cid).toList());
-    assertEquals(PINS + 4, store.forget(clock.instant().plusSeconds(1), 1_000));
+    assertEquals(PINS + 2, store.forget(clock.instant().plusSeconds(1), 1_000));
   }
 
   /// Surrounds an entry of a queue with deleted entries of the same millisecond.

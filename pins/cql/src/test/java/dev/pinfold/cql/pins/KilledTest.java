@@ -32,9 +32,12 @@ import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.testkit.Invariants;
 import dev.pinfold.pins.testkit.Samples;
+import dev.pinfold.pins.usage.UsageChange;
+import dev.pinfold.pins.usage.UsageCounters;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
@@ -99,7 +102,7 @@ class KilledTest {
   }
 
   /// Lets the leases of all others end.
-  private void bury(Writers survivor) {
+  static void bury(Writers survivor, AtomicLong skipped) {
     survivor.renew();
     for (int i = 0; i < 3; i++) {
       skipped.addAndGet(TIMES.lease().minus(TIMES.reserve()).toNanos());
@@ -140,7 +143,7 @@ class KilledTest {
 
   @Test
   void whatANodeLeavesIsFinishedByAnother() {
-    kill(40);
+    kill(15);
   }
 
   /// Kills a node behind every so many statements of the life of a pin.
@@ -169,7 +172,7 @@ class KilledTest {
       end(dying);
       Writers survivor = writers(cql, "survivor");
       try (CqlPinStore store = open(new Severed(cql), survivor)) {
-        bury(survivor);
+        bury(survivor, skipped);
         store.recover();
         check(store, cid, n, done);
         leave(store, cid);
@@ -189,6 +192,15 @@ class KilledTest {
 
   private static void check(CqlPinStore store, Cid cid, int n, int done) {
     Invariants.check(store);
+    Invariants.checkUsage(store);
+    for (int owner = 1; owner <= 2; owner++) {
+      LocalDate day = UsageChange.dayOf(NOW);
+      UsageCounters.Reading bill = store.usage().read(owner, day, day);
+      UsageChange billed = bill.changes().getFirst();
+      assertEquals(bill.current(), billed.net(), "after " + n);
+      assertEquals(
+          UsageChange.of(bill.current(), NOW).byteSeconds(), billed.byteSeconds(), "after " + n);
+    }
     assertFollowed(store);
     Pin pin = store.pin(cid);
     List<PinEvent.Kind> kinds = store.events(cid, 100).stream().map(PinEvent::kind).toList();
@@ -278,7 +290,7 @@ class KilledTest {
   @Test
   @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void errorInAnyThreadOfAChangeEndsTheCallAndTheNextStoreRecoversIt() {
-    List<String> threads = List.of("intents", "counts", Thread.currentThread().getName());
+    List<String> threads = List.of("counts", Thread.currentThread().getName());
     for (int n = 0; n < threads.size(); n++) {
       Cid cid = Samples.v1(n);
       Set<String> armed = ConcurrentHashMap.newKeySet();
@@ -322,7 +334,7 @@ class KilledTest {
       }
       Writers survivor = writers(cql, "survivor");
       try (CqlPinStore store = open(new Severed(cql), survivor)) {
-        bury(survivor);
+        bury(survivor, skipped);
         store.recover();
         check(store, cid, n, 0);
         leave(store, cid);

@@ -24,6 +24,8 @@ final class Severed extends GuardedCql {
     TOLD,
     /// They reach the cluster, their answers do not come back.
     LOST,
+    /// They reach the cluster, and the process is killed before their responses arrive.
+    FATAL,
     /// They do not reach the cluster, which is not known.
     UNSENT,
     /// As the last one; but they reach it when [Severed#sendLate] is called.
@@ -100,6 +102,10 @@ final class Severed extends GuardedCql {
     return switch (answers) {
       case TOLD -> cql.decideAsync(statement);
       case LOST -> cql.decideAsync(statement).thenApply(_ -> new Decision.Unknown(unknown));
+      case FATAL -> {
+        severAfter(0);
+        yield cql.decideAsync(statement).thenApply(_ -> new Decision.Unknown(unknown));
+      }
       case UNSENT -> CompletableFuture.completedStage(new Decision.Unknown(unknown));
       case LATE -> {
         late = statement;

@@ -34,7 +34,7 @@ class SchemaPlanTest {
         "NetworkTopologyStrategy",
         replicas,
         true,
-        Set.of(SchemaVersion.CURRENT),
+        Set.of(1, 2),
         new ConditionalScope("LOCAL_SERIAL dc1"),
         true,
         Map.of());
@@ -63,7 +63,9 @@ class SchemaPlanTest {
   @Test
   void whereThereIsNothingEverythingIsMade() {
     SchemaPlan plan = SchemaPlan.of(CONFIG, replicas("dc1=3,dc2=3"), situation(null));
-    assertEquals(List.of(Kind.KEYSPACE, Kind.VERSION_TABLE, Kind.VERSION, Kind.SCOPE), kinds(plan));
+    assertEquals(
+        List.of(Kind.KEYSPACE, Kind.VERSION_TABLE, Kind.VERSION, Kind.VERSION, Kind.SCOPE),
+        kinds(plan));
     assertEquals(
         List.of(
             "CREATE KEYSPACE IF NOT EXISTS pins WITH replication ="
@@ -124,7 +126,7 @@ class SchemaPlanTest {
             "NetworkTopologyStrategy",
             Map.of("dc1", 3),
             true,
-            Set.of(SchemaVersion.CURRENT),
+            Set.of(1, 2),
             new ConditionalScope("LOCAL_SERIAL dc1"),
             false,
             Map.of("pins_by_peer", 3_600, "feed", 20_000, "pins", 7));
@@ -159,7 +161,7 @@ class SchemaPlanTest {
         new KeyspaceState(
             "NetworkTopologyStrategy", Map.of("dc1", 3), true, Set.of(), null, true, Map.of());
     SchemaPlan plan = SchemaPlan.of(CONFIG, Wanted.asItIs(false), situation(there));
-    assertEquals(List.of(Kind.VERSION, Kind.SCOPE), kinds(plan));
+    assertEquals(List.of(Kind.VERSION, Kind.VERSION, Kind.SCOPE), kinds(plan));
   }
 
   @Test
@@ -205,7 +207,7 @@ class SchemaPlanTest {
                     "NetworkTopologyStrategy",
                     new TreeMap<>(Replication.parse(from).byDataCentre()),
                     true,
-                    Set.of(SchemaVersion.CURRENT),
+                    Set.of(1, 2),
                     ConditionalScope.of(config, "dc1"),
                     true,
                     Map.of())));

@@ -35,11 +35,12 @@ import org.junit.jupiter.api.Test;
 class SchemaTest {
 
   private static final Ring RING = Ring.shared(3);
-  private static final Set<String> TABLES = tablesOfFirstVersion();
+  private static final Set<String> TABLES = tablesOfAllVersions();
 
-  private static Set<String> tablesOfFirstVersion() {
+  private static Set<String> tablesOfAllVersions() {
     Set<String> tables = new TreeSet<>(Set.of(SchemaClaims.TABLE));
-    for (String statement : SchemaVersion.all().getFirst().statements()) {
+    for (String statement :
+        SchemaVersion.all().stream().flatMap(version -> version.statements().stream()).toList()) {
       if (statement.startsWith("CREATE TABLE")) {
         tables.add(statement.replaceFirst("(?s)CREATE TABLE IF NOT EXISTS (\\w+).*", "$1"));
       }

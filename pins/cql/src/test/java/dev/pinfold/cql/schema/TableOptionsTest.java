@@ -232,7 +232,8 @@ class TableOptionsTest {
         early.containsAll(List.of("pins_by_peer", "forget_queue", "feed")), early.toString());
     assertEquals(
         early.size(),
-        SchemaVersion.all().getFirst().statements(scylla).stream()
+        SchemaVersion.all().stream()
+            .flatMap(version -> version.statements(scylla).stream())
             .filter(statement -> statement.endsWith(" AND tombstone_gc = {'mode': 'timeout'}"))
             .count());
   }

@@ -36,13 +36,14 @@ class StoredKeyspaceTest {
       String statements = new String(packed.readAllBytes(), StandardCharsets.UTF_8);
       Keyspace.restore(session, NAME, statements.lines().toList());
     }
+    cql("apply");
     assertClean();
     String[] options = SharedNode.options(NAME, "--set", "heartbeat=1s");
     try (Served server = Served.start(directory, options)) {
       assertAllButTheExpiredFeedIsServed(server);
     }
-    cql("apply");
     assertClean();
+
     // The stored changes are older than the feed's retention, which does not apply to a new feed.
     long now = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
     long stored = replaceFeedStart(now);
@@ -62,7 +63,7 @@ class StoredKeyspaceTest {
     }
   }
 
-  /// Checks a server on the keyspace exactly as the release left it.
+  /// Checks a server on the rows exactly as the release left them.
   private static void assertAllButTheExpiredFeedIsServed(Served server) throws Exception {
     List<String> expected = new ArrayList<>();
     Set<String> cids = new TreeSet<>();

@@ -161,6 +161,7 @@ public final class CqlSizes {
             "pin_counts",
             "counted_peers",
             "pin_events",
+            "pin_history",
             "feed",
             "registry")) {
       put(table, sizes.of(KEYSPACE, table));

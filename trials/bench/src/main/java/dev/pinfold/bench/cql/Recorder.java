@@ -36,6 +36,7 @@ final class Recorder implements Cql {
           "pin_counts",
           "counted_peers",
           "pin_events",
+          "pin_history",
           "feed",
           "feed_segments");
 

@@ -1,10 +1,7 @@
 package dev.pinfold.cql.pins.changes;
 
-import com.datastax.oss.driver.api.core.cql.BatchStatement;
-import com.datastax.oss.driver.api.core.cql.BatchStatementBuilder;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.BoundStatementBuilder;
-import com.datastax.oss.driver.api.core.cql.DefaultBatchType;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.cql.pins.rows.Slots;
@@ -14,7 +11,6 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.pins.PinEvent;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Writes this node's change feed to the table `feed`, in segments named by their lowest change
@@ -32,9 +28,6 @@ public final class ChangeLog {
 
   /// The mark of an aborted change; never reused.
   static final byte VOID = 1;
-
-  /// Maximum number of changes in one statement.
-  private static final int STATEMENT_CHANGES = 32;
 
   private final Cql cql;
   private final Numbers numbers;
@@ -98,20 +91,8 @@ public final class ChangeLog {
     }
   }
 
-  /// Writes changes of one segment.
-  List<BatchStatement> writes(long intoSegment, List<Intent> intents) {
-    List<BatchStatement> batches = new ArrayList<>();
-    for (int start = 0; start < intents.size(); start += STATEMENT_CHANGES) {
-      // One partition: one mutation, and no batch log.
-      BatchStatementBuilder batch = BatchStatement.builder(DefaultBatchType.UNLOGGED);
-      int end = Math.min(intents.size(), start + STATEMENT_CHANGES);
-      intents.subList(start, end).forEach(intent -> batch.addStatement(write(intoSegment, intent)));
-      batches.add(batch.setIdempotence(true).build());
-    }
-    return batches;
-  }
-
-  private BoundStatement write(long intoSegment, Intent intent) {
+  /// Returns the insertion of an intent.
+  public BoundStatement write(long intoSegment, Intent intent) {
     BoundStatementBuilder builder =
         insert
             .boundStatementBuilder()

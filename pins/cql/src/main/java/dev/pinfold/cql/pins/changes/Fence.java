@@ -13,7 +13,7 @@ import java.util.Map;
 /// Resolves a conditional write whose outcome is unknown: determines whether the change was
 /// applied, and ensures that the result can no longer change.
 ///
-/// Each change conditionally inserts a history row (part 2 of the pin's partition) under its change
+/// Each change conditionally inserts a marker (part 2 of the pin's partition) under its change
 /// number. The fence conditionally inserts the same row, marked as aborted. Only the first
 /// insertion succeeds. If that is the fence, the change can never be applied, even by a request
 /// still in flight.
@@ -38,7 +38,7 @@ public final class Fence {
   public boolean applied(Cid cid, long number) {
     RowKey key = RowKey.before(number);
     Map<String, Object> mark = Map.of("version", PinRows.VOID, "gone", true);
-    return switch (cql.decide(rows.insert(cid, key, mark, PinRows.BEFORE_SECONDS))) {
+    return switch (cql.decide(rows.marker(cid, number, mark))) {
       case Decision.Applied _ -> false;
       case Decision.Refused _ -> {
         // Serial: a decision may be unknown to some replicas.

@@ -37,8 +37,8 @@ public final class Recovery implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Recovery.class.getName());
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
-  /// Older changes are not fenced off, as the former states of their pins have expired, or are
-  /// about to. No later write is possible, or this change would have been recovered then.
+  /// Older changes are not fenced, because the markers of schema 1 expire after three days. None of
+  /// their statements can still be in flight.
   private static final long FENCED_MICROS = 2L * 24 * 3_600_000_000L;
 
   private final Cql cql;
@@ -147,14 +147,21 @@ public final class Recovery implements AutoCloseable {
     if (number > numbers.moment() - FENCED_MICROS) {
       return fence.applied(cid, number);
     }
-    return history.now(cid).number() == number;
+    return history.before(cid, number) != null || history.now(cid).number() == number;
   }
 
   private void derive(
       int dead, Cid cid, long number, @Nullable Instant at, List<PinEvent> happened) {
     Stored before = history.before(cid, number);
-    if (before != null) {
-      Pin after = after(cid, number).pin();
+    Stored result = before == null ? null : after(cid, number);
+    if (before == null || result == null) {
+      LOG.log(
+          Logger.Level.WARNING,
+          "a recovered change of {0} may not be counted, because its former state is missing; run"
+              + " \"pinfold cql check --repair\"",
+          cid);
+    } else {
+      Pin after = result.pin();
       // A command sets the pin's update time, and an installed pin keeps that of its source.
       boolean installed = after != null && !after.updated().equals(at);
       counts.recover(dead, number, CountDeltas.of(before.pin(), after, installed ? null : at));
@@ -164,18 +171,11 @@ public final class Recovery implements AutoCloseable {
   }
 
   /// The state of the pin after a change: the former state of the next change, or the present one.
-  private Stored after(Cid cid, long number) {
-    while (true) {
-      @Nullable Stored next = history.beforeNext(cid, number);
-      if (next != null) {
-        return next;
-      }
-      Stored now = history.now(cid);
-      if (now.number() <= number) {
-        return now;
-      }
-      // Changed in between.
-    }
+  /// Returns null if that former state is missing.
+  private @Nullable Stored after(Cid cid, long number) {
+    Stored now = history.now(cid);
+    Stored after = now.number() <= number ? now : history.beforeNext(cid, number);
+    return after == null || after.number() > number ? null : after;
   }
 
   @Override

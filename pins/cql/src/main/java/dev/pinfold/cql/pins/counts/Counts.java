@@ -11,6 +11,7 @@ import dev.pinfold.base.Threads;
 import dev.pinfold.cql.pins.writers.OpenNumbers;
 import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.cql.session.Mutations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -134,6 +135,16 @@ public final class Counts implements AutoCloseable {
                 }
               });
       work.signal();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Runs several calls of [#add], whose changes are then written together.
+  public void inOneRound(Runnable additions) {
+    lock.lock();
+    try {
+      additions.run();
     } finally {
       lock.unlock();
     }
@@ -411,7 +422,7 @@ public final class Counts implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    cql.write(writes);
+    cql.write(Mutations.packed(cql, writes));
   }
 
   private void finish(Round round) {

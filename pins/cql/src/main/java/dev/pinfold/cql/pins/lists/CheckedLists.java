@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins.lists;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.cql.pins.rows.EntryValidator;
 import dev.pinfold.cql.pins.rows.Found;
+import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.RequestId;
@@ -74,6 +75,13 @@ final class CheckedLists {
       chores.add(() -> cql.write(deletions));
     }
     return checked;
+  }
+
+  /// Returns a recent state of the pin that had a peer's entry, without a read, or null.
+  @Nullable Found recent(Entry entry) {
+    Stored stored = witness.recent(entry.cid());
+    Found found = new Found(null, stored.pin(), stored.number());
+    return holds(entry, found) ? found : null;
   }
 
   private static @Nullable RequestId request(Entry entry) {

@@ -43,6 +43,9 @@ final class KnownWork {
     List<SlicedList.Hint> unread = new ArrayList<>();
     for (SlicedList.Hint hint : hints) {
       Found found = known.getIfPresent(hint.entry());
+      if (found == null) {
+        found = checked.recent(hint.entry());
+      }
       if (found == null || needed.test(Objects.requireNonNull(found.pin()))) {
         unread.add(hint);
       } else {

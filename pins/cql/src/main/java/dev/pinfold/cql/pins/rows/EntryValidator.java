@@ -12,4 +12,9 @@ public interface EntryValidator {
   ///
   /// @param ids null where only the pin is needed
   List<Found> look(List<? extends @Nullable RequestId> ids, List<Cid> cids);
+
+  /// Returns a recent state of a pin without a read, or [Stored#NOTHING]. It may be outdated.
+  default Stored recent(Cid cid) {
+    return Stored.NOTHING;
+  }
 }

@@ -8,11 +8,33 @@ import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the earlier states of recently changed pins.
+/// The former states of recently changed pins.
+///
+/// A change writes the former state to `pin_history`. Its conditional batch then inserts a *marker*
+/// beside the pin, which proves that the change was applied and refers to that state. The marker
+/// contains the state itself if there was no pin, or if a server of schema 1 was running.
 public final class History {
+
+  /// A partition of `pin_history` covers 2 to this power change numbers, which are microseconds.
+  public static final int BUCKET_BITS = 20;
+
+  /// The version of a marker that refers to writer 0. Further writers count downwards.
+  private static final long REFERENCE = -2;
+
+  private static final String WRITE =
+      "INSERT INTO pin_history (writer, bucket, change, "
+          + PinRows.ALL_COLUMNS
+          + ") VALUES (:writer, :bucket, :change, :"
+          + String.join(", :", Columns.NAMES)
+          + ") USING TIMESTAMP :stamp";
+  private static final String READ =
+      "SELECT "
+          + PinRows.ALL_COLUMNS
+          + " FROM pin_history WHERE writer = ? AND bucket = ? AND change = ?";
 
   private final Cql cql;
   private final PinRows rows;
@@ -32,6 +54,37 @@ public final class History {
                 + " AND key > ? LIMIT 1");
   }
 
+  /// Returns the write of the state before a change, which must be durable before the decision.
+  public BoundStatement write(int writer, long number, Stored before) {
+    return rows.setAll(cql.prepare(WRITE).boundStatementBuilder(), before.columns())
+        .setInt("writer", writer)
+        .setLong("bucket", number >> BUCKET_BITS)
+        .setLong("change", number)
+        .setLong("stamp", number)
+        .build();
+  }
+
+  /// Returns the columns of a marker that refers to a writer's [#write].
+  public static Map<String, Object> reference(int writer) {
+    return Map.of("version", REFERENCE - writer);
+  }
+
+  private @Nullable Stored state(Cid cid, Row marker) {
+    long version = marker.getLong("version");
+    long number = number(marker);
+    Row row =
+        version > REFERENCE
+            ? marker
+            : cql.one(
+                cql.prepare(READ).bind((int) (REFERENCE - version), number >> BUCKET_BITS, number));
+    return row == null ? null : PinRows.stored(cid, row);
+  }
+
+  private static long number(Row marker) {
+    ByteBuffer key = Objects.requireNonNull(marker.getByteBuffer("key"));
+    return key.getLong(key.position());
+  }
+
   /// The state of a pin before its first change after `number`; null if there was none since, or if
   /// it has expired.
   public @Nullable Stored beforeNext(Cid cid, long number) {
@@ -49,17 +102,16 @@ public final class History {
         return null;
       }
       if (row.getLong("version") != PinRows.VOID) {
-        return PinRows.stored(cid, row);
+        return state(cid, row);
       }
-      ByteBuffer key = Objects.requireNonNull(row.getByteBuffer("key"));
-      behind = key.getLong(key.position());
+      behind = number(row);
     }
   }
 
   /// The state of a pin before the change with that number; null if it has expired.
   public @Nullable Stored before(Cid cid, long number) {
     Row row = cql.serial(rows.read(cid, List.of(RowKey.before(number))));
-    return row == null || row.getLong("version") == PinRows.VOID ? null : PinRows.stored(cid, row);
+    return row == null || row.getLong("version") == PinRows.VOID ? null : state(cid, row);
   }
 
   /// The present state of a pin, after settling changes in progress.

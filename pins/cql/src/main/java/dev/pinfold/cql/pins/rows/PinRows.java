@@ -52,11 +52,12 @@ public final class PinRows {
   /// The version in a row of part 2 that marks an aborted change.
   public static final long VOID = -1;
 
-  /// TTL of a removed pin's row: longer than that of former states.
+  /// TTL of a removed pin's row: it outlives the markers of the earlier changes.
   public static final int GONE_SECONDS = 10 * 24 * 3_600;
 
-  /// TTL of former states.
-  public static final int BEFORE_SECONDS = 3 * 24 * 3_600;
+  /// TTL of the markers of changes, and of former states. It equals the table's `gc_grace_seconds`,
+  /// so an expired marker is purgeable at once and never counts as a tombstone.
+  public static final int BEFORE_SECONDS = GONE_SECONDS;
 
   private static final String KEY =
       " WHERE slot = :slot AND cid = :cid AND part = :part AND key = :row_key";
@@ -173,6 +174,15 @@ public final class PinRows {
         .build();
   }
 
+  /// Writes the marker of a change, unless it has one. Every marker has a version, and
+  /// `IF NOT EXISTS` would make the batch read all columns.
+  public BoundStatement marker(Cid cid, long number, Map<String, Object> columns) {
+    return bound(updateIf, cid, RowKey.before(number), columns)
+        .setInt("ttl", BEFORE_SECONDS)
+        .setToNull("expected")
+        .build();
+  }
+
   public BoundStatement update(
       Cid cid, RowKey row, Map<String, ? extends @Nullable Object> columns, int ttl) {
     return bound(update, cid, row, columns).setInt("ttl", ttl).build();
@@ -215,6 +225,13 @@ public final class PinRows {
             .setByteBuffer("cid", ByteBuffer.wrap(cid.bytes()))
             .setByte("part", row.part())
             .setByteBuffer("row_key", row.key());
+    return setAll(builder, columns);
+  }
+
+  /// Binds columns to the markers with their names.
+  BoundStatementBuilder setAll(
+      BoundStatementBuilder statement, Map<String, ? extends @Nullable Object> columns) {
+    BoundStatementBuilder builder = statement;
     for (Map.Entry<String, ? extends @Nullable Object> column : columns.entrySet()) {
       builder = set(builder, column.getKey(), column.getValue());
     }

@@ -36,10 +36,12 @@ public final class PrimaryRowReader implements EntryValidator {
 
   private final Cql cql;
   private final PinRows rows;
+  private final RecentPins recent;
 
-  public PrimaryRowReader(Cql cql, PinRows rows) {
+  public PrimaryRowReader(Cql cql, PinRows rows, RecentPins recent) {
     this.cql = cql;
     this.rows = rows;
+    this.recent = recent;
   }
 
   // ---- pins
@@ -51,17 +53,16 @@ public final class PrimaryRowReader implements EntryValidator {
 
   /// Pins in the order of `cids`, with null for missing ones.
   public List<@Nullable Pin> pins(List<Cid> cids) {
-    List<BoundStatement> statements = new ArrayList<>(cids.size());
-    for (Cid cid : cids) {
-      statements.add(rows.read(cid, List.of(RowKey.OF_PIN)));
-    }
-    List<List<Row>> answers = cql.all(statements);
     List<@Nullable Pin> pins = new ArrayList<>(cids.size());
-    for (int i = 0; i < cids.size(); i++) {
-      List<Row> answer = answers.get(i);
-      pins.add(answer.isEmpty() ? null : PinRows.stored(cids.get(i), answer.getFirst()).pin());
+    for (Seen seen : read(cids.stream().map(cid -> new Wanted(cid, Set.of(), null)).toList())) {
+      pins.add(seen.stored().pin());
     }
     return pins;
+  }
+
+  @Override
+  public Stored recent(Cid cid) {
+    return recent.get(cid);
   }
 
   @Override
@@ -124,7 +125,9 @@ public final class PrimaryRowReader implements EntryValidator {
     List<List<Row>> answers = cql.all(statements);
     List<Seen> seen = new ArrayList<>(wanted.size());
     for (int i = 0; i < wanted.size(); i++) {
-      seen.add(seen(wanted.get(i).cid(), answers.get(i)));
+      Cid cid = wanted.get(i).cid();
+      seen.add(seen(cid, answers.get(i)));
+      recent.add(cid, seen.getLast().stored());
     }
     return seen;
   }
