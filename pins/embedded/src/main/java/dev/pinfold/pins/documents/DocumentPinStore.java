@@ -7,8 +7,6 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Access;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.ReadView;
-import dev.pinfold.documents.transaction.Change;
-import dev.pinfold.documents.transaction.CommittedChanges;
 import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.model.Cid;
@@ -81,9 +79,6 @@ public final class DocumentPinStore implements MovablePinStore {
   /// Commands per transaction.
   private static final int TRANSACTION_MAX = 256;
 
-  /// Commits of the feed read at a time.
-  private static final int COMMITS = 64;
-
   private final Database database;
   private final Function<List<Submission>, List<Outcome>> applying;
   private final CommandWriter writing;
@@ -92,6 +87,7 @@ public final class DocumentPinStore implements MovablePinStore {
   private final FormatConversion conversion;
   private final Lists lists;
   private final RequestLists requests;
+  private final ChangeStream changes;
   private final DocumentUsage usage;
   private final PlacementIndex placements;
   private final DigestTable digests = new DigestTable();
@@ -118,6 +114,7 @@ public final class DocumentPinStore implements MovablePinStore {
     this.writing = new CommandWriter(versions, aliases, rules, clock);
     this.installing = new ImageInstaller(database, versions, aliases, writing);
     this.lists = new Lists(database, aliases);
+    this.changes = new ChangeStream(database);
     this.requests = new RequestLists(database);
     this.usage = new DocumentUsage(database, aliases, clock);
     this.placements = new PlacementIndex(database, aliases);
@@ -432,37 +429,7 @@ public final class DocumentPinStore implements MovablePinStore {
 
   @Override
   public Feed changes(long after, int max) {
-    List<PinChange> changes = new ArrayList<>();
-    long last = after;
-    int commits = 0;
-    // A commit may have changed as many pins as a batch has.
-    while (commits < max && changes.size() < max) {
-      List<CommittedChanges> some = database.changes(last, Math.min(COMMITS, max - commits));
-      if (some.isEmpty()) {
-        break;
-      }
-      for (CommittedChanges commit : some) {
-        if (changes.size() < max) {
-          add(commit, changes);
-          last = commit.sequence();
-        }
-      }
-      commits += some.size();
-    }
-    return new Feed(changes, last);
-  }
-
-  private static void add(CommittedChanges commit, List<PinChange> changes) {
-    for (Change change : commit.changes()) {
-      if (change.collection().equals(PINS)) {
-        changes.add(
-            new PinChange(
-                commit.sequence(),
-                commit.time(),
-                Cid.parse(change.id()),
-                change.kind() == Change.Kind.DELETED));
-      }
-    }
+    return changes.after(after, max);
   }
 
   @Override
