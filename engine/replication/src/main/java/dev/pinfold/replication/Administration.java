@@ -172,7 +172,8 @@ public final class Administration {
     for (Map.Entry<String, String> member : charter.members().entrySet()) {
       if (!isSelf(member.getKey())) {
         Report report = poller.of(member.getValue());
-        least = Math.min(least, report == null ? 0 : report.format());
+        // A member that has not joined yet reports the format in which it would bootstrap.
+        least = Math.min(least, report == null || report.cluster().isEmpty() ? 0 : report.format());
       }
     }
     return least;
