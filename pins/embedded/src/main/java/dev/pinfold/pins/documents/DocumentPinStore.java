@@ -88,6 +88,7 @@ public final class DocumentPinStore implements MovablePinStore {
   private final Lists lists;
   private final RequestLists requests;
   private final ChangeStream changes;
+  private final boolean transactional;
   private final DocumentUsage usage;
   private final PlacementIndex placements;
   private final DigestTable digests = new DigestTable();
@@ -104,6 +105,7 @@ public final class DocumentPinStore implements MovablePinStore {
       Clock clock,
       @Nullable Function<List<Submission>, List<Outcome>> loading) {
     this.database = database;
+    this.transactional = loading == null;
     this.applying = loading == null ? this::transact : loading;
     boolean isNew = database.collection(PINS).indexes().isEmpty();
     boolean upgraded =
@@ -184,11 +186,14 @@ public final class DocumentPinStore implements MovablePinStore {
 
   @Override
   public boolean hasTransactions() {
-    return true;
+    return transactional;
   }
 
   @Override
   public List<Outcome> tryAtomically(List<Submission> batch) {
+    if (!transactional) {
+      return List.of();
+    }
     Access access = database.access();
     batch.forEach(submission -> writing.plan(submission, access));
     try {
