@@ -66,7 +66,7 @@ public final class Uploads implements AutoCloseable {
 
   // Keys continue with the daemon's ID, because servers that share a store have separate daemons.
   private static final String ROOT_KEY = PendingUploads.ROOT_KEY;
-  private static final String NAME_KEY = "uploading ";
+  private static final String NAME_KEY = PendingUploads.NAME_KEY;
 
   private static final String PIN_NAME = "pinfold-upload-";
   private static final int PAGE = 500;

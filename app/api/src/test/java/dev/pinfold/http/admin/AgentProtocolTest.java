@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.model.PinDigests;
-import dev.pinfold.pins.reconcile.PendingUploads;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.GarbageCollections;
 import java.nio.file.Path;
@@ -78,10 +77,10 @@ class AgentProtocolTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'', 0", "another-daemon, 8"})
-  void work_burst_isFreshUnlessTheDaemonHasAnUpload(String uploadDaemon, int fresh) {
+  @CsvSource({"upload, '', 0", "uploading, '', 0", "upload, another-daemon, 8"})
+  void work_burst_isFreshUnlessTheDaemonHasAnUpload(String kind, String uploadDaemon, int fresh) {
     server.beat("p1", "s1");
-    String key = PendingUploads.ROOT_KEY + uploadDaemon + " " + TestServer.cid("0");
+    String key = kind + " " + uploadDaemon + " " + TestServer.cid("0");
     RecordKind.SERVER.put(server.mover.serving().registry(), key, "{}".getBytes(UTF_8));
     for (int i = 0; i < 8; i++) {
       pin(TestServer.cid(Integer.toString(i)), "{}");
