@@ -6,6 +6,7 @@ import dev.pinfold.cli.command.Output;
 import dev.pinfold.cql.capacity.CapacityPlan;
 import dev.pinfold.cql.capacity.Cluster;
 import dev.pinfold.cql.capacity.Finding;
+import dev.pinfold.cql.capacity.Maintenance;
 import dev.pinfold.cql.capacity.Processors;
 import dev.pinfold.cql.capacity.Quantity;
 import dev.pinfold.cql.capacity.Sizes;
@@ -23,7 +24,8 @@ final class PlanPrinter {
           "and warning thresholds (10 MB or 100,000 rows per partition) are based on its documentation.",
           "Node write and streaming rates, and 1,000 changes/s per server, are assumptions: measure",
           "your own. Statements are counted from the code, and Paxos counts as three rows per replica.",
-          "Cores are extrapolated from a benchmark of four servers on a slow machine.");
+          "Cores are extrapolated from a benchmark of four servers on a slow machine.",
+          "Backup, restore and check rates are from that machine. The rate of peer repairs is assumed.");
 
   private static final int DRIVERS = 6;
   private static final double PERCENT = 100;
@@ -50,6 +52,8 @@ final class PlanPrinter {
             plan.workload(),
             "processors",
             plan.processors(),
+            "maintenance",
+            plan.maintenance(),
             "drivers",
             plan.drivers(),
             "findings",
@@ -104,6 +108,21 @@ final class PlanPrinter {
             Quantity.count(Math.ceil(processors.nodeCores()))));
     fact("time to add a node", Quantity.time(cluster.addSeconds()));
     fact("full repair time", Quantity.time(cluster.repairSeconds()));
+    Maintenance tasks = plan.maintenance();
+    fact("lost peer", Quantity.time(tasks.peerRepairSeconds()) + " to reassign its pins");
+    fact(
+        "full backup",
+        Quantity.time(tasks.backupSeconds())
+            + ", "
+            + Quantity.bytes(tasks.backupBytes())
+            + " before compression");
+    fact("restore", Quantity.time(tasks.restoreSeconds()));
+    fact(
+        "consistency check",
+        Quantity.time(tasks.checkSeconds())
+            + ", "
+            + Quantity.bytes(tasks.checkBytes())
+            + " of temporary files");
     output.line("");
   }
 

@@ -1,7 +1,6 @@
 package dev.pinfold.cli.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -46,7 +45,7 @@ class PlanCommandTest {
   }
 
   @Test
-  void nothingBreaksAtATrillion() {
+  void plan_aTrillionPins_namesTheLimitAndItsSize() {
     CommandRun run =
         CommandRun.of(
             "plan",
@@ -55,8 +54,10 @@ class PlanCommandTest {
             "--replication=3",
             "--owners=1e7",
             "--largest-owner=1e11");
-    assertEquals(0, run.code(), run.out());
-    assertFalse(run.out().contains("BROKEN"), run.out());
+    assertEquals(3, run.code(), run.out());
+    assertTrue(
+        run.out().contains("BROKEN check: 1346 days; the limit is 30 days, reached at 22.3 G pins"),
+        run.out());
   }
 
   @Test

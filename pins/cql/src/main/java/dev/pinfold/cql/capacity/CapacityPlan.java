@@ -52,6 +52,11 @@ public record CapacityPlan(
     return Processors.of(demand, workload, cluster);
   }
 
+  /// Returns the duration and size of backups, checks and repairs.
+  public Maintenance maintenance() {
+    return Maintenance.of(demand, workload);
+  }
+
   /// Returns whether a bound is broken.
   public boolean isBroken() {
     return findings.stream().anyMatch(one -> one.severity() == Finding.Severity.BROKEN);

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.DoubleFunction;
+import java.util.stream.Stream;
 
 /// Compares a capacity plan with the limits of the databases and of the store.
 final class Findings {
@@ -24,6 +26,20 @@ final class Findings {
   static final double GRACE_SECONDS = 10 * 86_400;
 
   private static final double SERVERS_WARNED = 100;
+
+  /// ScyllaDB documents "low hundreds" of nodes. Cassandra documents no limit.
+  private static final double NODES_WARNED = 300;
+
+  /// ScyllaDB rejects writes to larger partitions if `large_data_guardrails_enabled` is on.
+  private static final double GUARDRAIL_ROWS = 200_000;
+
+  /// The list of a backup's chunks has to fit into one object.
+  private static final double BACKUP_BYTES_MAX = 50e12;
+
+  /// The assumed changes per second of the one server that archives them.
+  private static final double ARCHIVED_CHANGES = 2_000;
+
+  private static final double DAY = 86_400;
 
   private static final Map<String, String> ADVICE =
       Map.ofEntries(
@@ -45,6 +61,8 @@ final class Findings {
               "forget_queue",
               "send operation ids only where they are needed, or use several keyspaces"),
           Map.entry("registry", "put several customers under one owner, or use several keyspaces"),
+          Map.entry(
+              "registry.usage", "put several customers under one owner, or use several keyspaces"),
           Map.entry("feed_segments", "add servers to reduce the writes per server"));
 
   private final List<Finding> findings = new ArrayList<>();
@@ -58,6 +76,7 @@ final class Findings {
     findings.shared(tables);
     findings.servers(workload.servers());
     findings.service(demand, cluster);
+    findings.maintenance(demand, workload);
     findings.findings.sort(Comparator.comparing(Finding::severity).reversed());
     return findings.findings;
   }
@@ -83,7 +102,9 @@ final class Findings {
           table.table(),
           "a partition of " + Quantity.count(table.worstRows()) + " rows",
           Quantity.count(WARNED_ROWS) + " rows",
-          advice);
+          table.worstRows() > GUARDRAIL_ROWS
+              ? advice + "; on ScyllaDB, leave large_data_guardrails_enabled off"
+              : advice);
     }
   }
 
@@ -121,11 +142,88 @@ final class Findings {
           "servers",
           Quantity.count(servers) + " servers",
           Quantity.count(SERVERS_WARNED),
-          "reading the feed or the counts queries every server's rows; use fewer, larger servers");
+          "reading the feed or the counts queries every server's rows; use fewer, larger servers,"
+              + " and turn count-health off on most");
+    }
+  }
+
+  private void maintenance(Demand demand, Workload workload) {
+    Maintenance tasks = Maintenance.of(demand, workload);
+    record Limit(
+        Severity severity,
+        String subject,
+        double value,
+        double max,
+        DoubleFunction<String> format,
+        String advice) {}
+    Stream.of(
+            new Limit(
+                Severity.WARNING,
+                "backup",
+                tasks.backupSeconds(),
+                DAY,
+                Quantity::time,
+                "a daily full backup cannot finish; add servers, or increase backup.base-every"),
+            new Limit(
+                Severity.WARNING,
+                "backup size",
+                tasks.backupBytes(),
+                BACKUP_BYTES_MAX,
+                Quantity::bytes,
+                "a full backup fails; use snapshots, which have no point-in-time restore"),
+            new Limit(
+                Severity.WARNING,
+                "restore",
+                tasks.restoreSeconds(),
+                DAY,
+                Quantity::time,
+                "one process restores a backup; also take snapshots, or add a data centre"),
+            new Limit(
+                Severity.WARNING,
+                "lost peer",
+                tasks.peerRepairSeconds(),
+                DAY,
+                Quantity::time,
+                "its pins lack a replica for this long; add peers to reduce the pins per peer"),
+            new Limit(
+                Severity.BROKEN,
+                "check",
+                tasks.checkSeconds(),
+                30 * DAY,
+                Quantity::time,
+                "a restored snapshot cannot serve before one process has checked it; use several keyspaces"))
+        .filter(limit -> limit.value() > limit.max())
+        .sorted(Comparator.comparingDouble(limit -> limit.max() / limit.value()))
+        .forEach(
+            limit ->
+                add(
+                    limit.severity(),
+                    limit.subject(),
+                    limit.format().apply(limit.value()),
+                    "%s, reached at %s pins"
+                        .formatted(
+                            limit.format().apply(limit.max()),
+                            Quantity.count(demand.pins() * limit.max() / limit.value())),
+                    limit.advice()));
+    if (workload.changes() > ARCHIVED_CHANGES) {
+      add(
+          Severity.WARNING,
+          "change archive",
+          Quantity.count(workload.changes()) + " changes/s",
+          Quantity.count(ARCHIVED_CHANGES),
+          "one server archives all changes and may fall behind; use snapshots or several keyspaces");
     }
   }
 
   private void service(Demand demand, Cluster cluster) {
+    if (cluster.nodes() > NODES_WARNED) {
+      add(
+          Severity.WARNING,
+          "nodes",
+          Quantity.count(cluster.nodes()) + " nodes",
+          Quantity.count(NODES_WARNED),
+          "ScyllaDB supports a few hundred nodes per cluster; use larger nodes or several clusters");
+    }
     if (demand.peers() > Peers.PEERS_MAX) {
       add(
           Severity.BROKEN,

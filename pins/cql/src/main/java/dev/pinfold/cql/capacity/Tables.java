@@ -28,6 +28,14 @@ final class Tables {
   /// Retention of the feed, and of the state of conditional writes.
   static final double FEED_SECONDS = 10 * 86_400;
 
+  /// Usage rows accumulate, and the plan has those of this many days.
+  private static final double USAGE_DAYS = 365;
+
+  // Estimates from the encoded sizes: a daily counter, a month of the ledger, and a peer's record.
+  private static final Sizes.Row DAILY_USAGE_ROW = new Sizes.Row(150, 80);
+  private static final Sizes.Row LEDGER_ROW = new Sizes.Row(1_800, 700);
+  private static final Sizes.Row PEER_ROW = new Sizes.Row(800, 300);
+
   /// Assumed time until a placement is settled.
   static final double SETTLING_SECONDS = 60;
 
@@ -67,8 +75,11 @@ final class Tables {
         feed(),
         segments(),
         counts(),
+        dailyUsage(),
         countedPeers(),
         registry(),
+        ledger(),
+        registryLog(),
         paxos());
   }
 
@@ -294,7 +305,7 @@ final class Tables {
   }
 
   private TableLoad counts() {
-    double subjects = 2 + demand.peers() * (1 + StoreBounds.DIGEST_ROWS) + demand.owners();
+    double subjects = 3 + demand.peers() * (2 + StoreBounds.DIGEST_ROWS) + 2 * demand.owners();
     return TableLoad.of(
         "pin_counts",
         subjects * writers,
@@ -302,6 +313,41 @@ final class Tables {
         writers,
         sizes.row("pin_counts"),
         "servers, at most 1,024");
+  }
+
+  /// A server has a row for each owner and day on which it changes that owner's usage.
+  private TableLoad dailyUsage() {
+    double rows = USAGE_DAYS * Math.min(demand.owners() * writers, 3 * workload.made() * 86_400);
+    return TableLoad.of(
+        "pin_counts.days",
+        rows,
+        USAGE_DAYS * demand.owners(),
+        writers,
+        DAILY_USAGE_ROW,
+        "servers; one year, unless cql.daily-usage-kept is shorter");
+  }
+
+  private TableLoad ledger() {
+    double rows = 12 * demand.owners();
+    return TableLoad.of(
+        "registry.usage",
+        rows,
+        StoreBounds.OWNER_BUCKETS,
+        most(rows / StoreBounds.OWNER_BUCKETS),
+        LEDGER_ROW,
+        "one year of monthly bills, in 512 buckets; never deleted");
+  }
+
+  /// Most changes of records are heartbeats.
+  private TableLoad registryLog() {
+    double perSecond = demand.peers() / Workload.REGISTER_SECONDS;
+    return TableLoad.of(
+        "registry.log",
+        perSecond * StoreBounds.LOG_SECONDS,
+        StoreBounds.LOG_SECONDS / StoreBounds.LOG_PERIOD_SECONDS,
+        most(perSecond * StoreBounds.LOG_PERIOD_SECONDS),
+        PEER_ROW,
+        "the changes of records in ten seconds");
   }
 
   private TableLoad countedPeers() {

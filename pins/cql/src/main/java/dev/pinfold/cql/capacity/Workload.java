@@ -23,9 +23,13 @@ public record Workload(
 
   private static final double SCRUB_SECONDS = 30 * 86_400;
 
-  private static final double REGISTER_SECONDS = 20;
-  private static final double LOOKS = 6;
-  private static final double LEASE_PLAIN = 5;
+  static final double REGISTER_SECONDS = 20;
+
+  // The measured reads per second of a waiting agent and of an idle server.
+  private static final double LOOKS = 3.5;
+  private static final double POLLS = 12;
+
+  private static final double LEASE_PLAIN = 2;
   private static final double LEASE_CONDITIONAL = 0.5;
 
   public Workload {
@@ -70,8 +74,11 @@ public record Workload(
             new Work(
                 "verification", demand.peers() / VERIFY_SECONDS, 1 + StoreBounds.DIGEST_ROWS, 0, 0),
             new Work("scrub listing", demand.pins() * copies / SCRUB_SECONDS, 1, 0, 0),
-            new Work("heartbeat kept", demand.peers() / REGISTER_SECONDS, 1, 0, 1),
+            new Work("heartbeat kept", demand.peers() / REGISTER_SECONDS, 2, 2, 1),
             new Work("looking for work", demand.peers(), LOOKS, 0, 0),
+            new Work("background polls", servers, POLLS + servers, 0, 0),
+            new Work("health counts", changes, servers, 0, 0),
+            new Work("archiving changes", changes, 4, 0, 0),
             new Work("leases, horizons", servers, 2, LEASE_PLAIN, LEASE_CONDITIONAL)));
   }
 

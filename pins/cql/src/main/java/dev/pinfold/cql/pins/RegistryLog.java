@@ -40,7 +40,7 @@ final class RegistryLog {
       "INSERT INTO registry (kind, bucket, id, json) VALUES (?, ?, ?, ?)"
           + " USING TIMESTAMP ? AND TTL ?";
 
-  private static final long PERIOD_MICROS = 10_000_000;
+  static final long PERIOD_MICROS = 10_000_000;
   private static final int PAGE = 100;
   private static final String LAST_CHANGE = "$last-change";
   private static final Set<String> EXPORTED =

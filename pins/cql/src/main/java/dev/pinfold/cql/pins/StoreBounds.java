@@ -93,6 +93,12 @@ public final class StoreBounds {
   /// Number of counted subjects that hold the digests of one peer.
   public static final int DIGEST_ROWS = PinDigests.BUCKETS / CountSubject.DIGESTS;
 
+  /// Retention of the changes of registry records.
+  public static final double LOG_SECONDS = RegistryLog.KEPT_SECONDS;
+
+  /// Duration of one partition of those changes.
+  public static final double LOG_PERIOD_SECONDS = RegistryLog.PERIOD_MICROS / 1e6;
+
   private StoreBounds() {}
 
   private static double seconds(int shift) {

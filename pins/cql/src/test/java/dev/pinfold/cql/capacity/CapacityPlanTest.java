@@ -9,6 +9,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.capacity.Finding.Severity;
 import dev.pinfold.cql.pins.StoreBounds;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -124,7 +125,7 @@ class CapacityPlanTest {
   void eachServerHasARowOfEachCount() {
     TableLoad counts =
         table(plan(Demands.of(1e6).owners(100, 1e6).changing(1, 0, 0, 7)), "pin_counts");
-    assertEquals((2 + 5 * 10 + 100) * 7, counts.rows());
+    assertEquals((3 + 6 * 10 + 2 * 100) * 7, counts.rows());
     assertEquals(7, counts.worstRows());
   }
 
@@ -149,13 +150,20 @@ class CapacityPlanTest {
   }
 
   @Test
-  void everyPartitionIsBoundedAtATrillion() {
+  void of_aTrillionPins_boundsPartitionsOfPinsButCannotBeOperated() {
     CapacityPlan plan =
         plan(Demands.of(1e12).owners(1e7, 1e11).placed(10_000, 3).changing(20_000, 0.1, 0.5, 40));
-    assertEquals(Set.of(), beyond(plan, Severity.BROKEN));
+    assertEquals(Set.of("check", "registry.usage"), beyond(plan, Severity.BROKEN));
+    assertTrue(
+        beyond(plan, Severity.WARNING)
+            .containsAll(
+                Set.of(
+                    "backup", "backup size", "change archive", "lost peer", "nodes", "restore")));
     for (TableLoad table : plan.tables()) {
       // The index of placements is limited by the size of a peer, which has 300 million pins here.
-      double limit = table.table().equals("pins_by_peer.placed") ? 1_200_000 : 200_000;
+      double limit =
+          Map.of("pins_by_peer.placed", 1_200_000, "registry.usage", 240_000)
+              .getOrDefault(table.table(), 200_000);
       assertTrue(table.worstRows() <= limit, () -> table.table() + ": " + table.worstRows());
     }
   }
@@ -228,6 +236,16 @@ class CapacityPlanTest {
     assertEquals(three.serverCores(), five.serverCores(), EXACT);
     assertEquals(three.databaseCores() * 5 / 3, five.databaseCores(), EXACT);
     assertEquals(three.nodeCores(), five.nodeCores(), EXACT);
+  }
+
+  @Test
+  void maintenance_moreServers_shortensOnlyTheBackup() {
+    CapacityPlan two = plan(Demands.of(2e8).changing(10, 0, 0, 2));
+    CapacityPlan eight = plan(Demands.of(2e8).changing(10, 0, 0, 8));
+    assertTrue(beyond(two, Severity.WARNING).contains("backup"));
+    assertFalse(beyond(eight, Severity.WARNING).contains("backup"));
+    assertEquals(two.maintenance().restoreSeconds(), eight.maintenance().restoreSeconds());
+    assertEquals(8 * 365, table(eight, "pin_counts.days").rows());
   }
 
   // ---- findings

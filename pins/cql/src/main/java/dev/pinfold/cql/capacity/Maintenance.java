@@ -1,0 +1,38 @@
+package dev.pinfold.cql.capacity;
+
+/// The tasks that read or write all pins of a keyspace or of a peer. All values are proportional to
+/// the number of pins.
+///
+/// @param peerRepairSeconds the time to reassign the pins of a lost peer, without their transfer
+/// @param backupBytes the size of a full backup before compression
+/// @param checkBytes the temporary disk space of a consistency check
+public record Maintenance(
+    double peerRepairSeconds,
+    double backupSeconds,
+    double backupBytes,
+    double restoreSeconds,
+    double checkSeconds,
+    double checkBytes) {
+  // Pins per second of one process, measured on two cores that also ran Cassandra.
+  private static final double BACKUP_RATE = 530;
+  private static final double LOAD_RATE = 2_400;
+  private static final double CHECK_RATE = 8_600;
+
+  /// An assumption for the one server that repairs. The embedded store reaches 80 to 2,100.
+  private static final double REPAIR_RATE = 400;
+
+  private static final double BACKUP_REQUEST_BYTES = 1_300;
+  private static final double BACKUP_PLACEMENT_BYTES = 500;
+  private static final double CHECK_REQUEST_BYTES = 100;
+
+  static Maintenance of(Demand demand, Workload workload) {
+    double placements = demand.pins() * demand.copies();
+    return new Maintenance(
+        placements / demand.peers() / REPAIR_RATE,
+        demand.requests() / BACKUP_RATE / workload.servers(),
+        demand.requests() * BACKUP_REQUEST_BYTES + placements * BACKUP_PLACEMENT_BYTES,
+        demand.requests() / LOAD_RATE,
+        demand.requests() / CHECK_RATE,
+        demand.requests() * CHECK_REQUEST_BYTES);
+  }
+}
