@@ -126,15 +126,19 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   private Checked keyspace(ExportTrial trial, Path scratch) throws IOException {
-    Export export = Export.upTo(trial.archive(), when.moment(common)).getFirst();
+    Archive opened = trial.archive();
+    Moment moment = when.moment(common);
+    Export export = Export.upTo(opened, moment).getFirst();
+    // The changes after an older backup may have been pruned, which is no damage.
+    KeyspacePoint point =
+        export.equals(Export.list(opened).getLast())
+            ? KeyspacePoint.toVerify(export, opened, moment)
+            : KeyspacePoint.after(
+                export, opened, moment, warning -> common.output().note("warning: " + warning));
     try (Progress progress = common.output().progress("lines", 0)) {
       return new Checked(
           export.change(),
-          trial.run(
-              KeyspacePoint.toVerify(export, trial.archive(), when.moment(common)),
-              scratch,
-              null,
-              ArchiveOptions.counting(common, progress)));
+          trial.run(point, scratch, null, ArchiveOptions.counting(common, progress)));
     }
   }
 

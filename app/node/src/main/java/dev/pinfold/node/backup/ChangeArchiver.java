@@ -6,6 +6,8 @@ import dev.pinfold.backup.ExportWriter;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.ChangeHistory;
+import dev.pinfold.pins.move.Backend;
+import dev.pinfold.pins.service.RestoreMark;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -41,14 +43,15 @@ final class ChangeArchiver {
   }
 
   /// Archives all settled changes. A server that fails releases the lease to the others.
-  void step(String database) throws IOException {
+  void step(Backend store) throws IOException {
+    String database = store.pins().history();
     boolean archived = false;
     try {
       owner.claim(database);
       head = changes.head();
       ExportWriter.Turn held = turn == null ? lease.takeTurn(database) : turn;
       turn = held;
-      catchUp(held);
+      catchUp(held, new RestoreMark(store.registry()).last());
       archived = true;
     } catch (ProblemException e) {
       if (!e.problem().code().equals(ErrorCodes.BACKUP_IN_USE)) {
@@ -62,10 +65,14 @@ final class ChangeArchiver {
     }
   }
 
-  private void catchUp(ExportWriter.Turn held) throws IOException {
+  private void catchUp(ExportWriter.Turn held, RestoreMark.@Nullable Restore restore)
+      throws IOException {
     long target = history.settled();
     ChangeArchive.Head known = head;
-    ChangeArchive.Head at = known == null ? changes.restart(target) : known;
+    // A restored snapshot keeps the identity of its keyspace, but has undone archived changes.
+    long restored = restore == null ? 0 : ChangeArchive.numberOf(restore.moment());
+    ChangeArchive.Head at =
+        known == null || known.origin() < restored ? changes.restart(target) : known;
     try {
       while (at.covered() < target) {
         held.requireHeld();

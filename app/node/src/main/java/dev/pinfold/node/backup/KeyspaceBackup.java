@@ -140,7 +140,7 @@ final class KeyspaceBackup implements RunningBackup {
   }
 
   private void archiveChanges() throws IOException {
-    archiver.step(store.get().pins().history());
+    archiver.step(store.get());
   }
 
   private void archiveLastChanges() throws IOException {

@@ -23,7 +23,7 @@ public record KeyspacePoint(Export export, Instant time) {
   /// Returns the latest point up to `moment` that a full backup can reach.
   ///
   /// @param warnings receives a message if changes before `moment` are unavailable
-  static KeyspacePoint after(
+  public static KeyspacePoint after(
       Export export, Archive archive, Moment moment, Consumer<String> warnings) {
     return new KeyspacePoint(export, new ChangeArchive(archive).reach(export, moment, warnings));
   }
