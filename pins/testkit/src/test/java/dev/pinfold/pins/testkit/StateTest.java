@@ -241,7 +241,7 @@ class StateTest {
         code(
             () ->
                 restore(
-                    text.replaceFirst("\"format\":1", "\"format\":2")
+                    text.replaceFirst("\"format\":1", "\"format\":3")
                         .getBytes(StandardCharsets.UTF_8),
                     other)));
   }
