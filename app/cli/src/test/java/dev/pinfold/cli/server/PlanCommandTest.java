@@ -62,8 +62,7 @@ class PlanCommandTest {
 
   @Test
   void tellsWhatBreaks() {
-    CommandRun run =
-        CommandRun.of("plan", "--pins=1e9", "--peers=20000", "--servers=2000", "--busiest-pin=1e4");
+    CommandRun run = CommandRun.of("plan", "--pins=3e12", "--peers=20000", "--servers=2000");
     assertEquals(3, run.code());
     for (String broken : new String[] {"BROKEN pins", "BROKEN servers", "BROKEN peers"}) {
       assertTrue(run.out().contains(broken), broken + " in " + run.out());
