@@ -386,9 +386,9 @@ class DatabaseTest {
   }
 
   @Test
-  void theCacheTellsWhatItHad() {
+  void figure_recordTooLargeForTheRecordCache_countsBlockCacheHits() {
     Collection docs = database.collection("docs");
-    docs.put("a", "{}".getBytes(UTF_8));
+    docs.put("a", ("{\"text\":\"" + "x".repeat(5_000) + "\"}").getBytes(UTF_8));
     database.compact();
     docs.get("a");
     long hits = database.figure("blocks", "cache_hits");

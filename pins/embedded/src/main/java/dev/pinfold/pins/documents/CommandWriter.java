@@ -90,7 +90,7 @@ final class CommandWriter {
     return new Outcome.Done(first.pin(), first.request(), true);
   }
 
-  /// Applies submissions about different pins, until their pins and requests reach `bytesMax`.
+  /// Applies submissions in order, until their pins and requests reach `bytesMax`.
   Written apply(DatabaseTransaction transaction, List<Submission> submissions, long bytesMax) {
     List<Change> written = new ArrayList<>();
     long bytes = 0;
