@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 final class RecordCache implements AutoCloseable {
-  /// The result for a key that has no record. Compare it by identity.
-  static final byte[] ABSENT = {};
+  /// The result for a key that has no record.
+  private static final byte[] ABSENT = {};
 
   private static final int STRIPES = 16;
   private static final int CHUNK = 16 << 10;
@@ -43,7 +43,13 @@ final class RecordCache implements AutoCloseable {
     return table == Table.DOCUMENTS || table == Table.CATALOG;
   }
 
-  /// Returns a copy of the record, [#ABSENT], or null on a miss.
+  /// Returns the record of a hit, or null if the key has none.
+  @SuppressWarnings("ReferenceEquality") // An empty record is a different array.
+  static byte @Nullable [] recordOf(byte[] hit) {
+    return hit == ABSENT ? null : hit;
+  }
+
+  /// Returns a hit for [#recordOf], or null on a miss.
   byte @Nullable [] get(Table table, byte[] key, long version) {
     int hash = hash(key);
     return stripes[hash % STRIPES].get(hash / STRIPES, table, key, version);

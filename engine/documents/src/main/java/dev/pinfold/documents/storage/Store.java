@@ -442,7 +442,7 @@ public final class Store implements Tables, AutoCloseable {
   private byte @Nullable [] get(Table table, ReadOptions options, long version, byte[] key) {
     byte[] cached = caches.records.get(table, key, version);
     if (cached != null) {
-      return cached == RecordCache.ABSENT ? null : cached;
+      return RecordCache.recordOf(cached);
     }
     try {
       byte[] value = open().get(handle(table), options, key);
@@ -496,7 +496,7 @@ public final class Store implements Tables, AutoCloseable {
         positions[missed.size()] = records.size();
         missed.add(key);
       }
-      records.add(cached == RecordCache.ABSENT ? null : cached);
+      records.add(RecordCache.recordOf(cached));
     }
     if (missed.isEmpty()) {
       return records;

@@ -45,8 +45,7 @@ record Batches(PinRows rows) {
             changed(before, now, after == null),
             stored.version(),
             after == null && plan.version() == plan.number() ? PinRows.GONE_SECONDS : 0));
-    batch.addStatement(
-        rows.marker(attempt.cid, plan.number(), attempt.marker));
+    batch.addStatement(rows.marker(attempt.cid, plan.number(), attempt.marker));
     requestRows(attempt, batch);
     if (attempt.operation != null && plan.change().outcome() instanceof Outcome.Done done) {
       outcomeRows(past(attempt, done), batch);

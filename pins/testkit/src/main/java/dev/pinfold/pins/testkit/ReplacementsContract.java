@@ -440,7 +440,7 @@ abstract class ReplacementsContract extends ContractSection {
             throw new IllegalStateException("crash");
           }
           return method.getName().equals("hasTransactions")
-              ? Boolean.FALSE
+              ? false
               : method.invoke(store, arguments);
         };
     return (PinStore)
