@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// 2. The head of the store's queue, for the oldest work, retries and expired leases. It is read
 ///    once per second unless [QueueWatch] sees no change, and whenever a group is unblocked.
 /// 3. A rate-limited scan of the rest of the store's queue, only while a blocked group occupies the
-///    head. It finds work that was assigned before a restart or by another server.
+///    head. It finds work that was assigned before a restart or by another server, and retries.
 ///
 /// Thread-safe.
 public final class FairQueue {
@@ -80,6 +80,9 @@ public final class FairQueue {
   private boolean changedSinceScan;
   private boolean headTruncated;
 
+  /// The earliest future due time that a scan has seen. Becoming due changes no count.
+  private Instant nextDue = Instant.MAX;
+
   /// Whether the last read left unpins to the [UnpinGate], whose verdict can change at any time.
   private boolean unpinsWithheld;
 
@@ -128,6 +131,10 @@ public final class FairQueue {
     boolean due = tick && (unpinsWithheld || watch.isReadDue(leased, poll.now()));
     lastTick = tick ? poll.now() : lastTick;
     changedSinceScan |= changed;
+    if (!nextDue.isAfter(poll.now())) {
+      nextDue = Instant.MAX;
+      changedSinceScan = true;
+    }
     boolean unblocked = blocked.removeIf(this::isDrained);
     List<Pin> selected = new ArrayList<>();
     takeRecent(poll, selected, false);
@@ -256,8 +263,14 @@ public final class FairQueue {
       scanToken = page.next();
       for (Pin pin : page.pins()) {
         Placement placement = Objects.requireNonNull(pin.placements().get(peer));
-        if (isDue(placement, now) && !leases.has(peer, pin.cid())) {
+        Instant due = placement.due();
+        if (due == null || leases.has(peer, pin.cid())) {
+          continue;
+        }
+        if (!due.isAfter(now)) {
           recent.addOldest(groupOfMostUrgentRequest(pin, placement), pin.cid());
+        } else if (due.isBefore(nextDue) && !isBlocked(pin)) {
+          nextDue = due;
         }
       }
     } while (scanToken != null && System.nanoTime() - start < ScanBudget.BURST_NANOS);

@@ -1,6 +1,7 @@
 package dev.pinfold.pins.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,9 +14,17 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Priority;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.ForwardingPinStore;
+import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.work.FairQueue;
+import dev.pinfold.pins.work.Leases;
 import dev.pinfold.pins.work.RecentWork;
+import dev.pinfold.pins.work.UnpinGate;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -117,6 +126,73 @@ final class FairQueueTest {
       Thread.sleep(10);
     }
     assertTrue(handedOut <= PER_GROUP + 6, "handed out " + handedOut);
+  }
+
+  /// Returns the store with the poll interval of a remote one.
+  private PinStore remoteStore() {
+    return new ForwardingPinStore() {
+      @Override
+      protected PinStore delegate() {
+        return stage.store;
+      }
+
+      @Override
+      public Duration idlePollInterval() {
+        return Duration.ofSeconds(3);
+      }
+
+      @Override
+      public List<Outcome> apply(List<Submission> batch) {
+        return stage.store.apply(batch);
+      }
+
+      @Override
+      public void close() {
+        stage.store.close();
+      }
+    };
+  }
+
+  @Test
+  void select_retryBecomesDueBehindABacklogInARemoteStore_returnsIt() throws InterruptedException {
+    Cid retry = want(bob, -1, 0).getFirst();
+    stage.work.acknowledge(List.of(report(retry, Observation.FAILED, "no provider found", 0)));
+    want(alice, 0, 10);
+    Leases leases = new Leases(Duration.ofDays(365));
+    FairQueue queue =
+        new FairQueue(
+            "a",
+            remoteStore(),
+            pin -> stage.work.assignment("a", pin).group(),
+            leases,
+            new RecentWork(),
+            new FairQueue.ScanBudget());
+    Instant due = stage.pin(retry).placements().get("a").due();
+    // The scans that the first leases cause end before the retry is due.
+    for (int i = 0; i < 10; i++) {
+      assertFalse(select(queue, leases, due.minusSeconds(1 + i % 2)).contains(retry));
+    }
+    Instant now = due;
+    while (!select(queue, leases, now).contains(retry)) {
+      now = now.plusSeconds(1);
+    }
+  }
+
+  private List<Cid> select(FairQueue queue, Leases leases, Instant now)
+      throws InterruptedException {
+    Thread.sleep(100);
+    UnpinGate gate =
+        new UnpinGate(
+            stage.service.wiring().writer(),
+            stage.service.wiring().arrivals(),
+            stage.peers::confirmations,
+            _ -> false,
+            (_, _) -> {},
+            "a",
+            now);
+    return queue.select(new FairQueue.Poll(leases.turn("a"), 100, 2, true, gate, now)).stream()
+        .map(Pin::cid)
+        .toList();
   }
 
   @Test
