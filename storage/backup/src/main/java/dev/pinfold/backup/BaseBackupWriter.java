@@ -70,21 +70,18 @@ final class BaseBackupWriter {
   BaseBackup make(long term, boolean whole, boolean throttled) throws IOException {
     Disk.deleteTree(scratch);
     Disk.makeDirectory(scratch);
-    try (Hold hold = new Hold(archive, clock)) {
+    try (Hold _ = new Hold(archive, clock)) {
       Set<String> there = whole ? Set.of() : archive.list(Chunk.FOLDER).keySet();
       Path copy = scratch.resolve("checkpoint");
       database.checkpoint(copy);
 
       Throttle throttle = new Throttle(throttled ? REST_FACTOR : 0, REST_MAX);
-      Runnable rest =
-          () -> {
-            hold.keep();
-            throttle.rest();
-          };
-      List<Chunk> chunks = upload(copy, there, rest);
+      List<Chunk> chunks = upload(copy, there, throttle::rest);
       BaseBackup base =
           new BaseBackup(
-              term, checkedEnd(copy, rest), chunks.stream().mapToLong(Chunk::length).sum());
+              term,
+              checkedEnd(copy, throttle::rest),
+              chunks.stream().mapToLong(Chunk::length).sum());
       if (!areThere(chunks)) {
         throw Archive.damaged("chunks were deleted while a base backup was in progress");
       }

@@ -198,7 +198,6 @@ public final class ChangeArchive {
     }
 
     private InputStream line() throws IOException {
-      hold.keep();
       while (line.available() == 0) {
         byte[] first = segment.readNBytes(Long.BYTES);
         if (first.length > 0) {

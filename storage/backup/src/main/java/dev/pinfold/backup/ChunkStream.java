@@ -12,19 +12,14 @@ class ChunkStream extends InputStream {
 
   private final Archive archive;
   private final Iterator<Chunk> chunks;
-  private final Hold hold;
   private InputStream current = InputStream.nullInputStream();
 
-  /// @param hold is renewed while the stream is read
-  ChunkStream(Archive archive, List<Chunk> chunks, Hold hold) {
+  ChunkStream(Archive archive, List<Chunk> chunks) {
     this.archive = archive;
     this.chunks = chunks.iterator();
-    this.hold = hold;
   }
 
   private InputStream current() throws IOException {
-    // A slow reader can spend longer on one chunk than a hold lasts.
-    hold.keep();
     while (current.available() == 0 && chunks.hasNext()) {
       Chunk chunk = chunks.next();
       current =

@@ -10,26 +10,22 @@ import java.util.stream.Collectors;
 
 /// Uploads a stream of bytes as chunks. Existing chunks are replaced, because they may be damaged.
 ///
-/// Not thread-safe.
+/// Not thread-safe. The caller needs a [Hold] until the list of the chunks is stored.
 final class ChunkWriter {
 
   private final Archive archive;
-  private final Hold hold;
   private final List<Chunk> chunks = new ArrayList<>();
   private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
   private long offset;
   private String file;
 
-  /// @param hold protects the chunks until their list is stored
   /// @param file the name of the first stream
-  ChunkWriter(Archive archive, Hold hold, String file) {
+  ChunkWriter(Archive archive, String file) {
     this.archive = archive;
-    this.hold = hold;
     this.file = file;
   }
 
   void add(byte[] piece) {
-    hold.keep();
     for (int at = 0; at < piece.length; ) {
       int count = Math.min(piece.length - at, Chunk.BYTES - buffer.size());
       buffer.write(piece, at, count);

@@ -227,7 +227,7 @@ public record DocumentBackup(LongConsumer progress) {
 
   private Done write(Database database, Archive archive, Clock clock) {
     AtomicInteger parts = new AtomicInteger();
-    try (Hold hold = new Hold(archive, InstantSource.system());
+    try (Hold _ = new Hold(archive, InstantSource.system());
         ReadView view = database.readView()) {
       String moment = nextName(archive, clock);
       Contents contents = Contents.of(database, view);
@@ -236,7 +236,6 @@ public record DocumentBackup(LongConsumer progress) {
               view,
               contents,
               (collection, some) -> {
-                hold.keep();
                 archive.put(
                     PARTS + "/" + moment + "." + parts.getAndIncrement(),
                     packed(
@@ -319,12 +318,11 @@ public record DocumentBackup(LongConsumer progress) {
   public Done restore(Archive archive, String moment, Database into, Ids ids) {
     long done = 0;
     try (DataInputStream head = unpacked(archive, MOMENTS + "/" + moment);
-        Hold hold = new Hold(archive, InstantSource.system())) {
+        Hold _ = new Hold(archive, InstantSource.system())) {
       int parts = head.readInt();
       Contents contents = Contents.read(head);
       Map<Integer, Integer> numbers = contents.begin(into);
       for (int part = 0; part < parts; part++) {
-        hold.keep();
         try (DataInputStream in = unpacked(archive, PARTS + "/" + moment + "." + part)) {
           String collection = in.readUTF();
           Map<String, ValueReader> some = new LinkedHashMap<>();

@@ -86,7 +86,7 @@ public record Export(
   public InputStream open(Archive archive) {
     List<Chunk> chunks = chunks(archive);
     Hold hold = new Hold(archive, InstantSource.system());
-    return new ChunkStream(archive, chunks, hold) {
+    return new ChunkStream(archive, chunks) {
       @Override
       public void close() {
         hold.close();

@@ -48,7 +48,8 @@ public final class ExportJob {
   public interface Content {
     byte[] header(Plan plan, Instant ended);
 
-    void part(Plan plan, int part, Consumer<byte[]> sink);
+    /// Writes a part, and returns a change number that the export has to reach to be exact.
+    long part(Plan plan, int part, Consumer<byte[]> sink);
 
     /// Returns the last line, which follows the given number of lines.
     byte[] trailer(long lines);
@@ -151,22 +152,23 @@ public final class ExportJob {
             part,
             _ -> new ExportWriter(archive.within("export-leases/" + part), holder, lease, clock));
     try (ExportWriter.Turn turn = writer.takeTurn();
-        Hold hold = new Hold(archive, clock)) {
+        Hold _ = new Hold(archive, clock)) {
       if (archive.intact(plan.name(part)) == null) {
-        ChunkWriter upload = new ChunkWriter(archive, hold, FILE);
+        ChunkWriter upload = new ChunkWriter(archive, FILE);
         AtomicLong lines = new AtomicLong();
-        content.part(
-            plan,
-            part,
-            piece -> {
-              turn.requireHeld();
-              lines.addAndGet(add(upload, piece));
-            });
+        long seen =
+            content.part(
+                plan,
+                part,
+                piece -> {
+                  turn.requireHeld();
+                  lines.addAndGet(add(upload, piece));
+                });
         upload.flush();
+        long ended = Math.max(clock.millis(), ChangeArchive.timeOf(seen).toEpochMilli());
         archive.put(
             plan.name(part),
-            new Finished(Instant.ofEpochMilli(clock.millis()), lines.get(), upload.chunks())
-                .bytes());
+            new Finished(Instant.ofEpochMilli(ended), lines.get(), upload.chunks()).bytes());
       }
       return true;
     } catch (ProblemException e) {
@@ -222,10 +224,10 @@ public final class ExportJob {
   }
 
   private Export join(Plan plan, List<Finished> parts, Instant ended) throws IOException {
-    try (Hold hold = new Hold(archive, clock);
+    try (Hold _ = new Hold(archive, clock);
         InputStream changes =
             new ChangeArchive(archive).open(plan.change(), ChangeArchive.numberOf(ended))) {
-      ChunkWriter upload = new ChunkWriter(archive, hold, FILE);
+      ChunkWriter upload = new ChunkWriter(archive, FILE);
       long lines =
           add(upload, content.header(plan, ended))
               + parts.stream().mapToLong(Finished::lines).sum();

@@ -116,8 +116,8 @@ public final class ExportWriter {
     /// @throws ProblemException `backup_in_use` if another server has taken the lease
     public Export write(long change, long pins, Consumer<Consumer<byte[]>> content) {
       Instant began = now();
-      try (Hold hold = new Hold(archive, clock)) {
-        ChunkWriter upload = new ChunkWriter(archive, hold, FILE);
+      try (Hold _ = new Hold(archive, clock)) {
+        ChunkWriter upload = new ChunkWriter(archive, FILE);
         content.accept(
             piece -> {
               requireHeld();

@@ -7,10 +7,13 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// A marker in the archive that blocks pruning. It protects a running restore, and the chunks of a
-/// base backup that is not recorded yet. It expires unless it is renewed.
+/// base backup that is not recorded yet. A thread renews it until it is closed, so it expires only
+/// if its process stops or cannot write to the archive.
 ///
 /// Safe for use by many threads.
 final class Hold implements AutoCloseable {
@@ -23,19 +26,36 @@ final class Hold implements AutoCloseable {
   private final InstantSource clock;
   private final long id = new SecureRandom().nextLong();
   private final List<String> names = new ArrayList<>();
+  private final CountDownLatch closed = new CountDownLatch(1);
   private long renewed;
 
   Hold(Archive archive, InstantSource clock) {
+    this(archive, clock, Duration.ofMinutes(1));
+  }
+
+  /// Creates a hold that checks at an interval whether it needs a renewal.
+  Hold(Archive archive, InstantSource clock, Duration interval) {
     this.archive = archive;
     this.clock = clock;
     keep();
+    Thread.ofVirtual().name("backup-hold").start(() -> keepUntilClosed(interval));
+  }
+
+  private void keepUntilClosed(Duration interval) {
+    try {
+      while (!closed.await(interval.toMillis(), TimeUnit.MILLISECONDS)) {
+        keep();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /// Renews the hold if a third of its lifetime has passed. If the target is read-only or full, the
   /// caller continues without a hold, and objects pruned in the meantime are reported as missing.
-  synchronized void keep() {
+  private synchronized void keep() {
     long now = clock.millis();
-    if (Math.abs(now - renewed) > LENGTH / 3) {
+    if (closed.getCount() > 0 && Math.abs(now - renewed) > LENGTH / 3) {
       renewed = now;
       String name = Names.of(FOLDER, now + LENGTH, id);
       try {
@@ -64,6 +84,7 @@ final class Hold implements AutoCloseable {
 
   @Override
   public synchronized void close() {
+    closed.countDown();
     boolean interrupted = Thread.interrupted();
     try {
       archive.delete(names);

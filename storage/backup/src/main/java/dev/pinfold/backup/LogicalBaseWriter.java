@@ -30,9 +30,9 @@ record LogicalBaseWriter(
   private static final int ATTEMPTS = 10;
 
   BaseBackup make() {
-    try (Hold hold = new Hold(archive, clock)) {
+    try (Hold _ = new Hold(archive, clock)) {
       LogicalEntry first = persistently(checkpoint);
-      ChunkWriter upload = new ChunkWriter(archive, hold, LogicalEntry.DOCUMENTS_FILE);
+      ChunkWriter upload = new ChunkWriter(archive, LogicalEntry.DOCUMENTS_FILE);
       for (Contents.Described collection : first.described().collections()) {
         Scan scan = new Scan(collection, upload);
         while (persistently(scan::more)) {

@@ -77,12 +77,12 @@ public record LogicalRestoration(
   /// Writes the collections and documents of a restore point.
   Replayed replay(Moment moment, Database into) {
     require(moment);
-    try (Hold hold = new Hold(from.archive(), from.clock())) {
+    try (Hold _ = new Hold(from.archive(), from.clock())) {
       Timeline timeline = from.archive().timeline();
       Iterator<Timeline.Route> routes = timeline.routes(moment).iterator();
       while (true) {
         Timeline.Route route = complete(routes.next());
-        Replay replay = new Replay(route, moment, timeline, hold);
+        Replay replay = new Replay(route, moment, timeline);
         try {
           return replay.into(into);
         } catch (ProblemException e) {
@@ -118,16 +118,14 @@ public record LogicalRestoration(
     private final Timeline.Route route;
     private final Moment moment;
     private final Timeline timeline;
-    private final Hold hold;
     private Part reading;
     private Position end;
     private long done;
 
-    Replay(Timeline.Route route, Moment moment, Timeline timeline, Hold hold) {
+    Replay(Timeline.Route route, Moment moment, Timeline timeline) {
       this.route = route;
       this.moment = moment;
       this.timeline = timeline;
-      this.hold = hold;
       this.reading = route.base();
       this.end = route.base().end();
     }
@@ -142,7 +140,7 @@ public record LogicalRestoration(
               .filter(chunk -> chunk.file().equals(LogicalEntry.DOCUMENTS_FILE))
               .toList();
       read(
-          new BufferedInputStream(new ChunkStream(archive, chunks, hold)),
+          new BufferedInputStream(new ChunkStream(archive, chunks)),
           (collection, id, document) -> {
             writer.accept(collection, id, document);
             report(document == null ? 0 : document.length);
@@ -153,7 +151,6 @@ public record LogicalRestoration(
         if (segment.end().entry() > end.entry()) {
           LogicalEntry.read(archive, segment, entry -> apply(entry, writer));
         }
-        hold.keep();
         report(segment.bytes());
       }
       writer.flush();

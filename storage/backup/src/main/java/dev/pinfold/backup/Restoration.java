@@ -137,12 +137,12 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
       Moment moment, Path work, Consumer<Replay> inspect, @Nullable Consumer<String> skipped)
       throws IOException {
     requireReadable(archive.timeline().route(moment).base());
-    try (Hold hold = new Hold(archive, clock)) {
+    try (Hold _ = new Hold(archive, clock)) {
       Timeline timeline = archive.timeline();
       Iterator<Timeline.Route> routes = timeline.routes(moment).iterator();
       while (true) {
         Timeline.Route route = routes.next();
-        Tally done = new Tally(hold, progress, route.bytes());
+        Tally done = new Tally(progress, route.bytes());
         Replay opened;
         try {
           opened = open(route.base(), work, done);
@@ -227,22 +227,19 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
         e);
   }
 
-  /// Reports progress and renews the hold.
+  /// Reports progress.
   private static final class Tally {
-    private final Hold hold;
     private final BiConsumer<Long, Long> progress;
     private final long all;
     private long done;
 
-    Tally(Hold hold, BiConsumer<Long, Long> progress, long all) {
-      this.hold = hold;
+    Tally(BiConsumer<Long, Long> progress, long all) {
       this.progress = progress;
       this.all = all;
     }
 
     void add(long bytes) {
       done += bytes;
-      hold.keep();
       progress.accept(done, all);
     }
   }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.systems.Poll;
 import dev.pinfold.volumes.spec.Grid;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +33,7 @@ class ExportJobTest implements ExportJob.Content {
 
   @TempDir Path directory;
   private volatile Instant now = START;
+  private long seen;
   private Archive archive;
   private ChangeArchive changes;
   private final List<Integer> written = new ArrayList<>();
@@ -50,10 +52,11 @@ class ExportJobTest implements ExportJob.Content {
   }
 
   @Override
-  public void part(ExportJob.Plan plan, int part, Consumer<byte[]> sink) {
+  public long part(ExportJob.Plan plan, int part, Consumer<byte[]> sink) {
     duringPart.accept(part);
     written.add(part);
     sink.accept(("part " + part + " of " + plan.parts() + "\n").getBytes(UTF_8));
+    return seen;
   }
 
   @Override
@@ -127,6 +130,22 @@ class ExportJobTest implements ExportJob.Content {
     assertEquals(
         "header,part 0 of 3,part 1 of 3,part 2 of 3,11,12,6 lines,",
         text(job("two").finish(plan, changes.head()).open(archive)));
+  }
+
+  @Test
+  void finish_partSawNumbersAheadOfTheClock_endsAfterThem() throws IOException {
+    seen = number(30);
+    assertEquals(START.plusSeconds(32), exportAndArchiveUntil(40).ended());
+  }
+
+  @Test
+  void hold_nothingIsRead_isRenewedUntilClosed() {
+    try (Hold _ = new Hold(archive, () -> now, Duration.ofMillis(1))) {
+      now = START.plus(Duration.ofHours(1));
+      Poll.every(5, Duration.ofMinutes(1))
+          .until("the hold is renewed", () -> !Hold.all(archive, () -> now).get(true).isEmpty());
+    }
+    assertTrue(archive.list("holds").isEmpty());
   }
 
   @Test

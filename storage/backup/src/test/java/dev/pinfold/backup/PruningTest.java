@@ -88,10 +88,12 @@ class PruningTest extends WithLedger {
             (back, _) -> assertEquals(ledger.history.get(old), Ledger.documents(back)));
     assertFalse(pruning().isHeld());
 
-    new Hold(ledger.archive, ledger.clock).keep();
-    assertTrue(new Pruning(ledger.archive, LEAST, ledger.clock).isHeld());
-    ledger.pass(Duration.ofMinutes(15));
-    new Pruning(ledger.archive, LEAST, ledger.clock).run();
-    assertEquals(Map.of(), target.list("holds"));
+    // A stopped clock prevents renewals, as a crash does.
+    try (Hold _ = new Hold(ledger.archive, InstantSource.fixed(ledger.clock.instant()))) {
+      assertTrue(new Pruning(ledger.archive, LEAST, ledger.clock).isHeld());
+      ledger.pass(Duration.ofMinutes(15));
+      new Pruning(ledger.archive, LEAST, ledger.clock).run();
+      assertEquals(Map.of(), target.list("holds"));
+    }
   }
 }

@@ -87,7 +87,7 @@ final class ChangeArchiver {
           "the changes after {} can no longer be archived; a full backup follows",
           ChangeArchive.timeOf(at.covered()),
           e);
-      at = changes.restart(target);
+      at = changes.restart(history.settled());
     }
     head = at;
   }

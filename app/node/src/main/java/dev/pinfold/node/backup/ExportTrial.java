@@ -11,12 +11,14 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.storage.StoreOptions;
 import dev.pinfold.documents.transaction.EngineOptions;
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinImage;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.move.Backend;
@@ -30,6 +32,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -42,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 public record ExportTrial(NodeConfig config, Archive archive) {
 
   private static final int PAGE = 500;
+  private static final int SUSPECTS_MAX = 100_000;
   private static final StoreOptions SMALL = new StoreOptions(64 << 20, 16 << 20);
 
   /// A change can be committed this long after the time that it records.
@@ -94,6 +98,7 @@ public record ExportTrial(NodeConfig config, Archive archive) {
             page = PinBatches.page(live, page.getLast().cid(), PAGE)) {
           compare(page, live, copy, included.minus(MARGIN));
         }
+        findSurplus(live, copy, export.change(), included.minus(MARGIN));
       }
       return copy.pinCount();
     } finally {
@@ -117,14 +122,61 @@ public record ExportTrial(NodeConfig config, Archive archive) {
       Pin restored = copies.get(i);
       if (restored != null && restored.version() == pin.version()) {
         unchanged.add(pin);
-      } else if (restored == null && pin.updated().isBefore(included)) {
-        throw differs(pin.cid() + " is missing");
+      } else if (pin.updated().isBefore(included)) {
+        throw differs(pin.cid() + (restored == null ? " is missing" : " has another version"));
       }
     }
     Set<PinImage> restored = Set.copyOf(copy.images(unchanged, 0));
     for (PinImage image : live.images(unchanged, 0)) {
       if (!restored.contains(image)) {
         throw differs(image.cid() + " differs from the keyspace");
+      }
+    }
+  }
+
+  /// Checks that each pin which exists only in the copy has changed since the export.
+  private static void findSurplus(
+      MovablePinStore live, MovablePinStore copy, long change, Instant included) {
+    Set<Cid> suspects = new HashSet<>();
+    for (List<Pin> page = PinBatches.page(copy, null, PAGE);
+        !page.isEmpty();
+        page = PinBatches.page(copy, page.getLast().cid(), PAGE)) {
+      List<Cid> cids = page.stream().map(Pin::cid).toList();
+      List<@Nullable Pin> pins = PinBatches.abridged(live, cids);
+      for (int i = 0; i < cids.size(); i++) {
+        if (pins.get(i) == null
+            && live.events(cids.get(i), 1).stream()
+                .allMatch(event -> event.at().isBefore(included))) {
+          suspects.add(cids.get(i));
+        }
+      }
+      if (suspects.size() >= SUSPECTS_MAX) {
+        requireChanged(suspects, live, change, included);
+      }
+    }
+    if (!suspects.isEmpty()) {
+      requireChanged(suspects, live, change, included);
+    }
+  }
+
+  /// Clears the suspects by the change feed, because events can be erased.
+  private static void requireChanged(
+      Set<Cid> suspects, MovablePinStore live, long after, Instant included) {
+    live.awaitSettled();
+    long end = live.lastChange();
+    long position = after;
+    while (!suspects.isEmpty()) {
+      PinStore.Feed feed = PinBatches.changesAfter(live, position, PAGE);
+      if (feed == null) {
+        // The backup is older than the feed, so any of them may have been removed since.
+        suspects.clear();
+      } else if (position >= end || feed.last() <= position) {
+        throw differs(suspects.iterator().next() + " is not in the keyspace");
+      } else {
+        feed.changes().stream()
+            .filter(change -> !change.at().isBefore(included))
+            .forEach(change -> suspects.remove(change.cid()));
+        position = feed.last();
       }
     }
   }

@@ -110,7 +110,8 @@ final class KeyspaceBackup implements RunningBackup {
     this.archive = archive;
     this.writer = new ExportWriter(archive, holder, config.lease(), clock);
     this.job =
-        new ExportJob(archive, holder, config.lease(), clock, new KeyspaceContent(store, clock));
+        new ExportJob(
+            archive, holder, config.lease(), clock, new KeyspaceContent(store, history, clock));
     this.archiver = new ChangeArchiver(history, archive, holder, config.lease(), clock);
     this.interval =
         Collections.max(

@@ -14,11 +14,13 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
+import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
+import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.move.Backend;
@@ -112,6 +114,25 @@ class ExportTrialTest {
     want(1, "renamed");
     want(2, "second");
     assertEquals(1, verify(export));
+  }
+
+  @Test
+  void run_outdatedVersion_isDamage() {
+    Export ofAnHourLater =
+        export(Clock.offset(Clock.systemUTC(), Duration.ofHours(1)), line -> line);
+    want(1, "renamed");
+    assertDamaged(ofAnHourLater, "has another version");
+  }
+
+  @Test
+  void run_pinOnlyInTheCopy_isDamageUnlessRemovedLater() throws IOException {
+    Export earlier = export(Clock.systemUTC(), line -> line);
+    Export ofAnHourLater =
+        export(Clock.offset(Clock.systemUTC(), Duration.ofHours(1)), line -> line);
+    Pin pin = live.pins().page(null, 1).getFirst();
+    live.pins().install(List.of(PinImage.gone(pin.cid(), List.of(), pin.version() + 1)));
+    assertEquals(1, verify(earlier));
+    assertDamaged(ofAnHourLater, "is not in the keyspace");
   }
 
   @Test

@@ -1,7 +1,9 @@
 package dev.pinfold.pins.state;
 
 import dev.pinfold.base.MemoryPool;
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
@@ -36,8 +38,11 @@ public final class BackupLines {
     return bytes(StateLine.of(new StateLine.End(lines)));
   }
 
-  /// Writes the pins of one of several ranges, except those that change meanwhile.
-  public static void pins(Backend from, int range, int ranges, Consumer<byte[]> sink) {
+  /// Writes the pins of one of several ranges.
+  ///
+  /// @param changed receives the pins that change meanwhile, which the caller has to write
+  public static void pins(
+      Backend from, int range, int ranges, Consumer<byte[]> sink, Consumer<Cid> changed) {
     StateExport export = new StateExport(from, sink);
     List<PinStore.PinScan> scans = from.pins().scan(ranges);
     try {
@@ -47,12 +52,12 @@ public final class BackupLines {
         page.add(pin);
         bytes += pin.heapBytes();
         if (page.size() == PINS || bytes >= MemoryPool.batchBytes()) {
-          export.images(page);
+          export.images(page).forEach(changed);
           page.clear();
           bytes = 0;
         }
       }
-      export.images(page);
+      export.images(page).forEach(changed);
     } finally {
       scans.forEach(PinStore.PinScan::close);
     }
@@ -94,6 +99,13 @@ public final class BackupLines {
 
   public static byte[] pin(PinImage image) {
     return bytes(StateLine.of(image));
+  }
+
+  /// Encodes a change of the version `base` of a pin.
+  ///
+  /// @param changed the pin after the change, which lists only new, edited and leading requests
+  public static byte[] delta(long base, PinImage changed, List<RequestId> removed) {
+    return bytes(StateLine.of(new PinDelta(base, changed, removed)));
   }
 
   public static byte[] operation(PastOperation operation) {

@@ -114,12 +114,21 @@ public final class StateExport {
     images(now.stream().filter(Objects::nonNull).toList());
   }
 
-  void images(List<Pin> pins) {
+  /// Writes pins, and returns those that it omitted because they have changed.
+  Set<Cid> images(List<Pin> pins) {
+    Set<Cid> omitted = new HashSet<>();
+    pins.forEach(pin -> omitted.add(pin.cid()));
     PinBatches.forEachImage(
         from.pins(),
         pins,
         PinImage.EVENTS_MAX,
-        images -> images.forEach(image -> line(StateLine.of(image))));
+        images -> {
+          for (PinImage image : images) {
+            line(StateLine.of(image));
+            omitted.remove(image.cid());
+          }
+        });
+    return omitted;
   }
 
   private void openDay(int owner, LocalDate day, UsageChange change) {

@@ -222,6 +222,7 @@ public final class StateImport {
 
   private void take(StateLine line) throws JsonProcessingException {
     PinImage image = line.pin();
+    PinDelta delta = line.delta();
     Cid gone = line.gone();
     PastOperation operation = line.operation();
     Small small = line.record();
@@ -231,8 +232,9 @@ public final class StateImport {
         load.add(image);
       }
     } else if (image != null) {
-      pins.put(image.cid(), image);
-      image.requests().forEach(request -> batchBytes += request.spec().heapBytes());
+      add(image);
+    } else if (delta != null) {
+      apply(delta);
     } else if (gone != null) {
       pins.remove(gone);
       Pin old = into.pins().pin(gone);
@@ -256,6 +258,27 @@ public final class StateImport {
     if (pins.size() + operations.size() + records.size() >= BATCH
         || batchBytes >= MemoryPool.batchBytes()) {
       flush();
+    }
+  }
+
+  private void add(PinImage image) {
+    batchBytes += heapBytes(image) - heapBytes(pins.put(image.cid(), image));
+  }
+
+  private static long heapBytes(@Nullable PinImage image) {
+    return image == null
+        ? 0
+        : image.requests().stream().mapToLong(request -> request.spec().heapBytes()).sum();
+  }
+
+  /// Applies a change, unless the full backup was read after it or after the removal of its pin.
+  private void apply(PinDelta delta) {
+    PinImage pending = pins.get(delta.changed().cid());
+    Pin pin = pending == null ? into.pins().pin(delta.changed().cid()) : pending.pin();
+    if (pin != null && pin.version() < delta.changed().version()) {
+      add(
+          delta.applyTo(
+              pending == null ? into.pins().images(List.of(pin), 0).getFirst() : pending));
     }
   }
 

@@ -17,7 +17,8 @@ record StateLine(
     @Nullable Cid gone,
     @Nullable PastOperation operation,
     @Nullable Small record,
-    @Nullable End end) {
+    @Nullable End end,
+    @Nullable PinDelta delta) {
 
   /// The format of a [StateExport].
   static final int FORMAT = 1;
@@ -46,26 +47,30 @@ record StateLine(
   record End(long lines) {}
 
   static StateLine of(Begin begin) {
-    return new StateLine(begin, null, null, null, null, null);
+    return new StateLine(begin, null, null, null, null, null, null);
   }
 
   static StateLine of(PinImage pin) {
-    return new StateLine(null, pin, null, null, null, null);
+    return new StateLine(null, pin, null, null, null, null, null);
+  }
+
+  static StateLine of(PinDelta delta) {
+    return new StateLine(null, null, null, null, null, null, delta);
   }
 
   static StateLine gone(Cid cid) {
-    return new StateLine(null, null, cid, null, null, null);
+    return new StateLine(null, null, cid, null, null, null, null);
   }
 
   static StateLine of(PastOperation operation) {
-    return new StateLine(null, null, null, operation, null, null);
+    return new StateLine(null, null, null, operation, null, null, null);
   }
 
   static StateLine of(Small record) {
-    return new StateLine(null, null, null, null, record, null);
+    return new StateLine(null, null, null, null, record, null, null);
   }
 
   static StateLine of(End end) {
-    return new StateLine(null, null, null, null, null, end);
+    return new StateLine(null, null, null, null, null, end, null);
   }
 }

@@ -25,20 +25,25 @@ import dev.pinfold.pins.usage.Usage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the changes of a keyspace as [BackupLines]: each pin as it was after each of its changes,
@@ -51,7 +56,7 @@ public final class ChangeHistory {
 
   // The limits of one read.
   private static final int CHANGES_MAX = 500;
-  private static final int REQUESTS_MAX = 5_000;
+  private static final int ITEMS_MAX = 5_000;
   private static final long SPAN_MICROS = TimeUnit.MINUTES.toMicros(1);
   private static final int THREADS = 32;
 
@@ -60,8 +65,26 @@ public final class ChangeHistory {
   /// A request exists as objects and twice as text while it is archived.
   private static final int COPIES = 3;
 
+  /// A change whose requests are not read yet.
+  ///
+  /// @param state the pin after the change, with only the requests that are archived
+  /// @param base the version before the change, or 0 if `state` has all requests
+  private record Step(
+      PinChange change,
+      Stored state,
+      long base,
+      List<RequestId> removed,
+      Map<Integer, Usage> charges) {
+    /// Returns the number of requests and charges to archive.
+    int items() {
+      Pin pin = state.pin();
+      return (pin == null ? 0 : pin.requests().size()) + removed.size() + charges.size();
+    }
+  }
+
   private final FeedReader feed;
   private final LongSupplier watermark;
+  private final LongSupplier micros;
   private final PrimaryRowReader truth;
   private final History history;
   private final FormerRequests formerRequests;
@@ -72,6 +95,7 @@ public final class ChangeHistory {
   ChangeHistory(
       FeedReader feed,
       LongSupplier watermark,
+      LongSupplier micros,
       PrimaryRowReader truth,
       History history,
       FormerRequests formerRequests,
@@ -80,6 +104,7 @@ public final class ChangeHistory {
       CqlRegistry registry) {
     this.feed = feed;
     this.watermark = watermark;
+    this.micros = micros;
     this.truth = truth;
     this.history = history;
     this.formerRequests = formerRequests;
@@ -107,43 +132,118 @@ public final class ChangeHistory {
   ///
   /// @param target an earlier result of [#settled], greater than `after`
   /// @return the number up to which the lines are complete, at most `target`
-  /// @throws ProblemException `changes_gone`, `pin_too_large`
+  /// @throws ProblemException `changes_gone`, `pin_too_large`. The caller must then discard the
+  ///     lines
   public long read(long after, long target, ObjLongConsumer<byte[]> sink) {
-    if (after < target - KEPT_MICROS) {
-      throw gone(after);
-    }
+    requireRetained(after);
     long limit = Math.min(target, after + SPAN_MICROS);
     List<PinChange> page = feed.changes(after, limit + 1, CHANGES_MAX).changes();
     long last = page.size() < CHANGES_MAX ? limit : page.getLast().number();
-    Map<Cid, Stored> current = current(page);
-    Map<Cid, List<PinChange>> byPin = new LinkedHashMap<>();
-    int requests = 0;
-    for (PinChange change : page) {
+    Map<Cid, List<Step>> byPin = new LinkedHashMap<>();
+    List<PinChange> included = new ArrayList<>();
+    int items = 0;
+    for (Step step : steps(page)) {
+      PinChange change = step.change();
       if (change.number() <= last) {
-        byPin.computeIfAbsent(change.cid(), _ -> new ArrayList<>()).add(change);
-        Pin pin = Objects.requireNonNull(current.get(change.cid())).pin();
-        requests += pin == null ? 0 : pin.requests().size();
-        last = requests < REQUESTS_MAX ? last : change.number();
+        byPin.computeIfAbsent(change.cid(), _ -> new ArrayList<>()).add(step);
+        included.add(change);
+        items += step.items();
+        last = items < ITEMS_MAX ? last : change.number();
       }
     }
-    runAll(
-        byPin.entrySet().stream()
-            .<Runnable>map(
-                each ->
-                    () ->
-                        write(
-                            each.getValue(),
-                            Objects.requireNonNull(current.get(each.getKey())),
-                            sink))
-            .toList());
-    writeOperations(byPin, sink);
+    runAll(byPin.values(), steps -> write(steps, sink));
+    writeOperations(byPin(included), sink);
     registry.changes(
         after,
         last,
         entry ->
             sink.accept(
                 BackupLines.record(entry.kind(), entry.id(), entry.json()), entry.number()));
+    // Rows that have expired during the read look as if nothing had changed.
+    requireRetained(after);
     return last;
+  }
+
+  private void requireRetained(long number) {
+    if (number < micros.getAsLong() - KEPT_MICROS) {
+      throw gone(number);
+    }
+  }
+
+  /// Writes a pin as it was at a settled number, or nothing if it did not exist.
+  ///
+  /// @throws ProblemException `changes_gone`, `pin_too_large`
+  public void writePin(Cid cid, long number, Consumer<byte[]> sink) {
+    Stored state = asOf(cid, history.now(cid), number);
+    Pin pin = state.pin();
+    if (pin != null) {
+      List<PinEvent> happened = upTo(events.of(cid, PinImage.EVENTS_MAX), pin.updated());
+      withRequests(
+          state,
+          requests ->
+              sink.accept(
+                  BackupLines.pin(new PinImage(cid, pin, requests, happened, pin.version()))));
+    }
+    requireRetained(number);
+  }
+
+  private static List<PinEvent> upTo(List<PinEvent> events, Instant time) {
+    return events.stream().filter(event -> !event.at().isAfter(time)).toList();
+  }
+
+  private static Map<Cid, List<PinChange>> byPin(List<PinChange> changes) {
+    return changes.stream().collect(Collectors.groupingBy(PinChange::cid));
+  }
+
+  /// Returns the steps in order. Those of one pin end when they alone fill a read.
+  private List<Step> steps(List<PinChange> page) {
+    Map<Cid, Stored> current = current(page);
+    Queue<Step> steps = new ConcurrentLinkedQueue<>();
+    runAll(
+        byPin(page).values(),
+        changes -> {
+          Cid cid = changes.getFirst().cid();
+          Stored now = Objects.requireNonNull(current.get(cid));
+          Stored before = asOf(cid, now, changes.getFirst().number() - 1);
+          int items = 0;
+          for (int i = 0; i < changes.size() && items < ITEMS_MAX; i++) {
+            Stored after = asOf(cid, now, changes.get(i).number());
+            Step step = step(changes.get(i), before.pin(), after);
+            steps.add(step);
+            items += step.items();
+            before = after;
+          }
+        });
+    return steps.stream().sorted(Comparator.comparingLong(step -> step.change().number())).toList();
+  }
+
+  private Step step(PinChange change, @Nullable Pin before, Stored state) {
+    Pin after = state.pin();
+    Map<Integer, Usage> charges = Usage.counterDifferences(before, after);
+    if (before == null
+        || after == null
+        || after.lead() == null
+        || !FormerRequests.tracksEdits(before)) {
+      return new Step(change, state, 0, List.of(), charges);
+    }
+    Set<RequestId> edited = formerRequests.edited(change.cid(), change.number());
+    Map<RequestId, RequestRef> former = new LinkedHashMap<>();
+    before.requests().forEach(ref -> former.put(ref.id(), ref));
+    List<RequestRef> changed = new ArrayList<>();
+    for (RequestRef ref : after.requests()) {
+      RequestRef old = former.remove(ref.id());
+      boolean leads = ref.id().equals(after.lead()) || ref.id().equals(before.lead());
+      if (leads || !ref.equals(old) || edited.contains(ref.id())) {
+        changed.add(ref);
+      }
+    }
+    Pin partial = after.withRequests(changed, after.spec(), after.created());
+    return new Step(
+        change,
+        new Stored(partial, state.version(), state.number(), state.leadVersion()),
+        before.version(),
+        List.copyOf(former.keySet()),
+        charges);
   }
 
   private Map<Cid, Stored> current(List<PinChange> changes) {
@@ -155,12 +255,12 @@ public final class ChangeHistory {
     return current;
   }
 
-  private static void runAll(List<Runnable> tasks) {
+  private static <T> void runAll(Collection<T> tasks, Consumer<T> action) {
     try (ExecutorService threads =
         Executors.newFixedThreadPool(THREADS, Thread.ofVirtual().factory())) {
       try {
         tasks.stream()
-            .map(task -> CompletableFuture.runAsync(task, threads))
+            .map(task -> CompletableFuture.runAsync(() -> action.accept(task), threads))
             .toList()
             .forEach(Waiting::on);
       } finally {
@@ -170,26 +270,27 @@ public final class ChangeHistory {
   }
 
   /// Writes the consecutive changes of one pin.
-  private void write(List<PinChange> changes, Stored current, ObjLongConsumer<byte[]> sink) {
-    Cid cid = changes.getFirst().cid();
+  private void write(List<Step> steps, ObjLongConsumer<byte[]> sink) {
+    Cid cid = steps.getFirst().change().cid();
     List<PinEvent> all = events.of(cid, PinImage.EVENTS_MAX);
-    Stored before = asOf(cid, current, changes.getFirst().number() - 1);
-    for (PinChange change : changes) {
-      Stored after = asOf(cid, current, change.number());
-      List<PinEvent> happened =
-          all.stream().filter(event -> !event.at().isAfter(change.at())).toList();
+    for (Step step : steps) {
+      PinChange change = step.change();
+      Stored state = step.state();
       withRequests(
-          after,
-          requests ->
-              sink.accept(
-                  BackupLines.pin(
-                      new PinImage(cid, after.pin(), requests, happened, after.version())),
-                  change.number()));
-      Usage.counterDifferences(before.pin(), after.pin())
+          state,
+          requests -> {
+            PinImage image =
+                new PinImage(cid, state.pin(), requests, upTo(all, change.at()), state.version());
+            sink.accept(
+                step.base() == 0
+                    ? BackupLines.pin(image)
+                    : BackupLines.delta(step.base(), image, step.removed()),
+                change.number());
+          });
+      step.charges()
           .forEach(
               (owner, usage) ->
                   sink.accept(BackupLines.charge(owner, change.at(), usage), change.number()));
-      before = after;
     }
   }
 

@@ -162,7 +162,15 @@ public final class CqlPinStore implements MovablePinStore {
     this.operations = new PastOperations(cql, claimed, claims, truth, lists, numbers);
     this.changeHistory =
         new ChangeHistory(
-            feed, this::settled, truth, history, formerRequests, events, operations, registry);
+            feed,
+            this::settled,
+            writers::micros,
+            truth,
+            history,
+            formerRequests,
+            events,
+            operations,
+            registry);
     this.forgetting = new RetentionCleaner(cql, claimed, rows, truth, events, lists, numbers);
 
     this.scans = new Scans(cql, slots, numbers, writers, history);

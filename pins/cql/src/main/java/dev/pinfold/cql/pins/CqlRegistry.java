@@ -192,7 +192,7 @@ final class CqlRegistry implements Registry {
     return LARGE.contains(kind) ? BUCKETS : BUCKETS_FEW;
   }
 
-  private static short bucket(String kind, String id) {
+  static short bucket(String kind, String id) {
     return (short) Math.floorMod((id.hashCode() * 0x9E37_79B9) >>> 16, buckets(kind));
   }
 
@@ -269,6 +269,21 @@ final class CqlRegistry implements Registry {
     }
   }
 
+  private record Key(String kind, String id) {}
+
+  /// The last logged change of a record.
+  ///
+  /// @param doubtful whether an aborted change follows, or two servers have used the number
+  private record Logged(long number, boolean removal, boolean doubtful) {
+    Logged doubted() {
+      return new Logged(number, removal, true);
+    }
+
+    boolean matches(@Nullable Found now) {
+      return !doubtful && (now == null ? removal : !removal && now.number() == number);
+    }
+  }
+
   boolean isLogged() {
     return log.isComplete();
   }
@@ -278,15 +293,22 @@ final class CqlRegistry implements Registry {
   /// The log can contain a change that was never applied, because its server failed. Each changed
   /// record is therefore read, and visited once more if the log does not end with its last change.
   void changes(long after, long last, Consumer<RegistryLog.Entry> action) {
-    record Key(String kind, String id) {}
-    Map<Key, Long> logged = new HashMap<>();
+    Map<Key, Logged> logged = new HashMap<>();
     log.forEach(
         after,
         last,
         entry -> {
           action.accept(entry);
-          logged.put(new Key(entry.kind(), entry.id()), entry.number());
-        });
+          logged.merge(
+              new Key(entry.kind(), entry.id()),
+              new Logged(entry.number(), entry.json() == null, false),
+              (earlier, next) -> earlier.number() == next.number() ? next.doubted() : next);
+        },
+        aborted ->
+            logged.merge(
+                new Key(aborted.kind(), aborted.id()),
+                new Logged(aborted.number(), false, true),
+                (earlier, _) -> earlier.doubted()));
     List<Key> keys = List.copyOf(logged.keySet());
     for (int from = 0; from < keys.size(); from += COMPARED_MAX) {
       List<Key> some = keys.subList(from, Math.min(keys.size(), from + COMPARED_MAX));
@@ -297,12 +319,24 @@ final class CqlRegistry implements Registry {
                   .toList());
       for (int i = 0; i < some.size(); i++) {
         Key key = some.get(i);
-        long number = Objects.requireNonNull(logged.get(key));
+        Logged end = Objects.requireNonNull(logged.get(key));
         Found now = rows.get(i).isEmpty() ? null : Found.of(rows.get(i).getFirst());
-        if (now != null && now.number() < number) {
-          action.accept(new RegistryLog.Entry(number, key.kind(), key.id(), now.bytes()));
+        if (!end.matches(now) && (now == null || now.number() <= last)) {
+          correct(key, end.number(), last, action);
         }
       }
+    }
+  }
+
+  /// Visits the stored value of a record, unless a change after `last` may have produced it. The
+  /// record is then checked again with that change.
+  private void correct(Key key, long number, long last, Consumer<RegistryLog.Entry> action) {
+    // Only a serial read completes a change that Paxos has accepted but not committed.
+    Found now = Found.of(cql.serial(get.bind(key.kind(), bucket(key.kind(), key.id()), key.id())));
+    long changed = now == null ? log.lastRemoval(key.kind(), key.id()) : now.number();
+    if (changed <= last) {
+      action.accept(
+          new RegistryLog.Entry(number, key.kind(), key.id(), now == null ? null : now.bytes()));
     }
   }
 

@@ -4,7 +4,9 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.data.ByteUtils;
 import dev.pinfold.cql.pins.lists.ListWrites;
+import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestId;
@@ -12,9 +14,11 @@ import dev.pinfold.pins.rules.Change;
 import dev.pinfold.pins.state.StateJson;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +27,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A version never changes, so its row is also correct if the change that wrote it was aborted. The
 /// rows expire, and are in the partitions `$request/ID` of the table `registry`, newest first.
+/// For a pin with many requests, `$edits/CID/NUMBER` lists those that a change may have edited.
 ///
 /// Thread-safe.
 record FormerRequests(Cql cql) {
   private static final String READ =
       "SELECT json FROM registry WHERE kind = ? AND bucket = ? AND id >= ? LIMIT 1";
+
+  private static final String EDITS = "SELECT id FROM registry WHERE kind = ? AND bucket = ?";
+  private static final int MANY_REQUESTS = 16;
+
+  /// Returns whether [#edited] covers the next change of a pin.
+  static boolean tracksEdits(Pin pin) {
+    return pin.requests().size() >= MANY_REQUESTS;
+  }
 
   /// Adds the writes that must be durable before a change is decided.
   ///
@@ -63,7 +76,35 @@ record FormerRequests(Cql cql) {
                     RegistryLog.KEPT_SECONDS));
       }
     }
+    if (tracksEdits(before)) {
+      for (PinRequest request : change.put()) {
+        if (Stored.ref(before, request.id()) != null) {
+          puts.add(
+              cql.prepare(RegistryLog.INSERT)
+                  .bind(
+                      edits(before.cid(), number),
+                      (short) 0,
+                      request.id().toString(),
+                      ByteBuffer.allocate(0),
+                      number,
+                      RegistryLog.KEPT_SECONDS));
+        }
+      }
+    }
     return new ListWrites(puts, writes.deletions(), writes.placed());
+  }
+
+  /// Returns the existing requests that a change, or an aborted one with its number, has written.
+  Set<RequestId> edited(Cid cid, long number) {
+    Set<RequestId> ids = new HashSet<>();
+    for (Row row : cql.rows(cql.prepare(EDITS).bind(edits(cid, number), (short) 0))) {
+      ids.add(RequestId.parse(Objects.requireNonNull(row.getString("id"))).orElseThrow());
+    }
+    return ids;
+  }
+
+  private static String edits(Cid cid, long number) {
+    return "$edits/" + cid + "/" + number;
   }
 
   /// Returns the last kept state of a request up to a version of its pin, or null.

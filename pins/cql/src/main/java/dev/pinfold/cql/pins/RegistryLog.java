@@ -28,8 +28,11 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// kind           id                      json
 /// $last-change   KIND                    the greatest number of a change of that kind
-/// $log/PERIOD    NUMBER/WRITER/KIND/ID   the new record; empty for a removal. The row expires
+/// $log/PERIOD    NUMBER/WRITER/KIND/ID   the new record; empty for a removal; null if aborted
+/// $removal/KIND  ID                      the greatest number of a removal of that record
 /// ```
+///
+/// The rows of the last two kinds expire.
 ///
 /// Thread-safe.
 final class RegistryLog {
@@ -43,6 +46,7 @@ final class RegistryLog {
   static final long PERIOD_MICROS = 10_000_000;
   private static final int PAGE = 100;
   private static final String LAST_CHANGE = "$last-change";
+  private static final String REMOVAL = "$removal/";
   private static final Set<String> EXPORTED =
       Stream.of(RecordKind.values())
           .filter(RecordKind::isExported)
@@ -59,7 +63,6 @@ final class RegistryLog {
   private final Numbers numbers;
   private final LongSupplier watermark;
   private final PreparedStatement insert;
-  private final PreparedStatement delete;
   private final PreparedStatement get;
   private final PreparedStatement range;
 
@@ -69,9 +72,6 @@ final class RegistryLog {
     this.numbers = numbers;
     this.watermark = watermark;
     this.insert = cql.prepare(INSERT);
-    this.delete =
-        cql.prepare(
-            "DELETE FROM registry USING TIMESTAMP ? WHERE kind = ? AND bucket = ? AND id = ?");
     this.get = cql.prepare("SELECT json FROM registry WHERE kind = ? AND bucket = ? AND id = ?");
     this.range =
         cql.prepare(
@@ -104,21 +104,51 @@ final class RegistryLog {
       writes.add(insert.bind(partition(number), (short) 0, id(entry), json, number, KEPT_SECONDS));
     }
     cql.write(writes);
+    if (entry.json() == null && EXPORTED.contains(entry.kind())) {
+      // This row promises a log entry, so it is written second.
+      cql.write(
+          List.of(
+              insert.bind(
+                  REMOVAL + entry.kind(),
+                  bucket(entry.id()),
+                  entry.id(),
+                  value,
+                  number,
+                  KEPT_SECONDS)));
+    }
     // Without the lease, the low watermark may have passed the number.
     writers.awaitLease();
   }
 
-  /// Deletes an announced change that was not applied.
+  /// Marks an announced change as not applied. Its key stays in the log, because the attempt may
+  /// have completed an earlier change whose outcome was unknown.
   void abort(Entry entry) {
     if (EXPORTED.contains(entry.kind())) {
-      cql.write(
-          List.of(delete.bind(entry.number(), partition(entry.number()), (short) 0, id(entry))));
+      long number = entry.number();
+      BoundStatement row =
+          insert.bind(
+              partition(number),
+              (short) 0,
+              id(entry),
+              ByteBuffer.allocate(0),
+              number + 1,
+              KEPT_SECONDS);
+      cql.write(List.of(row.setToNull("json")));
     }
   }
 
   /// Returns the greatest number that was announced for a kind, or 0.
   long lastChange(String kind) {
-    Row row = cql.one(get.bind(LAST_CHANGE, bucket(kind), kind));
+    return number(LAST_CHANGE, kind);
+  }
+
+  /// Returns the greatest number of a logged removal of a record, or 0.
+  long lastRemoval(String kind, String id) {
+    return number(REMOVAL + kind, id);
+  }
+
+  private long number(String kind, String id) {
+    Row row = cql.one(get.bind(kind, bucket(id), id));
     return row == null ? 0 : Objects.requireNonNull(row.getByteBuffer("json")).getLong();
   }
 
@@ -133,24 +163,23 @@ final class RegistryLog {
   }
 
   /// Visits the changes of exported kinds after one number and up to another, in order.
-  void forEach(long after, long last, Consumer<Entry> action) {
+  ///
+  /// @param aborted receives the aborted changes instead, without their values
+  void forEach(long after, long last, Consumer<Entry> action, Consumer<Entry> aborted) {
     for (long at = after - after % PERIOD_MICROS; at <= last; at += PERIOD_MICROS) {
       BoundStatement read = range.bind(partition(at), (short) 0, hex(after + 1), hex(last + 1));
       for (Row row : cql.rows(read.setPageSize(PAGE))) {
         String[] id = Objects.requireNonNull(row.getString("id")).split("/", 4);
-        byte[] json = ByteUtils.getArray(Objects.requireNonNull(row.getByteBuffer("json")));
-        action.accept(
-            new Entry(
-                HexFormat.fromHexDigitsToLong(id[0]),
-                id[2],
-                id[3],
-                json.length == 0 ? null : json));
+        ByteBuffer value = row.getByteBuffer("json");
+        byte[] json = value == null || !value.hasRemaining() ? null : ByteUtils.getArray(value);
+        (value == null ? aborted : action)
+            .accept(new Entry(HexFormat.fromHexDigitsToLong(id[0]), id[2], id[3], json));
       }
     }
   }
 
-  private static short bucket(String kind) {
-    return (short) kind.hashCode();
+  private static short bucket(String id) {
+    return (short) id.hashCode();
   }
 
   private static String partition(long number) {

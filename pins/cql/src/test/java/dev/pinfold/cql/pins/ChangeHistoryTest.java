@@ -4,19 +4,25 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.state.BackupLines;
+import dev.pinfold.pins.state.StateImport;
 import dev.pinfold.pins.testkit.Samples;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,6 +33,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -56,12 +63,17 @@ class ChangeHistoryTest {
 
   private List<String> lines(String prefix) {
     store.awaitSettled();
+    return linesUpTo(store.changeHistory().settled()).stream()
+        .filter(line -> line.startsWith(prefix))
+        .toList();
+  }
+
+  private List<String> linesUpTo(long target) {
     List<String> lines = new CopyOnWriteArrayList<>();
-    long target = store.changeHistory().settled();
     for (long at = start; at < target; ) {
       at = store.changeHistory().read(at, target, (line, _) -> lines.add(text(line)));
     }
-    return lines.stream().filter(line -> line.startsWith(prefix)).toList();
+    return lines;
   }
 
   private static String text(byte[] line) {
@@ -117,7 +129,7 @@ class ChangeHistoryTest {
   @Test
   void read_serverFailsAtEachStatement_endsWithTheStoredRecord() {
     store.registry().put("tokens", "a", new byte[] {'1'});
-    for (int statements = 0; statements <= 3; statements++) {
+    for (int statements = 0; statements <= 4; statements++) {
       cql.severAfter(statements);
       assertThrows(ProblemException.class, () -> store.registry().remove("tokens", "a"));
       cql.severAfter(Long.MAX_VALUE);
@@ -126,12 +138,96 @@ class ChangeHistoryTest {
   }
 
   @Test
+  void read_insertAnnouncedButNotSent_endsWithoutTheRecord() {
+    cql.severAfter(3);
+    assertThrows(
+        ProblemException.class, () -> store.registry().put("tokens", "a", new byte[] {'1'}));
+    cql.severAfter(Long.MAX_VALUE);
+    assertEquals(text(BackupLines.record("tokens", "a", null)), lines("").getLast());
+  }
+
+  @Test
+  void read_recordRemovedAfterTheRange_keepsIt() {
+    store.registry().put("tokens", "a", new byte[] {'1'});
+    store.awaitSettled();
+    long target = store.changeHistory().settled();
+    store.registry().remove("tokens", "a");
+    assertEquals(
+        List.of(text(BackupLines.record("tokens", "a", new byte[] {'1'}))), linesUpTo(target));
+  }
+
+  @Test
+  void read_earlierRemovalCompletesDuringItsRetry_endsWithoutTheRecord() {
+    store.registry().put("tokens", "a", new byte[] {'1'});
+    short bucket = CqlRegistry.bucket("tokens", "a");
+    String earlier = "DELETE FROM registry WHERE kind = ? AND bucket = ? AND id = ? IF EXISTS";
+    store
+        .registry()
+        .update(
+            "tokens",
+            "a",
+            before -> {
+              if (before != null) {
+                store.awaitSettled();
+                start = store.changeHistory().settled();
+                assertTrue(cql.decide(cql.prepare(earlier).bind("tokens", bucket, "a")).orThrow());
+              }
+              return null;
+            });
+    assertEquals(List.of(text(BackupLines.record("tokens", "a", null))), lines(""));
+  }
+
+  private void want(Cid cid, int owner, String name) {
+    PinSpec spec = new PinSpec.Builder().name(name).replication(1, 1).build();
+    RequestId id = RequestId.of(System.currentTimeMillis(), owner, 0);
+    store
+        .apply(new Command.Want(cid, id, true, spec, Instant.EPOCH, Samples.on("a"), null))
+        .orThrow();
+  }
+
+  @Test
+  void read_pinWithManyRequests_archivesDeltasThatRestoreIt() throws IOException {
+    Cid cid = Samples.v1(1);
+    IntStream.rangeClosed(1, 20).forEach(owner -> want(cid, owner, "first " + owner));
+    store.awaitSettled();
+    long exported = store.changeHistory().settled();
+    want(cid, 7, "edited");
+    want(cid, 21, "added");
+    for (int owner : List.of(1, 9)) {
+      store.apply(new Command.Release(cid, owner, null, Samples.on("a"), null, null)).orThrow();
+    }
+    long epoch = store.pin(cid).placements().get("a").epoch();
+    store.apply(new Command.Acknowledge(cid, "a", epoch, Observation.PINNED, "", 0)).orThrow();
+    List<PinImage> expected = store.images(List.of(store.pin(cid)), 0);
+    want(cid, 7, "after the restore point");
+
+    List<String> deltas = lines("{\"delta\"");
+    assertEquals(10, deltas.size());
+    assertTrue(deltas.stream().noneMatch(line -> line.contains("first 12")));
+    StringBuilder backup = new StringBuilder(text(BackupLines.header(Instant.EPOCH, 1)));
+    store.changeHistory().writePin(cid, exported, line -> backup.append(text(line)));
+    backup.append(text(BackupLines.trailer(2)));
+    // These lines fill a batch, so that the first delta has to read its base from the store.
+    IntStream.range(0, 500)
+        .forEach(i -> backup.append(text(BackupLines.record("tokens", "t" + i, null))));
+    deltas.subList(0, 9).forEach(backup::append);
+    close();
+    open();
+    StateImport.run(
+        new ByteArrayInputStream(backup.toString().getBytes(UTF_8)),
+        new Backend("cql", store, store.registry()),
+        _ -> {});
+    assertEquals(expected, store.images(List.of(store.pin(cid)), 0));
+  }
+
+  @Test
   void read_olderThanTheRetention_fails() {
     long old = start - TimeUnit.DAYS.toMicros(3);
     assertEquals(
         "changes_gone",
         assertThrows(
-                ProblemException.class, () -> store.changeHistory().read(old, start, (_, _) -> {}))
+                ProblemException.class,
+                () -> store.changeHistory().read(old, old + 1, (_, _) -> {}))
             .problem()
             .code());
   }
