@@ -100,16 +100,26 @@ public final class Confirmer {
       }
     }
     if (!lost.isEmpty()) {
-      coordinator.drift(options.peer(), lost).stream()
-          .filter(answer -> answer.action() == Drift.Action.IGNORED)
-          .forEach(answer -> scrubber.forget(answer.cid()));
-      throttle.say(
-          "lost",
-          more ->
-              LOG.log(
-                  Level.WARNING, "replicas are missing or damaged: count=" + lost.size() + more));
+      report(lost);
     }
     return page.next();
+  }
+
+  private void report(List<Drift> lost) {
+    List<String> queued = new ArrayList<>();
+    for (Drift.Answer answer : coordinator.drift(options.peer(), lost)) {
+      if (answer.action() == Drift.Action.IGNORED) {
+        scrubber.forget(answer.cid());
+      } else if (answer.action() == Drift.Action.QUEUED) {
+        queued.add(answer.cid());
+      }
+    }
+    // The other replicas were unpinned or reassigned after their page was read.
+    if (!queued.isEmpty()) {
+      String message =
+          "replicas are missing or damaged: count=" + queued.size() + " first=" + queued.getFirst();
+      throttle.say("lost", more -> LOG.log(Level.WARNING, message + more));
+    }
   }
 
   /// Reads the root of a replica, or all blocks if they may be damaged.
