@@ -41,7 +41,9 @@ final class ChangeStream {
     int commits = 0;
     while (commits < max && changes.size() < max) {
       int wanted = Math.min(COMMITS_PER_READ, max - commits);
-      List<Commit> known = lookUp(last, wanted);
+      // Only the engine knows whether an older commit is still retained.
+      List<Commit> known =
+          database.sequence() - last <= CACHED_MAX ? lookUp(last, wanted) : List.of();
       List<Commit> some = known.isEmpty() ? read(last, wanted) : known;
       if (some.isEmpty()) {
         break;
