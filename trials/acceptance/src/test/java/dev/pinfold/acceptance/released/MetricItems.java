@@ -20,6 +20,8 @@ final class MetricItems {
   static SortedSet<String> list(Served server) throws Exception {
     server.ask("cluster", "POST", "/pins/" + CID, "");
     server.await(() -> server.get("cluster", "/pins/" + CID).contains("\"status\":\"pinned\""));
+    // This metric appears after the first garbage collection, which the scrapes cause.
+    server.await(() -> server.get("admin", "/metrics").contains("jvm_memory_pool_allocated_bytes"));
     return list(server.get("admin", "/metrics"));
   }
 

@@ -115,6 +115,10 @@ record BuildComparison(Plan plan, Plan baseline, Report report) {
         report.note("warming up");
         bed.burst(turn.multipliedBy(3));
         bed.generator.takeLatencies();
+        // These depend on the number of pins, and are not a cost of requests.
+        Await.until(
+            "the sweeps for the new peers",
+            () -> bed.deployment.scrapeLeader().sum("pinfold_sweeps_pending") == 0);
       }
       ServerProcess server = ours.deployment.servers().getFirst();
       ServerProcess other = theirs.deployment.servers().getFirst();
