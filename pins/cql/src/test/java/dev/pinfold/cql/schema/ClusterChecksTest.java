@@ -183,6 +183,8 @@ class ClusterChecksTest {
             session.execute(
                 SimpleStatement.newInstance(change)
                     .setExecutionProfileName(CqlSessions.SCHEMA_PROFILE));
+            // ALTER TABLE on a node with the old schema would restore the keyspace options.
+            Agreement.await(session);
           }
         });
     assertEquals(Verdict.WARNING, of(run(GOOD), "durable writes").verdict());

@@ -86,7 +86,7 @@ class SchemaTest {
   @Test
   void aPlanChangesNothing() {
     CqlConfig config = config("schema_plan");
-    assertEquals(4, schema(config).plan(three()).steps().size());
+    assertEquals(5, schema(config).plan(three()).steps().size());
     SchemaStatus status = schema(config).status();
     assertFalse(status.exists());
     assertEquals(Map.of(RING.dataCentre(), 3), status.nodes());
@@ -97,7 +97,7 @@ class SchemaTest {
     CqlConfig config = config("schema_apply");
     List<String> told = new ArrayList<>();
     SchemaPlan done = new Schema(config, told::add).apply(three());
-    assertEquals(4, done.steps().size());
+    assertEquals(5, done.steps().size());
     assertTrue(told.contains("version 1 of the schema"), told.toString());
     assertEquals(TABLES, tables(config));
     SchemaStatus status = schema(config).status();
@@ -209,11 +209,12 @@ class SchemaTest {
           new SchemaClaims(
               cql, UUID.randomUUID(), Clock.systemUTC(), Duration.ofMinutes(1), _ -> {});
       assertFalse(claims.claim(1), "version 1 is complete");
-      assertTrue(claims.claim(2));
-      assertTrue(claims.claim(2), "it is claimed already, by the same");
-      claims.renew(2);
-      claims.done(2);
-      assertFalse(claims.claim(2));
+      int next = SchemaVersion.CURRENT + 1;
+      assertTrue(claims.claim(next));
+      assertTrue(claims.claim(next), "it is claimed already, by the same");
+      claims.renew(next);
+      claims.done(next);
+      assertFalse(claims.claim(next));
     }
     ProblemException newer =
         assertThrows(ProblemException.class, () -> schema(config).plan(Wanted.asItIs(false)));
