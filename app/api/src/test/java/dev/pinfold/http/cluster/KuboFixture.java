@@ -1,8 +1,8 @@
 package dev.pinfold.http.cluster;
 
-import dev.pinfold.base.Disk;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -49,10 +49,11 @@ public abstract class KuboFixture {
     kubo.kill();
   }
 
-  /// Deletes the blocks of the running daemon, so that writes and garbage collection fail.
+  /// Removes the blocks of the running daemon, so that writes and garbage collection fail.
   protected void breakRepository() throws IOException {
     kubo.run("add", "-Q", "-w");
     broken = true;
-    Disk.deleteTree(kubo.repository().resolve("blocks"));
+    // Deleting the directory would race with the writes of the daemon.
+    Files.move(kubo.repository().resolve("blocks"), kubo.repository().resolve("blocks.removed"));
   }
 }
