@@ -496,7 +496,7 @@ public final class Store implements Tables, AutoCloseable {
         positions[missed.size()] = records.size();
         missed.add(key);
       }
-      records.add(RecordCache.recordOf(cached));
+      records.add(cached == null ? null : RecordCache.recordOf(cached));
     }
     if (missed.isEmpty()) {
       return records;
