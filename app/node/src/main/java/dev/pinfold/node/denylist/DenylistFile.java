@@ -31,11 +31,14 @@ final class DenylistFile {
   private final Clock clock;
   private volatile State state;
   private boolean everValid;
+  private Baseline baseline;
   private Stamp read;
   private Stamp seen;
 
   /// Reads the file.
-  DenylistFile(Path path, Clock clock) {
+  /// @param baseline the last complete version that an earlier process or leader loaded
+  DenylistFile(Path path, Baseline baseline, Clock clock) {
+    this.baseline = baseline;
     this.path = path;
     this.clock = clock;
     this.read = stamp();
@@ -45,6 +48,11 @@ final class DenylistFile {
 
   Path path() {
     return path;
+  }
+
+  /// Returns the last complete version. Only the reloading thread may call this.
+  Baseline baseline() {
+    return baseline;
   }
 
   State state() {
@@ -73,11 +81,17 @@ final class DenylistFile {
     }
   }
 
-  /// An invalid file keeps the last valid list. Without one, its valid lines are better than none.
+  /// An invalid or truncated file keeps the last valid list. Without one, its valid lines are
+  /// better than none.
   private State load(State before) {
     try {
       DenylistParser.Parsed parsed = DenylistParser.parse(path);
       String error = parsed.error();
+      if (error == null && !parsed.hasEndMark() && baseline.isTruncatedTo(parsed.baseline())) {
+        error =
+            "the file seems truncated: it has %d rules instead of %d (if that is intended, append the line \"%s\")"
+                .formatted(parsed.rules().size(), baseline.rules(), DenylistParser.END_MARK);
+      }
       if (error != null) {
         return everValid
             ? failed(before, error + "; the previous list stays in use")
@@ -86,6 +100,10 @@ final class DenylistFile {
                 error + "; only the valid lines are in use");
       }
       everValid = true;
+      baseline = parsed.baseline();
+      if (!parsed.ignored().isEmpty()) {
+        LOG.warn("the denylist {} has entries without effect: {}", path, parsed.ignored());
+      }
       LOG.info("loaded {} rules from the denylist {}", parsed.rules().size(), path);
       return new State(parsed.rules(), clock.instant(), null);
     } catch (IOException | OutOfMemoryError e) {

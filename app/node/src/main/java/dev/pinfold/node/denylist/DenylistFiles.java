@@ -9,36 +9,35 @@ import dev.pinfold.pins.service.ContentFilter;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The denylist that a server's files form together. A later file overrides an earlier one.
 /// Thread-safe, except that one thread calls [#poll].
 final class DenylistFiles implements Denylist, ContentFilter {
 
-  /// The multihashes of empty content. Unrelated DAGs contain it, so rules for it are ignored.
-  private static final Set<String> EMPTY =
-      Stream.of(
-              "bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku", // raw block
-              "bafkqaaa", // inline raw block
-              "QmbFMke1KXqnYyBBWxB74N4c5SBnJMVAiMNRcGu6x1AwQH", // UnixFS file
-              "QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn", // UnixFS directory
-              "bafyaabakaieac", // inline UnixFS directory
-              "bafyreigbtj4x7ip5legnfznufuopl4sg4knzc2cof6duas4b3q2fy6swua", // DAG-CBOR map
-              "baguqeeraiqjw7i2vwntyuekgvulpp2det2kpwt6cd7tx5ayqybqpmhfk76fa") // DAG-JSON map
-          .map(cid -> ContentPath.parse(cid).name())
-          .collect(Collectors.toUnmodifiableSet());
-
   private final List<DenylistFile> files;
   private final LongAdder rejected = new LongAdder();
 
-  /// Reads the files.
+  /// Reads the files, without knowledge of their earlier versions.
   DenylistFiles(List<Path> paths, Clock clock) {
-    this.files = paths.stream().map(path -> new DenylistFile(path, clock)).toList();
+    this(paths, _ -> Baseline.NONE, clock);
+  }
+
+  /// Reads the files, and checks each against its baseline.
+  DenylistFiles(List<Path> paths, Function<Path, Baseline> baselines, Clock clock) {
+    this.files =
+        paths.stream().map(path -> new DenylistFile(path, baselines.apply(path), clock)).toList();
+  }
+
+  /// Returns the last complete version of each file. Only the polling thread may call this.
+  Map<Path, Baseline> baselines() {
+    return files.stream()
+        .collect(Collectors.toMap(DenylistFile::path, DenylistFile::baseline, (first, _) -> first));
   }
 
   /// Reloads the files that have changed.
@@ -80,7 +79,7 @@ final class DenylistFiles implements Denylist, ContentFilter {
 
   /// A path without a rule of its own follows the rule for its root, which resolving would read.
   private @Nullable Denial find(ContentPath path) {
-    if (EMPTY.contains(path.name())) {
+    if (RuleSet.EMPTY.containsKey(path.name())) {
       return null;
     }
     for (DenylistFile file : files.reversed()) {

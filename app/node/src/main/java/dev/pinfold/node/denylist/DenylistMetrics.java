@@ -25,7 +25,7 @@ record DenylistMetrics(Denylist denylist) implements MultiCollector {
     scrape.gauges("pinfold_denylist_rules", "Denylist rules in use, per file.", "file", rules);
     scrape.gauges(
         "pinfold_denylist_invalid",
-        "1 if the denylist file is invalid or unreadable, otherwise 0.",
+        "1 if the denylist file is invalid, truncated or unreadable, otherwise 0.",
         "file",
         invalid);
     scrape.counter(

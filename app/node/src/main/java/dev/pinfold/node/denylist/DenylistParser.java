@@ -11,6 +11,8 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,19 +21,42 @@ import org.jspecify.annotations.Nullable;
 /// item per line, each with optional hints.
 final class DenylistParser {
 
+  /// As the last line, confirms that a file is complete. Other programs read it as a comment.
+  static final String END_MARK = "# end";
+
+  private static final int IGNORED_SHOWN = 20;
   private static final int HEADER_BYTES_MAX = 1 << 20;
   private static final int LINE_BYTES_MAX = 2 << 20;
   private static final int LINES_MAX = 20_000_000;
-  private static final Pattern SEPARATOR = Pattern.compile("(?m)^---[ \\t]*\\r?(\\n|\\z)");
+  private static final Pattern SEPARATOR = Pattern.compile("(?m)^---[ \\t]*(\\r\\n?|\\n|\\z)");
   private static final Pattern SPACE = Pattern.compile("\\s+");
+  private static final Pattern LINE_END = Pattern.compile("\\r\\n?|\\n");
+  private static final Pattern COMMENT = Pattern.compile("\\s#");
+  private static final Pattern HINT = Pattern.compile("([\\w.-]{1,40})[:=]");
+
+  /// Finds a rule or CID after a separator, or a rule that was appended to an unterminated line.
+  private static final Pattern FURTHER_RULE =
+      Pattern.compile(
+          "[\\h\\v,;|][!+-]?(?:/ip(?:fs|ns|ld)/|//\\w|(?:Qm|baf)\\w{44})"
+              + "|(?<![:=])(?:/ipfs/|//)\\w{46}");
+
+  /// A hint may link to content.
+  private static final Pattern URL = Pattern.compile("https?://\\S*");
 
   /// @param rules the valid rules
   /// @param error describes the first invalid line; null if the whole file is valid
-  record Parsed(RuleSet rules, @Nullable String error) {}
+  /// @param ignored describes the first hints and rules that are valid but have no effect
+  record Parsed(
+      RuleSet rules,
+      @Nullable String error,
+      Baseline baseline,
+      boolean hasEndMark,
+      Set<String> ignored) {}
 
   private final InputStream in;
   private final byte[] buffer = new byte[1 << 16];
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+  private final Set<String> ignored = new LinkedHashSet<>();
   private int position;
   private int end;
   private int number;
@@ -57,14 +82,13 @@ final class DenylistParser {
     in.mark(HEADER_BYTES_MAX + 1);
     byte[] start = in.readNBytes(HEADER_BYTES_MAX);
     in.reset();
-    Matcher separator = SEPARATOR.matcher(new String(start, StandardCharsets.ISO_8859_1));
+    String text = new String(start, StandardCharsets.ISO_8859_1);
+    Matcher separator = SEPARATOR.matcher(text);
     if (!separator.find()) {
       return MissingNode.getInstance();
     }
     in.skipNBytes(separator.end());
-    for (int i = 0; i < separator.end(); i++) {
-      number += start[i] == '\n' ? 1 : 0;
-    }
+    number = (int) LINE_END.matcher(text).region(0, separator.end()).results().count();
     JsonNode header;
     try {
       header = new YAMLMapper().readTree(start, 0, separator.start());
@@ -77,20 +101,36 @@ final class DenylistParser {
     if (!header.path("version").asText("1").equals("1")) {
       throw new IOException("the header names an unsupported version; only version 1 is known");
     }
+    if (header.propertyStream().anyMatch(field -> field.getKey().startsWith("/"))) {
+      throw new IOException("the header before line " + number + " contains a rule");
+    }
+    header.path("hints").fieldNames().forEachRemaining(this::noteHint);
     return header;
   }
 
   private Parsed rules(RuleSet rules) throws IOException {
     String firstError = null;
     int errors = 0;
+    String lastRule = "";
+    boolean hasEndMark = false;
     for (String text = nextLine(); text != null; text = nextLine()) {
+      hasEndMark = text.isEmpty() ? hasEndMark : text.equals(END_MARK);
       if (text.isEmpty() || text.startsWith("#")) {
         continue;
       }
       boolean hasHints = text.indexOf(' ') >= 0 || text.indexOf('\t') >= 0;
-      String[] words = hasHints ? SPACE.split(text, -1) : new String[] {text};
+      String item = hasHints ? COMMENT.split(text, 2)[0].strip() : text;
+      String[] words = hasHints ? SPACE.split(item, -1) : new String[] {item};
       try {
         rules.add(words[0], number, reason(words));
+        lastRule = words[0];
+        // A double hash without hints, which is most of a large list, has been validated
+        // completely.
+        if ((hasHints || !item.startsWith("//"))
+            && FURTHER_RULE.matcher(URL.matcher(item).replaceAll("")).find(2)) {
+          throw new IllegalArgumentException(
+              "the line has several rules; put each on its own line");
+        }
       } catch (IllegalArgumentException e) {
         if (errors++ == 0) {
           firstError = "line " + number + ": " + e.getMessage();
@@ -98,18 +138,46 @@ final class DenylistParser {
       }
     }
     rules.compact();
+    for (ContentPath empty : RuleSet.EMPTY.values()) {
+      RuleSet.Match match = rules.match(empty);
+      if (match != null && match.denies()) {
+        ignored.add("the rule for empty content on line " + match.line());
+      }
+    }
     return new Parsed(
-        rules, errors > 1 ? firstError + " (" + errors + " invalid lines)" : firstError);
+        rules,
+        errors > 1 ? firstError + " (" + errors + " invalid lines)" : firstError,
+        new Baseline(rules.size(), lastRule.hashCode()),
+        hasEndMark,
+        ignored);
   }
 
   /// Returns the hint `reason`. The specification separates with `:`, and some lists with `=`.
-  private static @Nullable String reason(String[] words) {
+  private @Nullable String reason(String[] words) {
+    String reason = null;
     for (int i = 1; i < words.length; i++) {
-      if (words[i].startsWith("reason:") || words[i].startsWith("reason=")) {
-        return words[i].substring("reason:".length());
+      Matcher hint = HINT.matcher(words[i]);
+      if (!hint.lookingAt()) {
+        ignore("the text after a space on line " + number);
+      } else if (reason == null && hint.group(1).equals("reason")) {
+        reason = words[i].substring(hint.end());
+      } else {
+        noteHint(hint.group(1));
       }
     }
-    return null;
+    return reason;
+  }
+
+  private void noteHint(String name) {
+    if (!name.equals("reason")) {
+      ignore("the hint " + name);
+    }
+  }
+
+  private void ignore(String entry) {
+    if (ignored.size() < IGNORED_SHOWN) {
+      ignored.add(entry);
+    }
   }
 
   /// Returns the next line without surrounding white space, or null at the end.
@@ -119,12 +187,16 @@ final class DenylistParser {
     while (!complete && fill()) {
       int from = position;
       while (position < end && !complete) {
-        complete = buffer[position++] == '\n';
+        complete = buffer[position] == '\n' || buffer[position] == '\r';
+        position++;
       }
       line.write(buffer, from, position - from);
       if (line.size() > LINE_BYTES_MAX) {
         throw new IOException("line " + (number + 1) + " is longer than 2 MiB");
       }
+    }
+    if (complete && buffer[position - 1] == '\r' && fill() && buffer[position] == '\n') {
+      position++;
     }
     if (line.size() == 0) {
       return null;

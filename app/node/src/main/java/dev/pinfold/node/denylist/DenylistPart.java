@@ -36,12 +36,16 @@ public final class DenylistPart implements Part {
   public Starter prepare(NodeConfig config, Closing closing) {
     return context -> {
       Services services = context.store().services();
-      DenylistFiles denylist = install(config, services);
+      StoredBaselines baselines = new StoredBaselines(services.registry(), config.denylistFiles());
+      DenylistFiles denylist =
+          new DenylistFiles(config.denylistFiles(), baselines::get, services.clock());
       Runnable onTakedown = () -> context.takedownListeners().forEach(Runnable::run);
       if (!config.denylistFiles().isEmpty()) {
-        PeriodicTask reload = reloading(denylist, onTakedown);
+        services.pins().filter(denylist);
+        PeriodicTask reload =
+            reloading(denylist, onTakedown, () -> baselines.save(denylist.baselines()));
         context.closing().add("denylist", reload::close);
-        reload.startAfter(POLL);
+        reload.startAfter(Duration.ZERO);
       }
       return new Running(
           DenylistResource.ROUTES.bind(
@@ -60,7 +64,7 @@ public final class DenylistPart implements Part {
       return (_, _) -> false;
     }
     DenylistFiles denylist = new DenylistFiles(config.denylistFiles(), clock);
-    PeriodicTask reload = reloading(denylist, onReload);
+    PeriodicTask reload = reloading(denylist, onReload, () -> {});
     closing.add("gateway denylist", reload::close);
     reload.startAfter(POLL);
     return denylist::deniesAnyCodec;
@@ -68,18 +72,13 @@ public final class DenylistPart implements Part {
 
   /// Applies the denylist to the services of an offline command.
   public static void enforce(NodeConfig config, Services services) {
-    install(config, services);
-  }
-
-  private static DenylistFiles install(NodeConfig config, Services services) {
-    DenylistFiles denylist = new DenylistFiles(config.denylistFiles(), services.clock());
     if (!config.denylistFiles().isEmpty()) {
-      services.pins().filter(denylist);
+      services.pins().filter(new DenylistFiles(config.denylistFiles(), services.clock()));
     }
-    return denylist;
   }
 
-  private static PeriodicTask reloading(DenylistFiles denylist, Runnable onReload) {
+  private static PeriodicTask reloading(
+      DenylistFiles denylist, Runnable onReload, Runnable afterPoll) {
     return new PeriodicTask(
         Thread.ofPlatform().name("denylist").daemon(),
         () -> {
@@ -88,6 +87,7 @@ public final class DenylistPart implements Part {
           if (!denylist.files().equals(before)) {
             onReload.run();
           }
+          afterPoll.run();
           return POLL;
         },
         e -> {

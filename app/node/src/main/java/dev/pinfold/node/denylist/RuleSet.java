@@ -6,12 +6,15 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The rules of one denylist file. The last rule that matches a path decides.
@@ -28,6 +31,19 @@ final class RuleSet {
   private static final int DOUBLE_HASHES_MAX = 16;
 
   private static final Pattern LEGACY_HASH = Pattern.compile("[0-9a-fA-F]{64}");
+
+  /// Empty content, by multihash. Unrelated DAGs contain it, so rules for it are ignored.
+  static final Map<String, ContentPath> EMPTY =
+      Stream.of(
+              "bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku", // raw block
+              "bafkqaaa", // inline raw block
+              "QmbFMke1KXqnYyBBWxB74N4c5SBnJMVAiMNRcGu6x1AwQH", // UnixFS file
+              "QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn", // UnixFS directory
+              "bafyaabakaieac", // inline UnixFS directory
+              "bafyreigbtj4x7ip5legnfznufuopl4sg4knzc2cof6duas4b3q2fy6swua", // DAG-CBOR map
+              "baguqeeraiqjw7i2vwntyuekgvulpp2det2kpwt6cd7tx5ayqybqpmhfk76fa") // DAG-JSON map
+          .map(ContentPath::parse)
+          .collect(Collectors.toUnmodifiableMap(ContentPath::name, path -> path));
 
   /// The rule that decides about a path.
   ///

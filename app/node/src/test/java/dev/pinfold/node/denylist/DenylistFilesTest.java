@@ -2,11 +2,15 @@ package dev.pinfold.node.denylist;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.documents.Database;
 import dev.pinfold.http.admin.parts.Denylist;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.documents.DocumentRegistry;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +23,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -216,6 +222,13 @@ class DenylistFilesTest {
 
   static Stream<Arguments> invalidFiles() {
     return Stream.of(
+        Arguments.of("", "it has 0 rules instead of 1"),
+        Arguments.of("name: Takedowns\n---\n# end\n# rules\n", "seems truncated"),
+        Arguments.of("/ipns/a.example reason: spam\n---\n", "contains a rule"),
+        Arguments.of("/ipns/a.example reason:spam !/ipns/b.example", "several rules"),
+        Arguments.of("/ipns/a.example,/ipns/b.example", "several rules"),
+        Arguments.of("/ipfs/" + cid(3) + " " + cid(4), "several rules"),
+        Arguments.of("/ipfs/" + cid(3) + "/ipfs/" + cid(4), "several rules"),
         Arguments.of("version: 2\n---\n", "unsupported version"),
         Arguments.of("name: [\n---\n", "not valid YAML"),
         Arguments.of("# list\n/ipfs/nothing\n", "line 2: invalid path"),
@@ -285,5 +298,88 @@ class DenylistFilesTest {
       RuleSet.Match match = rules.match(ContentPath.of(cid(n)));
       assertEquals(n < count ? n + 1 : 0, match == null ? 0 : match.line());
     }
+  }
+
+  private static String rules(int... numbers) {
+    return IntStream.of(numbers)
+        .mapToObj(n -> "/ipfs/" + cid(n) + "\n")
+        .collect(Collectors.joining());
+  }
+
+  private void replace(DenylistFiles list, String text) throws IOException {
+    write("0.deny", text);
+    list.poll();
+    list.poll();
+  }
+
+  @Test
+  void load_anyLineEnd_appliesEveryRule() throws IOException {
+    for (String end : List.of("\n", "\r\n", "\r")) {
+      for (String start : List.of("# a\n# b\n", "name: 0.deny\n---\n")) {
+        DenylistFiles list = list((start + rules(1, 2)).replace("\n", end));
+        assertEquals(new Denylist.Denial("0.deny", 4, ""), list.find(cid(2)));
+        assertNull(error(list));
+      }
+    }
+  }
+
+  @Test
+  void parse_entriesWithoutEffect_listsThem() throws IOException {
+    DenylistParser.Parsed parsed =
+        DenylistParser.parse(
+            write(
+                "a.deny",
+                """
+    !/ipfs/@ source:https://example.org/ipfs/@ # replaces /ipfs/@
+    /ipfs/@/my file
+    /ipfs/bafkqaaa
+    """
+                    .replace("@", cid(1).toString())));
+    assertNull(parsed.error());
+    assertEquals(
+        List.of(
+            "the hint source",
+            "the text after a space on line 2",
+            "the rule for empty content on line 3"),
+        List.copyOf(parsed.ignored()));
+  }
+
+  @Test
+  void poll_fewerRules_acceptsOnlyAWithdrawalOrAMarkedEnd() throws IOException {
+    DenylistFiles list = list(rules(1, 2, 3, 4));
+    for (String truncated : List.of(rules(1, 2, 3), rules(4))) {
+      replace(list, truncated);
+      assertTrue(error(list).contains("seems truncated"), error(list));
+      assertEquals(4, list.files().getFirst().rules());
+    }
+    replace(list, rules(1, 3, 4));
+    assertDenied(list, rules(1, 3, 4), rules(2));
+    replace(list, "# end\n\n");
+    assertDenied(list, "", rules(1, 3, 4));
+  }
+
+  @Test
+  void start_truncatedSinceThePreviousLeader_reportsItUntilConfirmed() throws IOException {
+    try (Database database = Database.open(directory.resolve("store"))) {
+      Registry registry = new DocumentRegistry(database);
+      assertNull(error(lead(registry, "a", rules(1, 2, 3))));
+      for (String member : List.of("b", "c")) {
+        DenylistFiles list = lead(registry, member, rules(1, 2));
+        assertTrue(error(list).contains("2 rules instead of 3"), error(list));
+        assertNotNull(list.find(cid(1)));
+      }
+      assertNull(error(lead(registry, "d", rules(1, 2) + "# end")));
+      assertNull(error(lead(registry, "e", rules(1, 2))));
+    }
+  }
+
+  private DenylistFiles lead(Registry registry, String member, String text) throws IOException {
+    Files.createDirectory(directory.resolve(member));
+    List<Path> paths = List.of(write(member + "/0.deny", text), write("0.deny", ""));
+    StoredBaselines baselines = new StoredBaselines(registry, paths);
+    DenylistFiles list = new DenylistFiles(paths, baselines::get, Clock.systemUTC());
+    baselines.save(list.baselines());
+    assertNull(list.files().getLast().error());
+    return list;
   }
 }

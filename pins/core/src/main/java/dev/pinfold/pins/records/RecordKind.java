@@ -69,6 +69,7 @@ public enum RecordKind {
       "SearchIndex",
       "SettingsWatch",
       "StateImport",
+      "StoredBaselines",
       "Uploads"),
 
   // These kinds grow, so a migration copies most of their records before it pauses writes.

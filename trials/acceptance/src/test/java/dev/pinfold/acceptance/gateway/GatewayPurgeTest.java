@@ -67,7 +67,7 @@ class GatewayPurgeTest {
       assertEquals(raw, cache.with("Accept", raw).get(kept).header("Content-Type"));
       Files.writeString(denylist, "/ipfs/" + served.kubo().add("kept".getBytes(UTF_8)) + "\n");
       awaitPurged(served, cache, kept, 410);
-      Files.writeString(denylist, "");
+      Files.writeString(denylist, "# end\n");
       awaitHit(cache, kept);
     }
   }

@@ -258,6 +258,12 @@ class DenylistTest {
               && metrics.contains("pinfold_webhooks{state=\"ok\"} 1.0"),
           metrics);
     }
+    Files.writeString(file, "");
+    try (ServerProcess restarted =
+        ServerProcess.start("denylist-restarted-" + store, directory.resolve("data"), all)) {
+      String alerts = restarted.admin().get("/v1/alerts").body();
+      assertTrue(alerts.contains("it has 0 rules instead of 3"), alerts);
+    }
   }
 
   private static Programs.Ended cli(ServerProcess server, String... arguments) throws Exception {
