@@ -58,6 +58,7 @@ public final class Server implements AutoCloseable {
           "cluster.shared-owner",
           "pinning.credentials-file",
           "admin.token-file",
+          "admin.join-token-file",
           "log.level",
           "log.format",
           "cql.driver-log");

@@ -1,8 +1,10 @@
 package dev.pinfold.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Access;
 import dev.pinfold.http.Route;
 import dev.pinfold.node.config.NodeConfig;
@@ -151,6 +153,41 @@ class PeerTokensTest {
   @Test
   void aJoinTokenCanOnlyEnroll() throws Exception {
     assertEquals(List.of("admin POST /v1/peers/{peer}/enrollment"), accepting(join, "hosts"));
+  }
+
+  private NodeConfig withJoinToken(String secret) throws IOException {
+    Path file = Files.writeString(directory.resolve("join.token"), secret + "\n");
+    return NodeConfig.read(
+        directory.resolve("pinfold.yaml"),
+        Map.of(),
+        Map.of("admin.join-token-file", file.toString()));
+  }
+
+  @Test
+  void enroll_declaredJoinToken_allowsNothingElseAndEndsWithTheKey() throws Exception {
+    join = "0123456789abcdef".repeat(2);
+    String enrolled = secret();
+    server.take(withJoinToken(join));
+
+    assertEquals(List.of("admin POST /v1/peers/{peer}/enrollment"), accepting(join, "hosts"));
+    assertEquals(204, enroll("a", enrolled));
+    assertEquals(409, enroll("a", secret()));
+
+    server.take(NodeConfig.read(directory.resolve("pinfold.yaml"), Map.of(), Map.of()));
+    assertEquals(401, enroll("b", secret()));
+    assertEquals(200, heartbeat("a", enrolled));
+  }
+
+  @Test
+  void read_shortOrAdminSecretAsJoinToken_isRejected() {
+    Map.of("short", "fewer than 32", "operator", "the admin token")
+        .forEach(
+            (secret, reason) -> {
+              ProblemException rejected =
+                  assertThrows(ProblemException.class, () -> withJoinToken(secret));
+              String wrong = NodeConfig.mistakes(rejected.problem()).getFirst().wrong();
+              assertTrue(wrong.contains(reason), wrong);
+            });
   }
 
   @Test

@@ -201,6 +201,14 @@ final class Settings {
           "null",
           "File with the bearer token for the admin API. null disables authentication.");
 
+  static final Setting<@Nullable Path> ADMIN_JOIN_TOKEN_FILE =
+      KEYS.define(
+          "admin.join-token-file",
+          ValueTypes.optional(ValueTypes.file()),
+          "null",
+          "File with a secret of at least 32 characters that agents can use as a join token. It allows"
+              + " only enrolling new peers, and is valid until it is replaced or this key is unset.");
+
   static final Setting<@Nullable URI> ADMIN_URL =
       KEYS.define(
           "admin.url",

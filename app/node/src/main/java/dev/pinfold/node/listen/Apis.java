@@ -51,6 +51,8 @@ public final class Apis {
   private static final String PINNING_REALM = "pinning service";
   private static final String ADMIN_REALM = "pinfold";
   private static final String OPERATOR = "operator";
+  private static final Principal JOINING_AGENT =
+      new Principal("join-token-file", Right.JOIN, false);
 
   private final NodeConfig config;
   private final Callers callers;
@@ -166,8 +168,15 @@ public final class Apis {
       return new OpenAccess(new Principal(OPERATOR));
     }
     byte[] expected = TokenAuthenticator.sha256(secret.text());
+    Secret joinToken = admin.joinToken();
+    byte[] join = joinToken == null ? null : TokenAuthenticator.sha256(joinToken.text());
     return new TokenAuthenticator(
-        given -> MessageDigest.isEqual(given, expected) ? new Principal(OPERATOR) : onAdmin(given),
+        given -> {
+          if (MessageDigest.isEqual(given, expected)) {
+            return new Principal(OPERATOR);
+          }
+          return MessageDigest.isEqual(given, join) ? JOINING_AGENT : onAdmin(given);
+        },
         callers.bySession(),
         ADMIN_REALM);
   }

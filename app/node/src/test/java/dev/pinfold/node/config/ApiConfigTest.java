@@ -57,6 +57,7 @@ class ApiConfigTest {
         new AdminConfig(
             new Endpoint("admin", true, new ListenAddress("127.0.0.1", 9096), null),
             null,
+            null,
             Duration.ofDays(90),
             null),
         DEFAULTS.admin());
@@ -148,6 +149,7 @@ class ApiConfigTest {
         new AdminConfig(
             new Endpoint("admin", false, new ListenAddress("10.1.2.3", 3), both),
             new Secret("a-token-of-somebody"),
+            null,
             Duration.ofHours(1),
             null),
         config.admin());

@@ -97,7 +97,8 @@ class PeerCheckTest {
           lines(
               examine(
                   config,
-                  new AdminConfig(endpoint, new Secret("a-token"), Duration.ofDays(1), null))));
+                  new AdminConfig(
+                      endpoint, new Secret("a-token"), null, Duration.ofDays(1), null))));
       assertEquals(
           List.of(
               "WARNING peers: the running server rejected the token in admin.token-file",
@@ -106,13 +107,14 @@ class PeerCheckTest {
           lines(
               examine(
                   config,
-                  new AdminConfig(endpoint, new Secret("another"), Duration.ofDays(1), null))));
+                  new AdminConfig(
+                      endpoint, new Secret("another"), null, Duration.ofDays(1), null))));
       assertEquals(
           List.of(
               "WARNING peers: the running server requires a token, but admin.token-file is not set",
               NO_BACKUP,
               NO_CONTENT_BACKUP),
-          lines(examine(config, new AdminConfig(endpoint, null, Duration.ofDays(1), null))));
+          lines(examine(config, new AdminConfig(endpoint, null, null, Duration.ofDays(1), null))));
     }
   }
 
