@@ -11,6 +11,8 @@ import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
@@ -26,14 +29,17 @@ import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.Extensions;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.jspecify.annotations.Nullable;
 
 /// A private certificate authority (CA) that issues server certificates. Clients need the CA's
 /// certificate to trust those servers; anyone who has the CA's key can issue more certificates.
@@ -83,6 +89,8 @@ public final class Authority {
   ///
   /// @throws dev.pinfold.base.ProblemException `unusable_tls_files`
   public static Authority read(Path certificate, Path key) {
+    // This rejects a key of another CA, whose certificates no peer would accept.
+    PemContext.shown(certificate, key);
     PrivateKey known = PemContext.privateKey(key);
     X509Certificate own = (X509Certificate) PemContext.certificates(certificate).getFirst();
     try {
@@ -125,6 +133,48 @@ public final class Authority {
                 new AuthorityKeyIdentifier(id(publicKey))));
     return pair(
         certificate(SERVER_NAME, keys.getPublic(), extensions, key, now), keys.getPrivate());
+  }
+
+  /// Returns the PEM text of a certificate file in which every certificate that this CA has signed
+  /// is valid from `now`. Keys and extensions stay the same, so old and renewed files work
+  /// together.
+  ///
+  /// @return null if this CA has signed no certificate in the file
+  /// @throws dev.pinfold.base.ProblemException `unusable_tls_files`
+  public @Nullable String renew(Path file, Instant now) {
+    StringBuilder text = new StringBuilder();
+    boolean renewed = false;
+    try {
+      for (Certificate entry : PemContext.certificates(file)) {
+        X509Certificate old = (X509Certificate) entry;
+        boolean own = hasSigned(old);
+        text.append(pem("CERTIFICATE", own ? reissue(old, now) : old.getEncoded()));
+        renewed |= own;
+      }
+    } catch (CertificateEncodingException e) {
+      throw new IllegalStateException("cannot encode a certificate of " + file, e);
+    }
+    return renewed ? text.toString() : null;
+  }
+
+  private boolean hasSigned(X509Certificate certificate) {
+    try {
+      certificate.verify(publicKey);
+      return certificate.getIssuerX500Principal().equals(NAME);
+    } catch (GeneralSecurityException _) {
+      // The signature is another CA's.
+      return false;
+    }
+  }
+
+  private byte[] reissue(X509Certificate old, Instant now) throws CertificateEncodingException {
+    Extensions extensions = new JcaX509CertificateHolder(old).getExtensions();
+    List<Extension> kept =
+        Stream.of(extensions.getExtensionOIDs())
+            .filter(type -> !type.equals(Extension.subjectKeyIdentifier))
+            .map(extensions::getExtension)
+            .toList();
+    return certificate(old.getSubjectX500Principal(), old.getPublicKey(), kept, key, now);
   }
 
   private static GeneralName alternativeName(String name) {

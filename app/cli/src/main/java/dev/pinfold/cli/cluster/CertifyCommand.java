@@ -1,13 +1,11 @@
 package dev.pinfold.cli.cluster;
 
-import dev.pinfold.base.tls.Authority;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.PrivateFile;
+import dev.pinfold.cli.setup.AuthorityFiles;
 import dev.pinfold.node.config.MemberAddress;
-import dev.pinfold.replication.link.MutualTls;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,16 +49,15 @@ final class CertifyCommand implements Callable<Integer> {
     List<MemberAddress> all = members.stream().map(MemberAddress::of).toList();
     all.forEach(member -> PrivateFile.requireAbsent(to.resolve(member.name())));
     PrivateFile.folder(to);
-    Authority authority = authority();
+    AuthorityFiles authority = AuthorityFiles.ofMembers(to);
+    if (!authority.exist()) {
+      common
+          .output()
+          .note("keep " + authority.key() + " secret: it can issue certificates for new members");
+    }
     for (MemberAddress member : all) {
-      MutualTls files = new MutualTls(to.resolve(member.name()));
-      Authority.Pair pair =
-          authority.vouchMutually(List.of(member.address().host()), Instant.now());
-      PrivateFile.folder(files.directory());
-      PrivateFile.write(files.authority(), authority.pair().certificate());
-      PrivateFile.write(files.certificate(), pair.certificate());
-      PrivateFile.write(files.key(), pair.key());
-      String directory = files.directory().toString();
+      authority.certify(member, to.resolve(member.name()), Instant.now());
+      String directory = to.resolve(member.name()).toString();
       common
           .output()
           .thing(
@@ -69,18 +66,5 @@ final class CertifyCommand implements Callable<Integer> {
               "copy " + directory + " to " + member.address().host() + ", for --member-tls");
     }
     return ExitCode.DONE.number();
-  }
-
-  private Authority authority() {
-    Path certificate = to.resolve("ca.crt");
-    Path key = to.resolve("ca.key");
-    if (Files.exists(certificate) || Files.exists(key)) {
-      return Authority.read(certificate, key);
-    }
-    Authority made = Authority.make(Instant.now());
-    PrivateFile.write(key, made.pair().key());
-    PrivateFile.write(certificate, made.pair().certificate());
-    common.output().note("keep " + key + " secret: it can issue certificates for new members");
-    return made;
   }
 }

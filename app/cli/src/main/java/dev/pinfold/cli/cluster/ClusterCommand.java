@@ -2,6 +2,8 @@ package dev.pinfold.cli.cluster;
 
 import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.Subcommands;
+import dev.pinfold.cli.setup.ClusterInitCommand;
+import dev.pinfold.cli.setup.RenewCommand;
 import java.util.List;
 import picocli.CommandLine;
 
@@ -17,12 +19,14 @@ public final class ClusterCommand {
     return CommandGroup.commandLine(
         NAME,
         new Subcommands()
+            .with("init", ClusterInitCommand::new)
             .with("status", StatusCommand::new)
             .with("add", MemberCommands.Add::new)
             .with("remove", MemberCommands.Remove::new)
             .with("transfer", MemberCommands.Transfer::new)
             .with("compare", CompareCommand::new)
             .with("certify", CertifyCommand::new)
+            .with("renew", RenewCommand::new)
             .with("recover", RecoverCommand::new)
             .with("shards", ShardsCommand::new)
             .with("plan", PlacementCommands.Plan::new)
@@ -37,8 +41,8 @@ public final class ClusterCommand {
         "",
         "Examples:",
         "  MEMBERS=one=10.0.0.1:9098,two=10.0.0.2:9098,three=10.0.0.3:9098",
-        "  pinfold cluster certify --to tls $MEMBERS",
-        "  pinfold serve --store replicated --cluster $MEMBERS --member-tls tls/one",
+        "  pinfold cluster init --to site $MEMBERS",
+        "  pinfold serve --config site/one/pinfold.yaml",
         "  pinfold cluster status",
         "  pinfold cluster shards");
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.command;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -7,6 +8,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.GroupPrincipal;
@@ -36,6 +38,17 @@ public final class PrivateFile {
     } catch (IOException e) {
       throw new ProblemException(Failures.file(file.toString(), e), e);
     }
+  }
+
+  /// Replaces a file's contents atomically and durably, and keeps its owner, group and permissions.
+  public static void replace(Path link, String text) throws IOException {
+    Path file = link.toRealPath();
+    Path next = file.resolveSibling(file.getFileName() + ".new");
+    Files.copy(file, next, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+    Files.writeString(next, text);
+    Disk.sync(next);
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    Disk.sync(file.resolveSibling("."));
   }
 
   /// Makes a file readable by its directory's group, if that group differs from the file's own.

@@ -52,6 +52,14 @@ public final class DoctorCommand extends DaemonDoctorCommand {
               + " profile (default: \"default\").")
   @Nullable String profile;
 
+  @Option(
+      names = "--user",
+      paramLabel = "NAME",
+      description =
+          "As root, check that this user can access the server's files (default: the owner of the"
+              + " data directory).")
+  @Nullable String user;
+
   /// Returns the configuration file to check, or null for the defaults.
   private @Nullable Path file() throws IOException {
     return node.file() != null || (profile == null && node.overrides().containsKey("data"))
@@ -74,6 +82,6 @@ public final class DoctorCommand extends DaemonDoctorCommand {
     if (ipfsAuthorizationFile != null) {
       throw common.usage("--ipfs-authorization-file requires --ipfs");
     }
-    return print(new Doctor(Clock.systemUTC(), Parts.ALL).examine(file(), node.overrides()));
+    return print(new Doctor(Clock.systemUTC(), Parts.ALL, user).examine(file(), node.overrides()));
   }
 }

@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,7 +64,6 @@ public final class InitCommand implements Callable<Integer> {
   private static final Path PACKAGED = Path.of("/etc/pinfold/pinfold.yaml");
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]{0,252})");
-  private static final List<String> THIS_MACHINE = List.of("localhost", "127.0.0.1", "::1");
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin NodeOptions node = new NodeOptions();
@@ -92,11 +90,7 @@ public final class InitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     List<String> reached = names.isEmpty() ? List.of(ownName()) : names;
-    for (String name : reached) {
-      if (!NAME.matcher(name).matches() && !isAddress(name)) {
-        throw common.usage("invalid host name or IP address: " + name);
-      }
-    }
+    checkNames(reached, common);
     ServerSettings migrated = from == null ? null : new ServerSettings(from, common.environment());
     Path file = file();
     Path folder = ServerFolder.folder(file);
@@ -105,10 +99,9 @@ public final class InitCommand implements Callable<Integer> {
     ServerFolder server = new ServerFolder(file);
     server.writeToken();
     Path credentials = writeCredentials(server, migrated);
-    Set<String> all = new LinkedHashSet<>(reached);
-    all.addAll(THIS_MACHINE);
+    Instant now = Instant.now();
     List<String> certificate =
-        tls ? server.writeCertificate(List.copyOf(all), Instant.now()) : List.of();
+        tls ? server.writeCertificate(server.openAuthority(now), reached, now) : List.of();
     Map<String, String> asked = overrides();
     Map<String, String> more = migrated == null ? selfHealing() : server.write(migrated);
     boolean ownCertificate = more.containsKey("cluster.tls.certificate-file");
@@ -132,8 +125,16 @@ public final class InitCommand implements Callable<Integer> {
     return ExitCode.DONE.number();
   }
 
+  static void checkNames(List<String> names, CommonOptions common) {
+    for (String name : names) {
+      if (!NAME.matcher(name).matches() && !isAddress(name)) {
+        throw common.usage("invalid host name or IP address: " + name);
+      }
+    }
+  }
+
   /// Returns the settings that are off by default, because older configurations lack them.
-  private static Map<String, String> selfHealing() {
+  static Map<String, String> selfHealing() {
     Map<String, String> keys = new LinkedHashMap<>();
     keys.put("reallocate-after", "30m");
     keys.put("gc.watermark", "80");
@@ -167,7 +168,7 @@ public final class InitCommand implements Callable<Integer> {
     return file == null ? null : file.toAbsolutePath().normalize();
   }
 
-  private static String url(Endpoint endpoint, String host) {
+  static String url(Endpoint endpoint, String host) {
     return (endpoint.tls() == null ? "http://" : "https://")
         + (host.contains(":") ? "[" + host + "]" : host)
         + ":"
@@ -292,25 +293,32 @@ public final class InitCommand implements Callable<Integer> {
     lines(made).forEach(output::line);
   }
 
-  private List<String> lines(Written made) {
-    String program = ProgramName.get();
-    String file = ProgramName.quoted(made.file());
-    String authority = ProgramName.quoted(made.server().authority());
+  /// Describes the settings that decide whether content can be lost.
+  static List<String> remarks(NodeConfig config) {
     List<String> lines = new ArrayList<>();
-    lines.add("Wrote " + made.file() + ". The secrets next to it are readable only by you.");
-    if (made.config().service().reallocateAfter().isZero()) {
+    if (config.service().reallocateAfter().isZero()) {
       lines.add("Reallocation is off. Set reallocate-after to replace lost replicas.");
     }
-    int watermark = made.config().allocation().gcWatermark();
+    int watermark = config.allocation().gcWatermark();
     lines.add(
         watermark == 0
             ? "Scheduled garbage collection is off. Set gc.watermark to enable it."
             : "Peers delete all unpinned blocks when they are "
                 + watermark
                 + "% full (gc.watermark).");
-    if (made.config().contentBackup() == null) {
+    if (config.contentBackup() == null) {
       lines.add("Content is not backed up. Set backup.content.to, and backup.to for the pins.");
     }
+    return lines;
+  }
+
+  private List<String> lines(Written made) {
+    String program = ProgramName.get();
+    String file = ProgramName.quoted(made.file());
+    String authority = ProgramName.quoted(made.server().authority());
+    List<String> lines = new ArrayList<>();
+    lines.add("Wrote " + made.file() + ". The secrets next to it are readable only by you.");
+    lines.addAll(remarks(made.config()));
     lines.add("");
     lines.add("Next, on this machine:");
     if (!made.profile().equals("default")) {
@@ -321,7 +329,9 @@ public final class InitCommand implements Callable<Integer> {
             ? "  systemctl enable --now pinfold"
             : "  " + program + " serve --config " + file + " &");
     lines.add("  " + program + " wait");
-    lines.add("  " + program + " import state.json");
+    if (made.migrated() != null) {
+      lines.add("  " + program + " import state.json");
+    }
     lines.add("  " + program + " token create --join --expire-in 24h --to join.token");
     lines.add("");
     lines.add(
@@ -335,8 +345,10 @@ public final class InitCommand implements Callable<Integer> {
             + made.url(made.config().admin().endpoint())
             + " --join-token-file join.token"
             + (tls ? " --ca authority.pem" : "")
-            + " --from ~/.ipfs-cluster");
-    lines.add("--from takes over that host's IPFS Cluster peer. Omit it on a new host.");
+            + (made.migrated() == null ? "" : " --from ~/.ipfs-cluster"));
+    if (made.migrated() != null) {
+      lines.add("--from takes over that host's IPFS Cluster peer. Omit it on a new host.");
+    }
     lines.add("For a new host's disk and tags, see docs/operations/storage-hosts.md.");
     List<String> tags = made.config().service().allocateBy();
     if (!tags.isEmpty()) {

@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// The directory that contains a server's configuration, secrets and certificates. Existing files
 /// are kept, because clients depend on them.
@@ -27,6 +28,7 @@ record ServerFolder(Path configuration) {
   private static final String USER = "cluster";
 
   private static final String USERS = "users.yaml";
+  private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
 
   /// The folder that a file is in.
   static Path folder(Path file) {
@@ -48,8 +50,8 @@ record ServerFolder(Path configuration) {
     return configuration.resolveSibling("authority.pem");
   }
 
-  private Path authorityKey() {
-    return configuration.resolveSibling("authority.key");
+  Path users() {
+    return configuration.resolveSibling(USERS);
   }
 
   /// Creates the admin token, unless it exists.
@@ -90,34 +92,37 @@ record ServerFolder(Path configuration) {
     if (!Files.exists(credentials())) {
       String password = secret();
       write(credentials(), USER + ":" + password + "\n");
-      Path users = configuration.resolveSibling(USERS);
-      if (!Files.exists(users)) {
-        write(users, "# USER: PASSWORD\n" + USER + ": " + password + "\n");
+      if (!Files.exists(users())) {
+        write(users(), "# USER: PASSWORD\n" + USER + ": " + password + "\n");
       }
     }
   }
 
-  private static String secret() {
+  static String secret() {
     byte[] bytes = new byte[SECRET_BYTES];
     new SecureRandom().nextBytes(bytes);
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
-  /// Issues a server certificate, creating the CA first if necessary.
+  /// Returns the CA of the listeners, creating it first if necessary.
+  Authority openAuthority(Instant now) {
+    AuthorityFiles files = AuthorityFiles.ofListeners(folder(configuration));
+    boolean existed = files.exist();
+    Authority authority = files.open(now);
+    if (!existed) {
+      // The server does not need the CA key, so it is not shared with the server's group.
+      PrivateFile.share(files.certificate(), folder(configuration));
+    }
+    return authority;
+  }
+
+  /// Issues a server certificate, which is also valid for the loopback interface.
   ///
   /// @param names the host names and addresses of the server
   /// @return the names of the files with the certificate and its key
-  List<String> writeCertificate(List<String> names, Instant now) {
-    Authority authority;
-    if (Files.exists(authority()) && Files.exists(authorityKey())) {
-      authority = Authority.read(authority(), authorityKey());
-    } else {
-      authority = Authority.make(now);
-      // The server does not need the CA key, so it is not shared with the server's group.
-      PrivateFile.write(authorityKey(), authority.pair().key());
-      write(authority(), authority.pair().certificate());
-    }
-    Authority.Pair server = authority.vouch(names, now);
+  List<String> writeCertificate(Authority authority, List<String> names, Instant now) {
+    Authority.Pair server =
+        authority.vouch(Stream.concat(names.stream(), LOOPBACK.stream()).distinct().toList(), now);
     String name = free("server", ".pem", ".key");
     write(configuration.resolveSibling(name + ".pem"), server.certificate());
     write(configuration.resolveSibling(name + ".key"), server.key());

@@ -8,7 +8,7 @@ final class Yaml {
 
   /// Matches values that need no quotes: plain scalars, and flow-style lists and maps.
   private static final Pattern PLAIN =
-      Pattern.compile("[A-Za-z0-9./_-][A-Za-z0-9./_-]*(:[A-Za-z0-9./_-]+)*|[\\[{].*");
+      Pattern.compile("[A-Za-z0-9./_-][A-Za-z0-9./_-]*(:[A-Za-z0-9./_-]+)*|[\\[{].*[\\]}]");
 
   private Yaml() {}
 

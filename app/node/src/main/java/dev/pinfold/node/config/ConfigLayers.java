@@ -6,11 +6,14 @@ import dev.pinfold.node.config.value.ConfigValue;
 import dev.pinfold.node.config.value.Setting;
 import dev.pinfold.node.config.value.ValueType;
 import dev.pinfold.node.config.value.YamlText;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +75,25 @@ record ConfigLayers(
         .keySet()
         .forEach(variable -> FeedSettings.nameInVariable(variable).ifPresent(names::add));
     return names.stream().map(FeedSettings::new).toList();
+  }
+
+  /// Returns the existing files that the settings name, by key. Invalid values are omitted.
+  Map<String, List<Path>> files() {
+    List<Setting<?>> settings = new ArrayList<>(Settings.ALL);
+    feeds().forEach(feed -> settings.addAll(feed.all));
+    // The server writes this file, and does not read it.
+    settings.remove(Settings.LOG_ACCESS);
+    ConfigReader reader = new ConfigReader(this);
+    Map<String, List<Path>> files = new TreeMap<>();
+    for (Setting<?> setting : settings) {
+      Object value = reader.get(setting);
+      for (Object item : value instanceof List<?> list ? list : Collections.singletonList(value)) {
+        if (item instanceof Path path && Files.isRegularFile(path)) {
+          files.computeIfAbsent(setting.path(), _ -> new ArrayList<>()).add(path);
+        }
+      }
+    }
+    return files;
   }
 
   /// Returns the errors for unknown keys in all sources.

@@ -120,6 +120,12 @@ public record NodeConfig(
     return EffectiveConfig.print(layers, parse(layers));
   }
 
+  /// Returns the existing files that a configuration reads, by key. It need not be valid.
+  public static Map<String, List<Path>> files(
+      @Nullable Path file, Map<String, String> environment, Map<String, String> overrides) {
+    return layers(file, environment, overrides).files();
+  }
+
   private static ConfigLayers layers(
       @Nullable Path file, Map<String, String> environment, Map<String, String> overrides) {
     if (file == null) {

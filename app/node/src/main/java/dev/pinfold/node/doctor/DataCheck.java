@@ -44,7 +44,7 @@ final class DataCheck {
   }
 
   /// Returns the path or its closest existing ancestor.
-  private static @Nullable Path existing(Path data) {
+  static @Nullable Path existing(Path data) {
     Path place = data;
     while (place != null && !Files.exists(place)) {
       place = place.getParent();

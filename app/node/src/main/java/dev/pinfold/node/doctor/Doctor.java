@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks a configuration and the machine that it will run on, within a few seconds.
@@ -24,7 +25,16 @@ public final class Doctor {
   private final Clock clock;
   private final List<? extends PartCheck> parts;
 
+  private final @Nullable String user;
+
   public Doctor(Clock clock, List<? extends PartCheck> parts) {
+    this(clock, parts, null);
+  }
+
+  /// Creates a doctor for a server that runs as `user`, or as the owner of its data if that is
+  /// null.
+  public Doctor(Clock clock, List<? extends PartCheck> parts, @Nullable String user) {
+    this.user = user;
     this.parts = parts;
     this.clock = clock;
   }
@@ -46,6 +56,9 @@ public final class Doctor {
     }
     List<Finding> findings = new ArrayList<>();
     findings.add(Finding.ok("configuration", sources(file, environment, overrides)));
+    List<Path> files = new ArrayList<>(Stream.ofNullable(file).toList());
+    NodeConfig.files(file, environment, overrides).values().forEach(files::addAll);
+    findings.addAll(ServiceUserCheck.examine(user, config, files));
     findings.addAll(examine(config));
     return findings;
   }
