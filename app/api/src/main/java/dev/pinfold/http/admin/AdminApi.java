@@ -295,4 +295,9 @@ public final class AdminApi {
     this.move = new MoveResource(mover, audit);
     this.events = new EventsResource(services.audit());
   }
+
+  /// Appends the alerts of `GET /v1/alerts`. If the store fails, the list keeps those found so far.
+  public void addAlertsTo(List<Alert> firing) {
+    alerts.addTo(firing);
+  }
 }

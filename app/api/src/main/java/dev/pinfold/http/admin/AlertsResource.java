@@ -36,9 +36,8 @@ record AlertsResource(
   /// Every move has a surplus replica for a while.
   private static final Duration MISPLACED_GRACE = Duration.ofHours(1);
 
-  void list(Exchange exchange) {
-    Parameters.of(exchange);
-    List<Alert> alerts = new ArrayList<>();
+  /// Appends the firing alerts. Those that need no read from the store come first.
+  void addTo(List<Alert> alerts) {
     readiness.get().forEach(reason -> alerts.add(new Alert("server", "not_ready", "", reason)));
     ofHealth(alerts);
     alerts.addAll(ofParts.get());
@@ -60,6 +59,12 @@ record AlertsResource(
         .sizeDisputes()
         .suspects()
         .forEach((peer, cids) -> alerts.add(disputed(peer, cids)));
+  }
+
+  void list(Exchange exchange) {
+    Parameters.of(exchange);
+    List<Alert> alerts = new ArrayList<>();
+    addTo(alerts);
     exchange.json(
         Json.document(
             json -> {

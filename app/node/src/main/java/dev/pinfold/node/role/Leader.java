@@ -10,6 +10,7 @@ import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
+import dev.pinfold.node.metrics.AlertMetrics;
 import dev.pinfold.node.metrics.ClassMetrics;
 import dev.pinfold.node.metrics.HealthMetrics;
 import dev.pinfold.node.metrics.NodeMetrics;
@@ -155,6 +156,9 @@ public record Leader(
 
     // 5. The APIs. The caller connects them to listeners or to the relay.
     RoleApis apis = RoleApis.build(process, store, readiness, jobs, uploads, running, closing);
+    if (apis.admin() != null) {
+      closing.add("metrics", metrics.offer(new AlertMetrics(apis.admin())));
+    }
     components.awaitFirstAttempts(config.member() == null ? STARTUP_GRACE : FAILOVER_GRACE);
     services.peers().markStarted();
     return new Leader(store, documents, jobs, readiness, apis, startNanos);

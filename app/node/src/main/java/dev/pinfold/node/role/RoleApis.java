@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The HTTP APIs of a leader or a follower.
 /// @param policies the credentials and limits that they share
-public record RoleApis(Apis policies, Map<String, Api> byName) {
+/// @param admin null if the admin API is disabled
+public record RoleApis(Apis policies, Map<String, Api> byName, @Nullable AdminApi admin) {
 
   /// Returns the routes that an API declares, whether or not a role is running.
   public static List<Route> declared(String api, List<Part> parts) {
@@ -120,25 +121,26 @@ public record RoleApis(Apis policies, Map<String, Api> byName) {
                       services.clock())));
       made.put(api.name(), api);
     }
+    AdminApi admin = null;
     if (config.admin().endpoint().enabled()) {
+      admin =
+          new AdminApi(
+              services,
+              jobs,
+              store.mover(),
+              new UploadsResource(
+                  new UploadHandler(uploads, services.clock()),
+                  services.owners(),
+                  config.ipfs().gatewayUrl(),
+                  config.cluster().owner()),
+              process.front(readiness),
+              () -> parts.stream().flatMap(part -> part.alerts().get().stream()).toList(),
+              config.cluster().owner(),
+              config.pinning().highestPriority());
       Api api =
           apis.admin(
               AdminApi.ROUTES
-                  .bind(
-                      new AdminApi(
-                          services,
-                          jobs,
-                          store.mover(),
-                          new UploadsResource(
-                              new UploadHandler(uploads, services.clock()),
-                              services.owners(),
-                              config.ipfs().gatewayUrl(),
-                              config.cluster().owner()),
-                          process.front(readiness),
-                          () ->
-                              parts.stream().flatMap(part -> part.alerts().get().stream()).toList(),
-                          config.cluster().owner(),
-                          config.pinning().highestPriority()))
+                  .bind(admin)
                   .and(parts.stream().map(Part.Running::routes).reduce(Router.EMPTY, Router::and)));
       made.put(api.name(), api);
     }
@@ -163,6 +165,6 @@ public record RoleApis(Apis policies, Map<String, Api> byName) {
                       authorizes)));
       made.put(api.name(), api);
     }
-    return new RoleApis(apis, made);
+    return new RoleApis(apis, made, admin);
   }
 }
