@@ -97,6 +97,13 @@ paths:
       tags: [health]
       summary: Check readiness
       security: []
+      parameters:
+        - name: shards
+          in: query
+          description: >-
+            If present, with any value, the server's shard replicas must also have caught up once since its start.
+            The leader of a replicated store is exempt. Use this to pace a rolling restart.
+          schema: {type: string}
       responses:
         "200":
           description: The server is ready.

@@ -53,6 +53,7 @@ import dev.pinfold.replication.ClusterStatus;
 import dev.pinfold.replication.Leadership;
 import dev.pinfold.replication.Member;
 import dev.pinfold.replication.Readership;
+import dev.pinfold.replication.Report;
 import dev.pinfold.replication.Tenant;
 import dev.pinfold.replication.Tenure;
 import dev.pinfold.replication.link.ClusterPort;
@@ -155,6 +156,7 @@ final class ClusterMember implements Deployment, Tenant {
             process, Objects.requireNonNull(process.config().replicated()), volume, closing);
     closing.add("member metrics", process.metrics().offer(new MemberMetrics(node.member::status)));
     node.readiness.check("member", () -> node.member.status().unready());
+    node.readiness.checkShards(node::shardsCatchingUp);
     Listener.startAll(node.listeners, closing);
     node.port.start();
     node.member.start();
@@ -176,6 +178,15 @@ final class ClusterMember implements Deployment, Tenant {
     return status.unready() == null
         ? status.members().stream().map(ClusterStatus.Seen::address).toList()
         : List.of();
+  }
+
+  /// Returns why a rolling restart must wait for the shard replicas, or null. The leader is exempt,
+  /// so
+  /// that the pin APIs stay reachable if all members restart while a shard is broken.
+  private @Nullable String shardsCatchingUp() {
+    String reason =
+        documents == null ? null : Objects.requireNonNull(documents.node()).catchingUp();
+    return member.status().self().state() == Report.State.LEADER ? null : reason;
   }
 
   private void serveDocuments(Closing closing) {

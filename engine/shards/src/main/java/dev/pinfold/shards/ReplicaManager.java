@@ -103,6 +103,18 @@ final class ReplicaManager implements AutoCloseable {
     }
   }
 
+  /// Returns whether this node's voting replicas of a shard run and have every change up to a time.
+  boolean hasCaughtUp(Shard shard, long since) {
+    return shard.copies().stream()
+        .filter(
+            copy -> copy.node().equals(options.self().name()) && copy.role() == Copy.Role.VOTING)
+        .allMatch(
+            copy -> {
+              RunningReplica replica = running.get(volumeName(shard, copy));
+              return replica != null && replica.hasCaughtUp(since);
+            });
+  }
+
   int size() {
     return running.size();
   }

@@ -108,6 +108,18 @@ final class RunningReplica implements Tenant, AutoCloseable {
     return now == null || now.hasEnded() ? null : now;
   }
 
+  /// Returns whether this replica votes and has every change up to a time. May ask the leader.
+  ///
+  /// @param since a value of `System.nanoTime`
+  boolean hasCaughtUp(long since) {
+    Readership reading = readership;
+    ClusterStatus status = member.status();
+    return reading != null
+        && status.leader() != null
+        && status.self().reason().isEmpty()
+        && reading.isCurrent(since);
+  }
+
   int voters() {
     return (int) member.status().members().stream().filter(ClusterStatus.Seen::isIn).count();
   }

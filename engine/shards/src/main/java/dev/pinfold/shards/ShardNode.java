@@ -92,6 +92,11 @@ public final class ShardNode implements AutoCloseable {
   private volatile long bytes;
   private volatile double pressure;
 
+  /// Whether the last search for a cluster found none.
+  private volatile boolean foundNoCluster;
+
+  private volatile boolean caughtUp;
+
   // Each of these fields is used by only one of the node's threads.
   private boolean joined;
   private long saved;
@@ -281,6 +286,7 @@ public final class ShardNode implements AutoCloseable {
         Discovery.of(founders.stream().filter(other -> !other.equals(self)).toList(), connections);
     Discovery found = configured.maps().isEmpty() ? guard.claimants() : configured;
     ShardMap existing = found.newest();
+    foundNoCluster = existing == null;
     if (existing != null) {
       map.apply(existing.whole());
       return;
@@ -386,6 +392,29 @@ public final class ShardNode implements AutoCloseable {
     return hasBegun() && map.owners().stream().allMatch(shard -> shard.stage() == Shard.Stage.READY)
         ? null
         : "the cluster is waiting for all initial nodes to start";
+  }
+
+  /// Returns why stopping another node could cost a shard its majority after this node's start, or
+  /// null once this node's replicas have caught up. Later failures do not change that result. Until
+  /// then,
+  /// the call may wait for the shards' leaders.
+  public @Nullable String catchingUp() {
+    // Shards are created only when all nodes run, so a rollout that enables them must not wait.
+    if (caughtUp || (map.epoch() == 0 ? foundNoCluster : !hasBegun())) {
+      return null;
+    }
+    // The map is current only after a heartbeat.
+    String why = trouble;
+    if (!why.isEmpty()) {
+      return why;
+    }
+    for (Shard shard : map.shardsOn(options.self().name())) {
+      if (shard.stage() == Shard.Stage.READY && !copies.hasCaughtUp(shard, listeningSince)) {
+        return "the replica of shard " + shard.id() + " has not caught up";
+      }
+    }
+    caughtUp = true;
+    return null;
   }
 
   public Status status() {

@@ -11,11 +11,18 @@ import dev.pinfold.http.Routes;
 import dev.pinfold.http.json.Json;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Serves the routes that each process handles locally, without authentication or a leader.
 /// @param readiness supplies the reasons why the server is not ready; must not block
+/// @param shards supplies the reason why a rolling restart must wait for shard replicas, or null
 /// @param console serves `/` to browsers, and `GET /console/{file...}`
-public record LocalResource(Supplier<List<String>> readiness, Metrics metrics, Handler console) {
+public record LocalResource(
+    Supplier<List<String>> readiness,
+    Supplier<@Nullable String> shards,
+    Metrics metrics,
+    Handler console) {
 
   private static final Greeting GREETING =
       new Greeting(
@@ -48,6 +55,13 @@ public record LocalResource(Supplier<List<String>> readiness, Metrics metrics, H
 
   void ready(Exchange exchange) {
     List<String> reasons = readiness.get();
+    if (reasons.isEmpty() && exchange.query().has("shards")) {
+      reasons = Stream.ofNullable(shards.get()).map(reason -> "shards: " + reason).toList();
+    }
+    respond(exchange, reasons);
+  }
+
+  private static void respond(Exchange exchange, List<String> reasons) {
     exchange.setHeader("Cache-Control", "no-store");
     exchange.answer(
         reasons.isEmpty() ? 200 : 503,

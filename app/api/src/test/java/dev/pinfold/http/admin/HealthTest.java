@@ -50,6 +50,14 @@ class HealthTest {
   }
 
   @Test
+  void ready_shardsCatchingUp_failsOnlyWithTheParameter() {
+    assertEquals(200, server.get("/health/ready").status());
+    Answer answer = server.get("/health/ready?shards");
+    assertEquals(503, answer.status());
+    assertEquals("shards: catching up", answer.json().path("reasons").path(0).asText());
+  }
+
+  @Test
   void givesMetricsInTheFormThatIsAskedFor() {
     Answer answer = server.get("/metrics", "Accept", "text/x");
     assertEquals("accept text/x", answer.body());

@@ -106,6 +106,7 @@ final class TestServer implements AutoCloseable {
     LocalResource front =
         new LocalResource(
             () -> notReady,
+            () -> "catching up",
             accept ->
                 new Metrics.Scrape(
                     ("accept " + accept).getBytes(StandardCharsets.UTF_8), "text/plain"),

@@ -8,7 +8,11 @@ import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.content.http.Response.TlsRequiredException;
+import dev.pinfold.node.config.AdminConfig;
+import dev.pinfold.node.config.NodeConfig;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,11 +43,24 @@ public final class WaitCommand implements Callable<Integer> {
       description = "Maximum time to wait (default: 60).")
   int timeoutSeconds;
 
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "Wait for the local server that has this configuration.")
+  @Nullable Path config;
+
+  @Option(
+      names = "--shards",
+      description = "Also wait until the server's shard replicas have caught up after its start.")
+  boolean shards;
+
   @Override
   public Integer call() throws InterruptedException {
+    AdminConfig configured = config == null ? null : NodeConfig.read(config, Map.of()).admin();
     long start = System.nanoTime();
     while (true) {
-      ProblemException missing = missing(server.admin());
+      ProblemException missing =
+          missing(configured == null ? server.admin() : server.admin(configured));
       if (missing == null) {
         return ExitCode.DONE.number();
       }
@@ -69,9 +86,9 @@ public final class WaitCommand implements Callable<Integer> {
   /// Returns the reason why the server is not ready, or null if it is ready.
   ///
   /// @throws ProblemException if the failure is permanent
-  private static @Nullable ProblemException missing(ApiClient admin) {
+  private @Nullable ProblemException missing(ApiClient admin) {
     try {
-      admin.ask("GET", "/health/ready", null);
+      admin.ask("GET", shards ? "/health/ready?shards" : "/health/ready", null);
       return null;
     } catch (ProblemException e) {
       boolean passes =

@@ -14,6 +14,19 @@ public final class Readiness {
   @GuardedBy("this")
   private final Map<String, Supplier<@Nullable String>> checks = new LinkedHashMap<>();
 
+  private volatile Supplier<@Nullable String> shards = () -> null;
+
+  /// Registers the check of the shard replicas, which applies only if a probe asks for it.
+  /// @param reason returns null if a rolling restart may continue; may block
+  public void checkShards(Supplier<@Nullable String> reason) {
+    shards = reason;
+  }
+
+  /// Returns why a rolling restart must wait for this node's shard replicas, or null.
+  public @Nullable String shardsReason() {
+    return shards.get();
+  }
+
   /// Marks the subject as not ready until it is cleared.
   public synchronized void hold(String subject, String reason) {
     checks.put(subject, () -> reason);

@@ -69,7 +69,8 @@ public record ServerProcess(
 
   /// Returns the handlers for health checks, metrics and the console.
   public LocalResource front(Readiness readiness) {
-    return new LocalResource(() -> reasons(readiness), metrics::scrape, new Console());
+    return new LocalResource(
+        () -> reasons(readiness), readiness::shardsReason, metrics::scrape, new Console());
   }
 
   private List<String> reasons(Readiness readiness) {

@@ -52,6 +52,7 @@ public final class ShardsPart implements Part {
       boolean standalone = config.replicated() == null;
       if (standalone) {
         context.readiness().check(SUBJECT, node::unready);
+        context.readiness().checkShards(node::catchingUp);
       }
       return new Running(
           ShardsResource.ROUTES.bind(new ShardsResource(new ShardsPort(node), context.audit())),

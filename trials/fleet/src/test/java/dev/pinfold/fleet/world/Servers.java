@@ -164,6 +164,7 @@ final class Servers {
             new UploadsResource(new UploadHandler(null, clock), services.owners(), null, "cluster"),
             new LocalResource(
                 List::of,
+                () -> null,
                 _ -> new Metrics.Scrape(new byte[0], "text/plain"),
                 exchange -> exchange.empty(204)),
             List::of,
