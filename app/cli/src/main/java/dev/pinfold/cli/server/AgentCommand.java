@@ -234,6 +234,16 @@ public final class AgentCommand implements Callable<Integer> {
   @Nullable Path stateDirectory;
 
   @Option(
+      names = "--health-file",
+      paramLabel = "FILE",
+      defaultValue = "${env:PINFOLD_AGENT_HEALTH_FILE}",
+      description = {
+        "An empty file that is rewritten every second while the daemon and the",
+        "server are reachable, and removed otherwise."
+      })
+  @Nullable Path healthFile;
+
+  @Option(
       names = "--ca",
       paramLabel = "FILE",
       defaultValue = "${env:PINFOLD_CA}",
@@ -263,6 +273,7 @@ public final class AgentCommand implements Callable<Integer> {
       throw common.usage("--ipfs-disk is not an accessible directory: " + ipfsDisk);
     }
     checkDataset();
+    HealthFile health = healthFile == null ? null : new HealthFile(healthFile);
     ServiceLife life = new ServiceLife();
     life.begin(common.interruption(), PATIENCE);
     // A long-running process should log recoveries as well as outages.
@@ -352,6 +363,9 @@ public final class AgentCommand implements Callable<Integer> {
           Problem failure = threads.failure();
           if (failure != null) {
             throw new ProblemException(failure);
+          }
+          if (health != null) {
+            health.update(agent.figures());
           }
         }
       }

@@ -63,7 +63,12 @@ record Enrollment(
       common.output().note("enrolled peer " + peer + "; its token is in " + file);
       return token;
     } catch (IOException e) {
-      throw new ProblemException(Failures.file(pending.toString(), e), e);
+      throw new ProblemException(
+          Failures.file(pending.toString(), e)
+              .with(
+                  NextStep.DETAIL,
+                  "pass --state-dir with a writable, persistent directory for the agent's token"),
+          e);
     }
   }
 
