@@ -54,6 +54,18 @@ archive_commands() {
 
 archive_server() { archive_classes "$1" "$2" classes-server server; }
 
+# Sets $heap to the default heap limit, unless one of the JVM options $@ or of the files that they name sets a limit.
+default_heap() {
+  heap=-Xmx512m
+  for option; do
+    case "$option" in
+      @*) option=$(sed 's/#.*//' "${option#@}" || true) ;;
+      -XX:VMOptionsFile=* | -XX:Flags=*) option=$(sed 's/#.*//' "${option#*=}" || true) ;;
+    esac
+    case "$option" in *-Xmx* | *MaxHeapSize* | *MaxRAM*) heap= ;; esac
+  done
+}
+
 launch() {
   java_home=$1 folder=$2 command=${3:-} tuned=
   shift 2
@@ -62,18 +74,27 @@ launch() {
   # The variable is unquoted because it contains several options.
   # shellcheck disable=SC2086
   set -- ${PINFOLD_JAVA_OPTS:-} -jar "$folder/pinfold.jar" "$@"
+  # shellcheck disable=SC2086
+  default_heap $overrides
+  # The JVM rejects two collectors. A health check runs with the options of its container's server.
+  case "$overrides" in *-XX:+Use*GC*) serial= ;; *) serial=-XX:+UseSerialGC ;; esac
+  # Under a read-only root, commands keep temporary files in the working directory. A server uses its data directory.
+  case "$command $overrides" in
+    serve\ * | demo\ * | *java.io.tmpdir*) ;;
+    *) [ -w /tmp ] || set -- -Djava.io.tmpdir="$PWD" "$@" ;;
+  esac
   less_inlining='-XX:FreqInlineSize=80 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=6'
   # shellcheck disable=SC2086
   case "$command" in
     # The reasons for all of these are in docs/adr/0003-virtual-machine.md.
     serve | demo)
-      set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=12 -XX:-UseDynamicNumberOfCompilerThreads \
+      set -- $heap -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=12 -XX:-UseDynamicNumberOfCompilerThreads \
         -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 \
         -XX:Tier4BackEdgeThreshold=400000 $less_inlining -XX:TrimNativeHeapInterval=60000 "$@"
       tuned='-XX:+UseG1GC -Xms64m -XX:G1HeapRegionSize=8m -XX:G1PeriodicGCInterval=60000'
       ;;
     agent | follow)
-      set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=2 -XX:CompileCommand=quiet \
+      set -- $heap -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=2 -XX:CompileCommand=quiet \
         '-XX:CompileCommand=MaxNodeLimit,*::*,1' '-XX:CompileCommand=MaxNodeLimit,sun.security.provider.*::*,80000' \
         -XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileBranches -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls \
         -XX:-C1ProfileInlinedCalls -XX:-C1ProfileCheckcasts \
@@ -86,9 +107,9 @@ launch() {
       # This option exists on Linux only.
       if [ -d /sys/kernel/mm/transparent_hugepage ]; then set -- -XX:+UseTransparentHugePages "$@"; fi
       ;;
-    import | export | restore | backup | migrate | events | db | zfs | cql) set -- -XX:+UseSerialGC "$@" ;;
+    import | export | restore | backup | migrate | events | db | zfs | cql) set -- $serial "$@" ;;
     # Short commands do not benefit from the optimizing JIT compiler.
-    *) set -- -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 "$@" ;;
+    *) set -- $serial -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 "$@" ;;
   esac
   if [ -n "$tuned" ]; then
     # Skip the tuning if the operator may have chosen a collector (the JVM rejects two) or a heap size, also in an options file.

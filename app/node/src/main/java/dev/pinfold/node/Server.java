@@ -103,6 +103,7 @@ public final class Server implements AutoCloseable {
     for (PrivateFiles.Open open : PrivateFiles.openToAll(config)) {
       LOG.warn("{} is world-readable: {}", open.file(), open.advice());
     }
+    TemporaryDirectory.use(config.data(), closing);
     LostThreads threads = LostThreads.watch();
     closing.add("thread watcher", threads::close);
     ServerProcess process = ServerProcess.start(config, closing);
@@ -113,6 +114,7 @@ public final class Server implements AutoCloseable {
         config.replicated() == null
             ? Standalone.start(process, Standalone::sockets, closing)
             : ClusterMember.start(process, closing);
+    TemporaryDirectory.clean(config.data());
     node.readiness()
         .check(
             "background work",

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpServer;
 import dev.pinfold.base.Problem;
+import dev.pinfold.base.TemporaryFiles;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.RequestRef;
@@ -80,6 +81,26 @@ class ServerTest {
         lines.stream().anyMatch(line -> line.contains(" operator \"GET /v1/owners\" 200 ")),
         lines::toString);
     assertTrue(lines.stream().noneMatch(line -> line.contains("private")), lines::toString);
+  }
+
+  @Test
+  void start_temporaryFiles_areUnderDataAndOnlyStaleOnesAreRemoved() throws Exception {
+    Path temporary = directory.resolve("data/tmp");
+    Path stale = Files.createDirectories(temporary.resolve("pinfold-temp-0-report"));
+    Files.createFile(stale.resolve("rows"));
+    Path foreign = Files.createFile(temporary.resolve("notes"));
+    NodeConfig config =
+        config(
+            "{data: data, cluster.enabled: false, pinning.enabled: false, admin.listen: '127.0.0.1:0'}");
+
+    try (Server _ = Server.start(config, 0)) {
+      assertTrue(Files.notExists(stale));
+      Path own = TemporaryFiles.createFile("test");
+      assertEquals(temporary, own.getParent());
+      TemporaryFiles.removeStale(temporary);
+      assertTrue(Files.exists(own) && Files.exists(foreign));
+    }
+    assertEquals(Path.of(System.getProperty("java.io.tmpdir")), TemporaryFiles.directory());
   }
 
   @Test

@@ -1,11 +1,11 @@
 package dev.pinfold.base.sort;
 
 import dev.pinfold.base.Operation;
+import dev.pinfold.base.TemporaryFiles;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,7 +38,7 @@ public final class SpilledRuns implements AutoCloseable {
               .thenComparingLong(run -> run.end));
   private long size;
 
-  /// Creates the file in `java.io.tmpdir`.
+  /// Creates the file with [TemporaryFiles].
   ///
   /// @param reserveDisk receives the file's new size before each write, and may throw
   /// @param failure converts I/O errors to the caller's exceptions
@@ -48,7 +48,7 @@ public final class SpilledRuns implements AutoCloseable {
     try {
       file =
           FileChannel.open(
-              Files.createTempFile("pinfold-spill", ""),
+              TemporaryFiles.createFile("spill"),
               StandardOpenOption.READ,
               StandardOpenOption.WRITE,
               StandardOpenOption.DELETE_ON_CLOSE);

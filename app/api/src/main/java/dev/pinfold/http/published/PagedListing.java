@@ -3,6 +3,7 @@ package dev.pinfold.http.published;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.Sha256;
+import dev.pinfold.base.TemporaryFiles;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
@@ -57,7 +58,7 @@ final class PagedListing implements AutoCloseable {
   private boolean closed;
 
   private PagedListing() throws IOException {
-    Path path = Files.createTempFile("pinfold-listing", null);
+    Path path = TemporaryFiles.createFile("listing");
     try {
       file = new RandomAccessFile(path.toFile(), "rw");
     } finally {

@@ -100,7 +100,7 @@ public final class Doctor {
 
   /// Checks everything that a valid configuration depends on.
   public List<Finding> examine(NodeConfig config) {
-    List<Finding> findings = new ArrayList<>(ProcessCheck.examine(config.memory()));
+    List<Finding> findings = new ArrayList<>(ProcessCheck.examine(config));
     ListenerCheck.Result listeners = new ListenerCheck(probe).examine(config, clock.instant());
     ClockCheck.OtherClock server =
         new ClockCheck.OtherClock("the running server", listeners.date(), clock.instant());

@@ -10,7 +10,6 @@ import com.sun.net.httpserver.HttpsServer;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.node.Parts;
 import dev.pinfold.node.TestNode;
-import dev.pinfold.node.config.MemoryConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.doctor.Finding.Status;
 import java.io.IOException;
@@ -379,8 +378,26 @@ class DoctorTest {
     assertEquals(Status.FAILED, ProcessCheck.java(Runtime.Version.parse("21.0.1")).status());
     assertEquals(Status.WARNING, ProcessCheck.files(1_024).status());
     assertEquals(Status.OK, ProcessCheck.files(1 << 20).status());
-    MemoryConfig memory = new MemoryConfig(1L << 30, 64L << 20);
-    assertEquals(Status.OK, ProcessCheck.memory(memory, 1L << 30, 4L << 30).status());
-    assertEquals(Status.WARNING, ProcessCheck.memory(memory, 1L << 30, 2L << 30).status());
+  }
+
+  @Test
+  void memory_documentsAndDuckDb_areIncluded() {
+    NodeConfig plain = NodeConfig.read(null, Map.of(), Map.of());
+    assertEquals(Status.OK, ProcessCheck.memory(plain, 512L << 20, 2L << 30).status());
+
+    Map<String, String> variables =
+        Map.of(
+            "PINFOLD_MONGODB_ENABLED",
+            "true",
+            "PINFOLD_FEEDS_LAKE_TO",
+            "parquet",
+            "PINFOLD_FEEDS_LAKE_URL",
+            "/srv/lake");
+    Finding finding =
+        ProcessCheck.memory(NodeConfig.read(null, variables, Map.of()), 512L << 20, 2L << 30);
+    assertEquals(Status.WARNING, finding.status());
+    assertEquals(
+        "may use up to 2816 MiB of 2048 MiB: heap 512, JVM 256, pins 768, documents 768, DuckDB 512",
+        finding.found());
   }
 }

@@ -1,6 +1,7 @@
 package dev.pinfold.documents.query;
 
 import dev.pinfold.base.Operation;
+import dev.pinfold.base.TemporaryFiles;
 import dev.pinfold.base.sort.SortRecord;
 import dev.pinfold.base.sort.SpilledRuns;
 import java.io.IOException;
@@ -186,6 +187,6 @@ final class SortedRows implements AutoCloseable {
 
   private static UncheckedIOException failed(IOException e) {
     return new UncheckedIOException(
-        "cannot write temporary sort files in " + System.getProperty("java.io.tmpdir"), e);
+        "cannot write temporary sort files in " + TemporaryFiles.directory(), e);
   }
 }

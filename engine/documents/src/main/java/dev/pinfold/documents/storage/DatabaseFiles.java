@@ -3,6 +3,7 @@ package dev.pinfold.documents.storage;
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TemporaryFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -77,7 +78,7 @@ final class DatabaseFiles {
   /// Returns the last commit in the table files, or 0 if they are empty or damaged. RocksDB is
   /// given no log and only the intact part of the manifest, because some damage makes it hang.
   private long commitInTables(CurrentManifest manifest) throws IOException {
-    Path noLog = Files.createTempDirectory("no-log");
+    Path noLog = TemporaryFiles.createDirectory("no-log");
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     try (RocksOptions options = new RocksOptions(StoreOptions.DEFAULT)) {
       Files.copy(

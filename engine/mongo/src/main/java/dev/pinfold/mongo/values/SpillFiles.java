@@ -1,9 +1,9 @@
 package dev.pinfold.mongo.values;
 
 import dev.pinfold.base.MemoryPool;
+import dev.pinfold.base.TemporaryFiles;
 import dev.pinfold.base.sort.SpilledRuns;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +22,8 @@ public final class SpillFiles implements AutoCloseable {
   /// The disk space that all users share, by the same rules as memory.
   private static final class Shared {
     static final MemoryPool DISK =
-        new MemoryPool(Math.min(DISK_BYTES_MAX, directory().toFile().getUsableSpace() / 2));
+        new MemoryPool(
+            Math.min(DISK_BYTES_MAX, TemporaryFiles.directory().toFile().getUsableSpace() / 2));
   }
 
   private final Supplier<MemoryPool> disk;
@@ -38,10 +39,6 @@ public final class SpillFiles implements AutoCloseable {
   public SpillFiles(Supplier<MemoryPool> disk, String user) {
     this.disk = disk;
     this.user = user;
-  }
-
-  private static Path directory() {
-    return Path.of(System.getProperty("java.io.tmpdir"));
   }
 
   /// Applies `allowDiskUse: false`.
@@ -64,7 +61,7 @@ public final class SpillFiles implements AutoCloseable {
 
   private static CommandException failed(IOException e) {
     return Code.OUT_OF_DISK_SPACE.of(
-        "cannot use a temporary file in the server's java.io.tmpdir: " + e.getMessage());
+        "cannot use a temporary file on the server: " + e.getMessage());
   }
 
   @Override
@@ -87,7 +84,7 @@ public final class SpillFiles implements AutoCloseable {
       for (; reserved < size; reserved += STEP) {
         Code.OUT_OF_DISK_SPACE.unless(
             disk.get().tryReserve(user, STEP),
-            "sorts and groups exceeded the limit for temporary files: process less data at once, close idle cursors, or give the server a larger java.io.tmpdir");
+            "sorts and groups exceeded the limit for temporary files: process less data at once, close idle cursors, or give the server more disk space");
       }
     }
 

@@ -6,6 +6,7 @@ import dev.pinfold.base.Disk;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TemporaryFiles;
 import dev.pinfold.feeds.PinRow;
 import java.io.Closeable;
 import java.io.IOException;
@@ -107,7 +108,7 @@ public final class Report implements Closeable {
   private Report(@Nullable Instant reached, @Nullable String lacking) throws IOException {
     this.reached = reached;
     this.lacking = lacking;
-    this.scratch = Files.createTempDirectory("pinfold-report");
+    this.scratch = TemporaryFiles.createDirectory("report");
     this.duck = new Duck(scratch, Runtime.getRuntime().availableProcessors());
   }
 

@@ -5,6 +5,7 @@ import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TemporaryFiles;
 import dev.pinfold.cql.pins.changes.FeedReader;
 import dev.pinfold.cql.pins.counts.CountDeltas;
 import dev.pinfold.cql.pins.counts.CountSubject;
@@ -153,7 +154,7 @@ public final class Check {
   /// Runs a check with its temporary file in the default directory.
   public Report run(
       int first, int rate, boolean repair, Consumer<Finding> findings, IntConsumer done) {
-    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+    Path temporary = TemporaryFiles.directory();
     return run(first, rate, repair, temporary, findings, _ -> {}, done);
   }
 

@@ -21,11 +21,14 @@ class LaunchTest {
     "PINFOLD_JAVA_OPTS, '', G1PeriodicGCInterval=60000",
     "PINFOLD_JAVA_OPTS, -XX:+UseSerialGC, +UseSerialGC",
     "JAVA_TOOL_OPTIONS, -XX:+UseParallelGC, +UseParallelGC",
+    "PINFOLD_JAVA_OPTS, -Xms32m, MaxHeapSize=536870912",
+    "JAVA_TOOL_OPTIONS, -Xmx256m, MaxHeapSize=268435456",
+    "JDK_JAVA_OPTIONS, -XX:MaxRAM=4g -XX:MaxRAMPercentage=50, MaxHeapSize=2147483648",
     "PINFOLD_JAVA_OPTS, -Xmx64m, MaxHeapSize=67108864"
   })
   void theOperatorsOptionsHold(String variable, String options, String flag, @TempDir Path folder)
       throws Exception {
-    String flags = flags(folder, variable, options);
+    String flags = flags("serve", folder, variable, options);
     assertTrue(flags.contains("-XX:" + flag), flags);
   }
 
@@ -43,8 +46,24 @@ class LaunchTest {
     write(folder.resolve("classes-server-" + System.getProperty("java.version") + ".aot"), 20);
     write(folder.resolve("pinfold.jar"), jarTime);
     write(Files.createDirectory(folder.resolve("lib")).resolve("library.jar"), libraryTime);
-    String flags = flags(folder, "PINFOLD_JAVA_OPTS", options);
+    String flags = flags("serve", folder, "PINFOLD_JAVA_OPTS", options);
     assertEquals(used, flags.contains("-XX:AOTCache="), flags);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "agent, -Xmx64m, 67108864",
+    "agent, -Xss1m # -Xmx64m, 536870912",
+    "wait, -Xmx64m, 67108864"
+  })
+  void launch_collectorAndOptionsFile_apply(
+      String subcommand, String content, long heap, @TempDir Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve("options"), content);
+
+    String flags =
+        flags(subcommand, folder.resolve("absent"), "JDK_JAVA_OPTIONS", "-XX:+UseG1GC @" + file);
+
+    assertTrue(flags.contains("-XX:MaxHeapSize=" + heap), flags);
   }
 
   private static void write(Path file, int seconds) throws IOException {
@@ -52,12 +71,13 @@ class LaunchTest {
         Files.writeString(file, "content"), FileTime.fromMillis(1_000L * seconds));
   }
 
-  private static String flags(Path folder, String variable, String options) throws Exception {
+  private static String flags(String subcommand, Path folder, String variable, String options)
+      throws Exception {
     List<String> command =
         List.of(
             "sh",
             "-c",
-            ". ../../etc/launch.sh && launch \"$0\" \"$1\" serve",
+            ". ../../etc/launch.sh && launch \"$0\" \"$1\" " + subcommand,
             System.getProperty("java.home"),
             folder.toString());
     ProcessBuilder launch = new ProcessBuilder(command);
