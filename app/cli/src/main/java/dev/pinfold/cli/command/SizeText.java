@@ -1,5 +1,6 @@
 package dev.pinfold.cli.command;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 
 /// Formats byte counts in binary units.
@@ -9,6 +10,11 @@ public final class SizeText {
   private static final String[] UNITS = {"KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
 
   private SizeText() {}
+
+  /// Formats a size from a response. Returns `?` if the server does not know or report it.
+  public static String of(JsonNode bytes) {
+    return bytes.asLong(-1) < 0 ? "?" : of(bytes.asLong());
+  }
 
   /// Such as `1.5 GiB`.
   public static String of(long bytes) {

@@ -3,9 +3,11 @@ package dev.pinfold.cli.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cli.CommandRun;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,6 +42,33 @@ class ApiClientTest {
       assertEquals("{}", client.ask("POST", "/", "first").toString());
       assertThrows(ProblemException.class, () -> client.ask("POST", "/", "second"));
       assertEquals(List.of("first", "first", "second"), bodies);
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  void ownerLs_serverReportsNoSize_showsItAsUnknown() throws IOException {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(200, 0);
+            exchange
+                .getResponseBody()
+                .write(
+                    "{\"owners\":[{\"name\":\"alice\",\"created\":\"2026-01-31T08:00:00Z\"}]}"
+                        .getBytes(UTF_8));
+          }
+        });
+    server.start();
+    try {
+      CommandRun run =
+          CommandRun.of(
+              "owner", "ls", "--admin", "http://127.0.0.1:" + server.getAddress().getPort());
+      assertTrue(run.out().matches("(?s).*alice .* \\? +no limit\\s*"), run::toString);
     } finally {
       server.stop(0);
     }

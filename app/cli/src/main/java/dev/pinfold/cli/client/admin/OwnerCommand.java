@@ -79,10 +79,8 @@ public final class OwnerCommand {
         limit(owner.path("pins_max").asLong()),
         limit(owner.path("requests_per_second").asLong()),
         output.time(owner.path("created").asText()),
-        SizeText.of(owner.path("bytes").asLong()),
-        owner.path("bytes_max").asLong() == 0
-            ? "no limit"
-            : SizeText.of(owner.path("bytes_max").asLong()));
+        SizeText.of(owner.path("bytes")),
+        owner.path("bytes_max").asLong() == 0 ? "no limit" : SizeText.of(owner.path("bytes_max")));
   }
 
   private static String limit(long max) {

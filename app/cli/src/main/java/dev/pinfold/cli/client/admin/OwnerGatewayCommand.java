@@ -119,7 +119,7 @@ final class OwnerGatewayCommand implements Callable<Integer> {
           settings.path("owner").asText(),
           settings.path("access").asText(),
           settings.path("host").asText("-"),
-          SizeText.of(settings.path("egress_bytes").asLong()),
+          SizeText.of(settings.path("egress_bytes")),
           limit(settings.path("egress_bytes_max")),
           limit(settings.path("egress_bytes_per_second")));
       if (settings.hasNonNull("site")) {

@@ -123,7 +123,6 @@ public final class PeerCommand {
         JsonNode peer, List<StorageColumn> storage, Table table, Output output) {
       JsonNode ipfs = peer.path("ipfs");
       JsonNode placements = peer.path("placements");
-      long free = ipfs.path("free_bytes").asLong(-1);
       boolean alive = peer.path("alive").asBoolean();
       boolean hasDaemon = ipfs.path("up").asBoolean(true);
       List<String> tags = new ArrayList<>();
@@ -139,7 +138,7 @@ public final class PeerCommand {
                   sum(placements, "pinned"),
                   sum(placements, "pin_queued", "pinning", "unpin_queued", "unpinning"),
                   sum(placements, "pin_error", "unpin_error"),
-                  free < 0 ? "?" : SizeText.of(free),
+                  SizeText.of(ipfs.path("free_bytes")),
                   output.time(peer.path("seen").asText()),
                   peer.path("agent_version").asText(),
                   ipfs.path("version").asText(),

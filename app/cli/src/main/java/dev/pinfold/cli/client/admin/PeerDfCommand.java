@@ -109,7 +109,6 @@ final class PeerDfCommand implements Callable<Integer> {
   }
 
   private static String size(JsonNode parent, String field) {
-    long bytes = parent.path(field).asLong(-1);
-    return bytes < 0 ? "?" : SizeText.of(bytes);
+    return SizeText.of(parent.path(field));
   }
 }

@@ -159,6 +159,6 @@ final class PeerRebalanceCommand implements Callable<Integer> {
   }
 
   private static String size(JsonNode json, String field) {
-    return SizeText.of(json.path(field).asLong());
+    return SizeText.of(json.path(field));
   }
 }

@@ -50,8 +50,7 @@ final class PeerRepairCommand implements Callable<Integer> {
     output.line(
         "transfers:  %d (%s)"
             .formatted(
-                status.path("transfers").asLong(),
-                SizeText.of(status.path("transfer_bytes").asLong())));
+                status.path("transfers").asLong(), SizeText.of(status.path("transfer_bytes"))));
     status.path("obstacles").forEach(each -> output.line("waiting:    " + describe(each)));
     return ExitCode.DONE.number();
   }

@@ -59,10 +59,7 @@ final class PeerScrubCommand implements Callable<Integer> {
                 ? output.time(scrub.path("verified").asText())
                 : "never"));
     lines.add(
-        "checked:   "
-            + scrub.path("pins").asLong()
-            + " pins, "
-            + SizeText.of(scrub.path("bytes").asLong()));
+        "checked:   " + scrub.path("pins").asLong() + " pins, " + SizeText.of(scrub.path("bytes")));
     lines.add("repaired:  " + scrub.path("repaired").asLong());
     scrub.path("damaged_cids").forEach(cid -> lines.add("damaged:   " + cid.asText()));
     if (output.isText()) {

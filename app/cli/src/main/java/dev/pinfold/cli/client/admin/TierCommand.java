@@ -65,9 +65,9 @@ public final class TierCommand {
               each.path("name").asText("none"),
               Integer.toString(each.path("peers").size()),
               each.path("eligible_peers").asText(),
-              SizeText.of(each.path("pinned_bytes").asLong()),
-              SizeText.of(each.path("pending_bytes").asLong()),
-              SizeText.of(each.path("free_bytes").asLong()));
+              SizeText.of(each.path("pinned_bytes")),
+              SizeText.of(each.path("pending_bytes")),
+              SizeText.of(each.path("free_bytes")));
         }
       }
       return ExitCode.DONE.number();
