@@ -5364,6 +5364,10 @@ components:
             without_metadata:
               type: integer
               description: The number of pins whose metadata the list omits.
+            ignored:
+              type: array
+              description: Describes up to 50 fields, columns and lines that had no effect. Absent if there are none.
+              items: {type: string}
             unused_columns:
               type: array
               description: Present only for a table in which no name column was recognized. Lists the values for name-from.

@@ -920,6 +920,8 @@ components:
           $ref: '#/components/schemas/PinStatus'
         error:
           $ref: '#/components/schemas/Error'
+        ignored:
+          $ref: '#/components/schemas/Ignored'
 
     BulkUnpinned:
       type: object
@@ -933,6 +935,14 @@ components:
           type: string
         error:
           $ref: '#/components/schemas/Error'
+        ignored:
+          $ref: '#/components/schemas/Ignored'
+
+    Ignored:
+      type: array
+      description: Describes up to 50 unknown fields of the input line. Absent if there are none.
+      items:
+        type: string
 
     Line:
       type: integer

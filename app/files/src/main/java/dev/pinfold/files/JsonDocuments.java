@@ -9,9 +9,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Splits a stream into JSON documents and lines of text.
@@ -39,7 +42,8 @@ public final class JsonDocuments {
     public static final Wrapping NONE = new Wrapping(Set.of(), Set.of(), Set.of(), "");
   }
 
-  private static final int NAME_BYTES_MAX = 8;
+  private static final int NAME_BYTES_MAX = 40;
+  private static final int WRAPPER_FIELDS_MAX = 100;
   private static final int BUFFER_BYTES = 64 << 10;
 
   /// Depth up to which open brackets are known; the parser refuses deeper documents.
@@ -79,6 +83,11 @@ public final class JsonDocuments {
 
   private int nameLength;
 
+  /// The field names of the current object, as long as it may be a wrapper.
+  private final List<String> fields = new ArrayList<>();
+
+  private Consumer<String> wrapperFields = _ -> {};
+
   /// What is open around the next document, the innermost first.
   private final Deque<Around> around = new ArrayDeque<>();
 
@@ -92,6 +101,11 @@ public final class JsonDocuments {
     this.in = new LineEnds(in);
     this.documentBytesMax = documentBytesMax;
     this.wrapping = wrapping;
+  }
+
+  /// Sets the listener for the names of a wrapper's other fields, which are skipped.
+  public void onWrapperField(Consumer<String> listener) {
+    wrapperFields = listener;
   }
 
   private enum Around {
@@ -334,6 +348,9 @@ public final class JsonDocuments {
     dropping = true;
     Scan scan = container(1, (byte) ',', true);
     dropping = false;
+    if (scan != Scan.LIST) {
+      fields.forEach(wrapperFields);
+    }
     if (scan == Scan.WHOLE) {
       around.pop();
     } else if (scan != Scan.LIST) {
@@ -345,7 +362,7 @@ public final class JsonDocuments {
   }
 
   private String name() {
-    return new String(name, 0, nameLength, StandardCharsets.US_ASCII);
+    return new String(name, 0, nameLength, StandardCharsets.UTF_8);
   }
 
   /// Enters the value that begins here if its name says that it is a list.
@@ -355,6 +372,11 @@ public final class JsonDocuments {
       return false;
     }
     step(bracket);
+    fields.remove(name());
+    if (depth == 2) {
+      fields.removeAll(wrapping.objects());
+    }
+    fields.forEach(wrapperFields);
     if (around.peek() != Around.OBJECT) {
       around.push(Around.OBJECT);
     }
@@ -422,6 +444,7 @@ public final class JsonDocuments {
     boolean escaped = false;
     // How deep a list may be; 0 if there can be none.
     int listDepth = mayList ? 1 : 0;
+    fields.clear();
     while (at < end || fill()) {
       if (inString && !escaped && skipPlain(depth <= listDepth)) {
         continue;
@@ -450,8 +473,12 @@ public final class JsonDocuments {
           nameLength = 0;
         }
         case ':' -> {
+          if (depth <= listDepth && fields.size() < WRAPPER_FIELDS_MAX) {
+            fields.add(name());
+          }
           if (depth == 1
               && listDepth > 0
+              && !dropping
               && nameLength == wrapping.unless().length()
               && name().equalsIgnoreCase(wrapping.unless())) {
             listDepth = 0;

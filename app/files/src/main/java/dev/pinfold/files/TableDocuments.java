@@ -47,6 +47,7 @@ public final class TableDocuments {
   private final boolean allText;
   private final @Nullable DecimalMark mark;
   private List<List<String>> header = List.of();
+  private List<Long> titleLines = List.of();
   private ColumnNumbers numbers = new ColumnNumbers(',', List.of(), null);
 
   /// Rows that were read in search of the header, or as a sample.
@@ -76,6 +77,7 @@ public final class TableDocuments {
         row = rows.next();
       }
       if (row != null && filled(row) > 1) {
+        titleLines = ahead.stream().map(Row::line).toList();
         ahead.clear();
       }
       if (row != null) {
@@ -88,6 +90,11 @@ public final class TableDocuments {
       sample();
     }
     return ahead.isEmpty() ? rows.next() : ahead.remove();
+  }
+
+  /// Returns the numbers of the lines above the header that were skipped as titles.
+  public List<Long> titleLines() {
+    return titleLines;
   }
 
   private void sample() throws IOException {

@@ -38,6 +38,27 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
   /// IPFS Cluster stores "never" as 1970 and prints it as 0001.
   private static final Set<Instant> NEVER = Set.of(Rfc3339.ZERO, Instant.EPOCH);
 
+  private static final Set<String> FIELDS =
+      ExtensionFields.namesWith(
+          "cid",
+          "name",
+          "type",
+          "mode",
+          "max_depth",
+          "allocations",
+          "user_allocations",
+          "replication_factor",
+          "replication_factor_min",
+          "replication_factor_max",
+          "shard_size",
+          "expire_at",
+          "timestamp",
+          "pin_update",
+          "origins",
+          "reference",
+          "metadata",
+          "meta");
+
   /// Operator-supplied values that replace those in the input.
   /// @param replicationMin 0 to keep the input's value
   /// @param replicationMax 0 to keep the input's value
@@ -57,12 +78,12 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
   /// Parses one line.
   /// @throws ProblemException if it is invalid, with the position of the error
   public Imported parse(byte[] line) {
-    return parse(Json.parse(line).asObject());
+    return parse(Json.parse(line).asObject(), new IgnoredInput());
   }
 
   /// Parses one JSON object.
   /// @throws ProblemException if it is invalid, with the position of the error
-  Imported parse(JsonObject pin) {
+  Imported parse(JsonObject pin, IgnoredInput ignored) {
     Cid cid = cid(pin, "cid");
     if (cid == null) {
       throw new ProblemException(
@@ -84,11 +105,19 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
             .origins(origins(pin))
             .reference(cid(pin, "reference"));
     JsonValue metadata = pin.optional("metadata");
+    // The Pinning Service API calls the field "meta".
+    JsonValue meta = pin.optional("meta");
     if (metadata != null) {
       spec.metadata(metadata.asTextMap());
+      if (meta != null) {
+        ignored.add("field meta");
+      }
+    } else if (meta != null) {
+      spec.metadata(ListedJson.texts(meta));
     }
+    ignored.addFields(pin, FIELDS);
     extensions(pin, spec);
-    depth(pin, spec);
+    depth(pin, spec, ignored);
     replication(pin, allocations, spec);
     return new Imported(cid, spec.build(), made(pin), allocations);
   }
@@ -133,12 +162,16 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
   }
 
   /// The depth determines the mode, because IPFS Cluster stores only the depth.
-  private static void depth(JsonObject pin, PinSpec.Builder spec) {
+  private static void depth(JsonObject pin, PinSpec.Builder spec, IgnoredInput ignored) {
     if (pin.optional("max_depth") == null) {
       spec.mode(mode(pin));
     } else {
       int depth = (int) number(pin, "max_depth", -1, -1, Integer.MAX_VALUE);
       spec.mode(depth == 0 ? PinMode.DIRECT : PinMode.RECURSIVE).maxDepth(depth);
+      if (pin.optional("mode") instanceof JsonValue.JsonText mode
+          && mode.text().equals("direct") != (depth == 0)) {
+        ignored.add("field mode (contradicts max_depth)");
+      }
     }
   }
 

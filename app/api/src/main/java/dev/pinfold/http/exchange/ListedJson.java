@@ -7,6 +7,7 @@ import dev.pinfold.http.exchange.Listed.Change;
 import dev.pinfold.http.exchange.Listed.LeftOut;
 import dev.pinfold.http.exchange.Listed.Reason;
 import dev.pinfold.http.exchange.Listed.Wish;
+import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonBool;
 import dev.pinfold.http.json.JsonValue.JsonNumber;
@@ -16,20 +17,36 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.pins.service.PinService.Imported;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the JSON pin lists of programs other than IPFS Cluster.
 /// @param cluster parses IPFS Cluster's own format
-record ListedJson(ClusterLine cluster) {
+/// @param ignored receives the fields that are not imported
+record ListedJson(ClusterLine cluster, IgnoredInput ignored) {
 
   private static final List<String> PREFIXES = List.of("ipfs://", "/ipfs/");
 
   /// The field paths that one program uses for a pin.
   /// @param sign a field that identifies the program
-  private record Shape(Form form, String sign, String cid, String name, String metadata) {}
+  private record Shape(Form form, String sign, String cid, String name, String metadata) {
+
+    /// Returns the paths of the imported fields.
+    Set<String> used() {
+      Set<String> used = new HashSet<>(List.of(cid, name, metadata));
+      used.remove("");
+      if (form == Form.IPFS) {
+        used.add(sign);
+      } else if (form == Form.PINNING_SERVICE) {
+        ExtensionFields.NAMES.forEach(field -> used.add("pin." + field));
+      }
+      return used;
+    }
+  }
 
   private static final List<Shape> SHAPES =
       List.of(
@@ -48,6 +65,7 @@ record ListedJson(ClusterLine cluster) {
   /// @param member its key in the enclosing object, which is the CID in Kubo's output
   Listed read(long line, JsonObject pin, @Nullable String member) {
     if (member != null) {
+      ignored.addFields(pin, Set.of("Type", "Name"));
       return ipfs(line, pin, member, text(pin, "Name"));
     }
     if (pin.members().containsKey("before") || pin.members().containsKey("after")) {
@@ -58,7 +76,7 @@ record ListedJson(ClusterLine cluster) {
         return read(line, pin, shape);
       }
     }
-    return new Wish(line, Form.CLUSTER, cluster.parse(pin), false);
+    return new Wish(line, Form.CLUSTER, cluster.parse(pin, ignored), false);
   }
 
   private Listed change(long line, JsonObject change) {
@@ -79,20 +97,22 @@ record ListedJson(ClusterLine cluster) {
               .with("before", before.cid())
               .with("after", either.cid()));
     }
+    ignored.addFields(change, Set.of("before", "after"));
     return new Change(line, either.cid(), before, after);
   }
 
   private @Nullable Imported ofCluster(@Nullable JsonValue pin) {
-    return pin == null ? null : cluster.parse(pin.asObject());
+    return pin == null ? null : cluster.parse(pin.asObject(), ignored);
   }
 
   private Listed read(long line, JsonObject pin, Shape shape) {
     String cid = text(pin, shape.cid());
-    if (shape.form() == Form.IPFS) {
-      return ipfs(line, pin, cid, text(pin, shape.name()));
-    }
     if (pin.optional("date_unpinned") != null) {
       return new LeftOut(line, Reason.UNPINNED);
+    }
+    ignored.addFields(pin, shape.used());
+    if (shape.form() == Form.IPFS) {
+      return ipfs(line, pin, cid, text(pin, shape.name()));
     }
     PinSpec.Builder spec =
         new PinSpec.Builder()
@@ -158,7 +178,7 @@ record ListedJson(ClusterLine cluster) {
   }
 
   /// Reads metadata, converting numbers and booleans to strings.
-  private static Map<String, String> texts(@Nullable JsonValue object) {
+  static Map<String, String> texts(@Nullable JsonValue object) {
     Map<String, String> texts = new LinkedHashMap<>();
     int[] digits = {0};
     if (object != null) {

@@ -53,6 +53,7 @@ public final class PinLists implements AutoCloseable {
   private final PlainInput plain;
   private final JsonDocuments documents;
   private Runnable progress = () -> {};
+  private final IgnoredInput ignored = new IgnoredInput();
   private final ListedJson json;
   private final TextLines text;
   private final boolean needsTable;
@@ -91,7 +92,8 @@ public final class PinLists implements AutoCloseable {
                 return count;
               }
             });
-    this.json = new ListedJson(cluster);
+    documents.onWrapperField(name -> ignored.add("field " + name + " (outside the list)"));
+    this.json = new ListedJson(cluster, ignored);
     this.text = new TextLines(documents, json, nameFrom);
     this.needsTable = nameFrom != null;
   }
@@ -109,6 +111,11 @@ public final class PinLists implements AutoCloseable {
   /// Returns the other columns of a table in which no name column was recognized.
   public List<String> unusedColumns() {
     return text.unusedColumns();
+  }
+
+  /// Describes the fields, columns and lines that had no effect on the entries parsed so far.
+  public List<String> ignored() {
+    return ignored.list();
   }
 
   /// Frees the memory of decompressors.

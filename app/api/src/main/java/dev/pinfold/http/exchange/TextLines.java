@@ -18,8 +18,10 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -134,7 +136,20 @@ final class TextLines {
   private record Row(long line, String text) {}
 
   /// The 0-based CID and name columns. The name column is -1 if absent.
-  private record Table(char separator, int cid, int name) {}
+  /// @param header the headings; empty if there are none
+  /// @param onlyCid whether a heading identifies the CID column. If not, every CID is pinned
+  private record Table(char separator, int cid, int name, List<String> header, boolean onlyCid) {
+    Table withName(int column) {
+      return new Table(separator, cid, column, header, onlyCid);
+    }
+
+    /// Returns the heading of a column, or else its number.
+    String label(int column) {
+      return column < header.size() && !header.get(column).isEmpty()
+          ? shortened(header.get(column))
+          : Integer.toString(column + 1);
+    }
+  }
 
   @Nullable Document next() {
     return again.isEmpty() ? documents.next() : again.remove();
@@ -161,7 +176,7 @@ final class TextLines {
     Table known = table;
     if (known != null && !undecided.isEmpty()) {
       unusedColumns = List.of(Integer.toString(known.name() + 1));
-      decide(new Table(known.separator(), known.cid(), -1), to);
+      decide(known.withName(-1), to);
     }
   }
 
@@ -191,7 +206,7 @@ final class TextLines {
     Table known = table;
     if (known != null) {
       if (undecided.isEmpty()) {
-        to.add(cells(row, known));
+        cells(row, known, to);
       } else {
         defer(row, known, to);
       }
@@ -214,45 +229,46 @@ final class TextLines {
     above.add(row);
     Table found = table(row);
     if (found != null) {
-      table = found;
-      List<Row> rows = List.copyOf(above);
-      above.clear();
-      // A row that has a CID, or something like one, is not a header.
-      boolean isHeader = cidColumn(split(row.text(), found.separator())) < 0;
-      rows.subList(0, rows.size() - 1).stream()
-          .filter(TextLines::isMeantAsPin)
-          .forEach(title -> to.add(cells(title, found)));
-      List<String> cells = split(row.text(), found.separator());
-      if (found.name() < 0 && cells.size() == 2 && !isHeader) {
-        Table named = new Table(found.separator(), found.cid(), 1 - found.cid());
-        table = named;
-        defer(row, named, to);
-        return;
-      }
-      if (found.name() < 0) {
-        List<String> header =
-            isHeader
-                ? cells
-                : rows.size() < 2
-                    ? List.of()
-                    : split(rows.get(rows.size() - 2).text(), found.separator());
-        unusedColumns =
-            IntStream.range(0, cells.size())
-                .filter(i -> i != found.cid() && !cells.get(i).isEmpty())
-                .mapToObj(
-                    i ->
-                        header.size() == cells.size()
-                            ? shortened(header.get(i))
-                            : Integer.toString(i + 1))
-                .limit(COLUMNS_SHOWN)
-                .toList();
-      }
-      if (!isHeader) {
-        to.add(cells(row, found));
-      }
+      begin(found, row, to);
     } else if (above.size() > TITLES_MAX
         || row.text().length() > PinLists.PIN_BYTES_MAX / TITLES_MAX) {
       settle(to);
+    }
+  }
+
+  /// Starts a table at its header or first row, which is the last buffered line.
+  private void begin(Table found, Row row, Deque<Listed> to) {
+    table = found;
+    above.removeLast();
+    for (Row title : above) {
+      boolean isUsedHeader =
+          found.name() >= 0 && split(title.text(), found.separator()).equals(found.header());
+      if (isMeantAsPin(title)) {
+        cells(title, found, to);
+      } else if (!isUsedHeader && !SEPARATOR_LINE.matcher(title.text()).matches()) {
+        pins.ignored().add("line " + title.line() + " (no CID)");
+      }
+    }
+    above.clear();
+    List<String> cells = split(row.text(), found.separator());
+    // A row that has a CID is not a header.
+    boolean isHeader = cidColumn(cells) < 0;
+    if (found.name() < 0 && cells.size() == 2 && !isHeader && !isCid(cells.get(1 - found.cid()))) {
+      Table named = found.withName(1 - found.cid());
+      table = named;
+      defer(row, named, to);
+      return;
+    }
+    if (found.name() < 0) {
+      unusedColumns =
+          IntStream.range(0, cells.size())
+              .filter(i -> i != found.cid() && !cells.get(i).isEmpty() && !isCid(cells.get(i)))
+              .mapToObj(found::label)
+              .limit(COLUMNS_SHOWN)
+              .toList();
+    }
+    if (!isHeader) {
+      cells(row, found, to);
     }
   }
 
@@ -260,7 +276,10 @@ final class TextLines {
   private void defer(Row row, Table named, Deque<Listed> to) {
     undecided.add(row);
     List<String> cells = split(row.text(), named.separator());
-    if (named.name() < cells.size() && !NUMBER.matcher(cells.get(named.name())).matches()) {
+    String name = named.name() < cells.size() ? cells.get(named.name()) : "";
+    if (isCid(name)) {
+      decide(named.withName(-1), to);
+    } else if (!NUMBER.matcher(name).matches()) {
       decide(named, to);
     } else if (undecided.size() == UNDECIDED_MAX
         || row.text().length() > PinLists.PIN_BYTES_MAX / UNDECIDED_MAX) {
@@ -270,7 +289,7 @@ final class TextLines {
 
   private void decide(Table decided, Deque<Listed> to) {
     table = decided;
-    undecided.forEach(row -> to.add(cells(row, decided)));
+    undecided.forEach(row -> cells(row, decided, to));
     undecided.clear();
   }
 
@@ -425,7 +444,7 @@ final class TextLines {
     return PinLists.unusable(row.line(), "", problem.with("found", shortened(row.text())));
   }
 
-  private static String shortened(String text) {
+  static String shortened(String text) {
     return text.length() > 80
         ? text.substring(0, Character.isLowSurrogate(text.charAt(80)) ? 79 : 80)
         : text;
@@ -454,11 +473,26 @@ final class TextLines {
     return false;
   }
 
-  private Listed cells(Row row, Table table) {
+  /// Adds the pins of a row, and reports its other cells as ignored.
+  private void cells(Row row, Table table, Deque<Listed> to) {
     List<String> cells = split(row.text(), table.separator());
-    String cid = table.cid() < cells.size() ? cells.get(table.cid()) : "";
+
     String name = table.name() >= 0 && table.name() < cells.size() ? cells.get(table.name()) : "";
-    return tried(row, cid, () -> pins.plain(row.line(), Form.TABLE, cid, name));
+    Set<String> cids = new LinkedHashSet<>();
+    for (int i = 0; i < cells.size(); i++) {
+      String cell = cells.get(i);
+      if (cell.isEmpty() || (i == table.name() && i != table.cid())) {
+        continue;
+      }
+      if (i == table.cid() || (!table.onlyCid() && isCid(cell))) {
+        cids.add(cell);
+      } else {
+        pins.ignored().add((isCid(cell) ? "CIDs in column " : "column ") + table.label(i));
+      }
+    }
+    for (String cid : cids.isEmpty() ? Set.of("") : cids) {
+      to.add(tried(row, cid, () -> pins.plain(row.line(), Form.TABLE, cid, name)));
+    }
   }
 
   /// Detects a table from its header or first row. Returns null if this line is neither.
@@ -472,11 +506,12 @@ final class TextLines {
       if (cells.size() > 1) {
         int header = column(cells, CID_NAMES);
         if (header >= 0) {
-          return new Table(separator, header, nameColumn(cells, header));
+          return new Table(separator, header, nameColumn(cells, header), cells, true);
         }
         int cid = cidColumn(cells);
         if (cid >= 0) {
-          return new Table(separator, cid, nameColumn(headerAbove(separator, cid), cells, cid));
+          List<String> headings = headerAbove(separator, cid);
+          return new Table(separator, cid, nameColumn(headings, cells, cid), headings, false);
         }
       }
     }

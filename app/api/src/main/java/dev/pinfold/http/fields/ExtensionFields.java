@@ -17,7 +17,10 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the fields that Pinfold adds to a pin. They have the same JSON form in the
@@ -33,6 +36,11 @@ public final class ExtensionFields {
   }
 
   private ExtensionFields() {}
+
+  /// Returns the JSON names of these fields and of the given ones.
+  public static Set<String> namesWith(String... others) {
+    return Stream.concat(NAMES.stream(), Stream.of(others)).collect(Collectors.toUnmodifiableSet());
+  }
 
   /// Reads the fields that are present in a JSON object.
   ///

@@ -7,7 +7,6 @@ import dev.pinfold.http.LineBatches.Line;
 import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.idempotency.IdempotencyKey;
-import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.model.PinRequest;
@@ -20,6 +19,7 @@ import dev.pinfold.pins.service.Wish;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /// Serves the bulk routes. They read one JSON document per line and respond with one line each, in
@@ -52,8 +52,8 @@ final class BulkPins {
         owner,
         new Change<Wish>() {
           @Override
-          public Wish read(Owner asking, Line line) {
-            PinObject pin = PinObject.read(Json.parse(line.bytes()), highest);
+          public Wish read(Owner asking, Line line, BulkAnswers answers) {
+            PinObject pin = PinObject.read(answers.parse(line, PinObject.FIELDS), highest);
             Operation operation =
                 key == null
                     ? null
@@ -81,8 +81,8 @@ final class BulkPins {
         owner,
         new Change<PinRequest>() {
           @Override
-          public PinRequest read(Owner asking, Line line) {
-            JsonObject named = Json.parse(line.bytes()).asObject();
+          public PinRequest read(Owner asking, Line line, BulkAnswers answers) {
+            JsonObject named = answers.parse(line, Set.of("requestid"));
             return requests.find(asking, named.required("requestid").asText());
           }
 
@@ -107,7 +107,7 @@ final class BulkPins {
           Owner asking = owner.get();
           for (int i = 0; i < batch.size(); i++) {
             try {
-              answers.pin(i, find(asking, Json.parse(batch.get(i).bytes()).asObject()));
+              answers.pin(i, find(asking, answers.parse(batch.get(i), Set.of("requestid", "cid"))));
             } catch (ProblemException e) {
               answers.refuse(i, e.problem());
             }
@@ -136,7 +136,7 @@ final class BulkPins {
 
   /// A write whose lines are parsed individually and applied in one commit.
   private interface Change<T> {
-    T read(Owner owner, Line line);
+    T read(Owner owner, Line line, BulkAnswers answers);
 
     /// Returns one outcome per item, in order.
     List<Outcome> apply(Owner owner, List<T> asked);
@@ -154,7 +154,7 @@ final class BulkPins {
     List<Integer> places = new ArrayList<>();
     for (int i = 0; i < batch.size(); i++) {
       try {
-        asked.add(change.read(owner, batch.get(i)));
+        asked.add(change.read(owner, batch.get(i), answers));
         places.add(i);
       } catch (ProblemException e) {
         answers.refuse(i, e.problem());

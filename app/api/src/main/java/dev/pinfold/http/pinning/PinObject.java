@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The specification's `Pin` object.
@@ -24,6 +25,9 @@ record PinObject(Cid cid, PinSpec spec) {
 
   /// The maximum name length in code points, as JSON Schema counts it.
   static final int NAME_CHARS_MAX = 255;
+
+  /// The fields that [#read] uses.
+  static final Set<String> FIELDS = ExtensionFields.namesWith("cid", "name", "origins", "meta");
 
   private static final int ORIGINS_MAX = 20;
   private static final int ORIGINS_READ_MAX = 1_000;

@@ -31,6 +31,7 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Lists of the same three pins, as programs and people write them.
 class PinListsTest {
@@ -288,5 +289,78 @@ class PinListsTest {
   void aSecondCidIsNotAName() {
     assertEquals(
         "unknown_line_format", unusable(read(HOLIDAY + " " + MUSIC)).getFirst().problem().code());
+  }
+
+  private static String withCids(String text) {
+    return text.replace("@1", HOLIDAY).replace("@2", MUSIC).replace("@3", NOTES).replace('~', '\n');
+  }
+
+  private static List<String> ignored(byte[] file) {
+    try (PinLists lists =
+        new PinLists(
+            new ByteArrayInputStream(file), new ClusterLine(Overrides.NONE, () -> UNDATED), null)) {
+      assertEquals(
+          List.of(),
+          unusable(
+              Stream.generate(lists::next)
+                  .takeWhile(Objects::nonNull)
+                  .map(entry -> entry.reading().get())
+                  .toList()));
+      return lists.ignored();
+    }
+  }
+
+  @Test
+  void read_pinWithMeta_keepsTheMetadata() {
+    Wish pin = wishes(read(withCids("{\"cid\":\"@1\",\"meta\":{\"order\":17}}"))).getFirst();
+    assertEquals(Map.of("order", "17"), pin.pin().spec().metadata());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "@1,@2,@3",
+        "@1, @2,~@3",
+        "@1;@2~@3",
+        "@1,~@2,@3",
+        "name,image,animation~a,ipfs://@1,ipfs://@2~b,,@3"
+      })
+  void read_severalCidsPerRow_pinsAll(String table) {
+    assertEquals(List.of(HOLIDAY, MUSIC, NOTES), cids(read(withCids(table))));
+    assertEquals(List.of(), ignored(withCids(table).getBytes(StandardCharsets.UTF_8)));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          cid,name,size,empty~@1,a,,~@2,b,7,,x | column 5, column size
+          cid,previous~@1,@2 | CIDs in column previous
+          Our pins~cid,name~@1,a | line 1 (no CID)
+          {"cid":"@1","owner":"a","note":null} | field owner
+          {"cid":"@1","metadata":{},"meta":{"a":"b"}} | field meta
+          {"cid":"@1","mode":"direct","max_depth":-1} | field mode (contradicts max_depth)
+          {"requestid":"1","pin":{"cid":"@1","tags":["t"],"x":1}} | field pin.x, field requestid
+          {"Keys":{"@1":{"Type":"direct","Size":1}}} | field Size
+          {"after":{"cid":"@1","x":1},"y":1} | field x, field y
+          {"data":{"files":["@1"],"next_page_token":"t"}} | field next_page_token (outside the list)
+          {"more":["@3"],"files":["@1"],"cid":"@2"} | field cid (outside the list), field more (outside the list)
+          """)
+  void read_inputWithoutEffect_isReported(String input, String expected) {
+    assertEquals(
+        expected, String.join(", ", ignored(withCids(input).getBytes(StandardCharsets.UTF_8))));
+  }
+
+  @Test
+  void read_clusterExport_ignoresNothing() throws IOException {
+    assertEquals(List.of(), ignored(sample("cluster-1.ndjson")));
+  }
+
+  @Test
+  void read_manyUnusedColumns_limitsTheReport() {
+    List<String> ignored = ignored((HOLIDAY + ",x".repeat(500)).getBytes(StandardCharsets.UTF_8));
+    assertEquals(51, ignored.size());
+    assertEquals("and others", ignored.getLast());
   }
 }

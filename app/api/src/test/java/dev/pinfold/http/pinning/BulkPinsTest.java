@@ -2,6 +2,7 @@ package dev.pinfold.http.pinning;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.http.MemoryTransport;
@@ -362,5 +363,14 @@ final class BulkPinsTest {
                     .finish())
             .lines();
     assertEquals(List.of("NOT_FOUND", "NOT_FOUND"), texts(bobs, "error.reason"));
+  }
+
+  @Test
+  void pin_unknownField_isListedInItsLine() {
+    String body = pin("a").replace("}", ",\"metadata\":{\"a\":\"b\"}}") + pin("b");
+    List<JsonObject> lines = pinning.post("/bulk/pins", body).expect(200).lines();
+    assertEquals(List.of("a", "b"), texts(lines, "pin.pin.name"));
+    assertEquals(List.of("field metadata"), lines.getFirst().required("ignored").asTexts());
+    assertNull(lines.getLast().optional("ignored"));
   }
 }

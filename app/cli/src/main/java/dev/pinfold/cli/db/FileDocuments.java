@@ -80,6 +80,11 @@ final class FileDocuments implements Importer.Source {
     }
   }
 
+  /// Returns the numbers of the lines that were skipped as titles of a table.
+  List<Long> titleLines() {
+    return table == null ? List.of() : table.titleLines();
+  }
+
   /// Detects CSV/TSV from the first lines: there are separators, and no line starts like JSON.
   private boolean isTable() throws IOException {
     in.mark(LOOK_BYTES);

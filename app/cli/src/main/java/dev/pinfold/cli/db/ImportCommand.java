@@ -137,6 +137,14 @@ final class ImportCommand extends DatabaseAction {
         first = null;
         FileDocuments documentsOf = new FileDocuments(in, encoding, skip, allText, decimalMark);
         run(importer, new FileImport(in, documentsOf, skip, bad, common.interruption()));
+        if (!documentsOf.titleLines().isEmpty()) {
+          String message =
+              name + ": not imported: lines " + documentsOf.titleLines() + " (above the header)";
+          output()
+              .note(
+                  Json.object("file", name, "reason", "ignored_input", "message", message),
+                  message);
+        }
         skip = 0;
       }
     } finally {

@@ -193,4 +193,10 @@ class LoadCommandTest {
       assertEquals(List.of(), left.toList());
     }
   }
+
+  @Test
+  void load_unusedColumn_isReported() throws IOException {
+    String table = file("pins.csv", "cid,name,size\n" + cid(1) + ",a,7\n");
+    assertSays(0, "not imported: column size", CommandRun.of(words(table)));
+  }
 }

@@ -123,4 +123,11 @@ class ImportFormsTest {
     assertTrue(refused.getLast().contains("index_too_many_entries"), refused::toString);
     assertTrue(refused.getLast().contains("\"line\":2"), refused::toString);
   }
+
+  @Test
+  void import_rowsAboveTheHeader_areReported() throws Exception {
+    String file = file("names.csv", "name\nAnn\nLee, Bob\nZoë\n");
+    String errors = database.run("import", "names", file).err();
+    assertTrue(errors.contains("not imported: lines [1, 2]"), errors);
+  }
 }

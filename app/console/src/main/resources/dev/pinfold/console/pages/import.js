@@ -17,6 +17,7 @@ function report (told, { dry, owner }) {
   return card(dry ? t('import.checked') : t('import.ended'), html`
     ${last.done ? '' : html`<p class="notice">${t('import.broken', last)} ${trouble(last)}</p>`}
     ${last.unused_columns ? html`<p class="notice">${t('import.unnamed', { columns: last.unused_columns.join(', ') })}</p>` : ''}
+    ${last.ignored ? html`<p class="notice">${t('import.ignored', { names: last.ignored.join(', ') })}</p>` : ''}
     ${facts([
       [dry ? t('import.would') : t('import.imported'), number(last.imported)],
       [t('import.unchanged'), number(last.unchanged)],

@@ -232,6 +232,7 @@ export default {
   'import.unchanged': 'Already present',
   'import.refused': 'Rejected',
   'import.left': 'Skipped',
+  'import.ignored': 'Not imported: {names}.',
   'import.unnamed': 'The pins have no names, because no column is headed “name”. These columns were not used: {columns}.',
   'import.form': 'Detected format',
   'import.line': 'Line',

@@ -232,6 +232,7 @@ export default {
   'import.unchanged': 'Уже существуют',
   'import.refused': 'Отклонено',
   'import.left': 'Пропущено',
+  'import.ignored': 'Не импортировано: {names}.',
   'import.unnamed': 'У пинов нет имён: в таблице нет столбца «name». Не использованы столбцы: {columns}.',
   'import.form': 'Формат',
   'import.line': 'Строка',

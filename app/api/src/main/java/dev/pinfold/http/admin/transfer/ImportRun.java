@@ -202,7 +202,7 @@ final class ImportRun {
       } catch (RuntimeException e) {
         stopped = stopped == null ? e : stopped;
       }
-      end(stopped);
+      end(stopped, lists.ignored());
     }
   }
 
@@ -433,7 +433,7 @@ final class ImportRun {
   }
 
   /// Sends the final line. After a failure it has the reason, and `lines` says where to resume.
-  private void end(@Nullable RuntimeException stopped) {
+  private void end(@Nullable RuntimeException stopped, List<String> ignored) {
     if (begun) {
       witness.told(AuditEvent.Kind.IMPORT_ENDED, summary(stopped == null));
     }
@@ -458,6 +458,9 @@ final class ImportRun {
               json.endObject().beginObject("left_out");
               leftOut.forEach(json::number);
               json.endObject().number("without_metadata", withoutMetadata);
+              if (!ignored.isEmpty()) {
+                json.texts("ignored", ignored);
+              }
               if (!unusedColumns.isEmpty()) {
                 json.texts("unused_columns", unusedColumns);
               }

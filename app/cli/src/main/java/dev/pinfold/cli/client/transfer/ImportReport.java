@@ -29,6 +29,7 @@ final class ImportReport {
       Boolean.getBoolean("pinfold.stderr.terminal") ? SHOWN_MAX : Integer.MAX_VALUE;
 
   private long told;
+  private String lastIgnored = "";
 
   /// @param file null if none is named
   ImportReport(Output output, @Nullable OutputFile file) {
@@ -46,6 +47,21 @@ final class ImportReport {
   /// Reports a pin that differs from the source.
   void different(String source, JsonNode entry, String text) {
     tell(source, ((ObjectNode) entry).put("message", text), text);
+  }
+
+  /// Reports the parts of an input that had no effect. Following a cluster repeats the import, so
+  /// an
+  /// unchanged message is printed once.
+  void ignored(String source, JsonNode names) {
+    String message =
+        source
+            + ": not imported: "
+            + String.join(", ", names.valueStream().map(JsonNode::asText).toList());
+    if (!message.equals(lastIgnored)) {
+      lastIgnored = message;
+      output.note(
+          Json.object("file", source, "reason", "ignored_input", "message", message), message);
+    }
   }
 
   private void tell(String source, JsonNode entry, String message) {

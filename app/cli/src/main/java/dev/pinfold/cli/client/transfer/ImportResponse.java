@@ -59,6 +59,9 @@ final class ImportResponse {
       report.different(source, line.path("missing"), "was removed in Pinfold");
     } else {
       counts = line;
+      if (line.has("ignored")) {
+        report.ignored(source, line.path("ignored"));
+      }
     }
   }
 
