@@ -3621,7 +3621,7 @@ paths:
                     items:
                       type: object
                       properties:
-                        source: {enum: [server, members, shards, backup, volumes, move, feeds, peers, webhooks, denylist, gateway]}
+                        source: {enum: [server, members, shards, backup, volumes, move, feeds, peers, webhooks, denylist, gateway, certificates]}
                         name: {type: string}
                         subject: {type: string}
                         message: {type: string}

@@ -20,6 +20,7 @@ import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.ReplicatedConfig;
 import dev.pinfold.node.config.ShardsConfig;
+import dev.pinfold.node.config.SharedSettings;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.documents.DocumentsListener;
 import dev.pinfold.node.feeds.SearchIndex;
@@ -29,6 +30,7 @@ import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.listen.Apis;
 import dev.pinfold.node.listen.Listener;
 import dev.pinfold.node.listen.SocketListener;
+import dev.pinfold.node.member.MemberAlerts;
 import dev.pinfold.node.member.MemberMetrics;
 import dev.pinfold.node.member.MemberPort;
 import dev.pinfold.node.member.ReplicaReader;
@@ -95,6 +97,7 @@ final class ClusterMember implements Deployment, Tenant {
   private final @Nullable LocalVolume volume;
   private final ClusterPort port;
   private final Member member;
+  private final MemberAlerts alerts;
   private final ReplicaReader replica = new ReplicaReader();
   private final @Nullable DocumentStore documents;
   private final Membership membership;
@@ -125,6 +128,10 @@ final class ClusterMember implements Deployment, Tenant {
     closing.add("shard node", last::run);
     this.member = new Member(replicated.options(config), this, LinkRouter.DEFAULT, port);
     closing.add("member", member::close);
+    this.alerts =
+        new MemberAlerts(
+            member, process.certificates(), SharedSettings.of(config, config, Server.TAKEN));
+    closing.add("member alerts", alerts::close);
     ShardsConfig shards = config.shards();
     this.documents =
         shards == null
@@ -132,7 +139,7 @@ final class ClusterMember implements Deployment, Tenant {
             : DocumentStore.ofShards(
                 config, shards, options -> ShardNode.start(options, this::shardSeeds, port), last);
     this.membership =
-        new MemberPort(member, replicated, documents == null ? null : documents.node());
+        new MemberPort(member, alerts, replicated, documents == null ? null : documents.node());
     this.relay = new Relay(replicated.name(), member);
     this.fronts =
         new Apis(
@@ -154,12 +161,15 @@ final class ClusterMember implements Deployment, Tenant {
     ClusterMember node =
         new ClusterMember(
             process, Objects.requireNonNull(process.config().replicated()), volume, closing);
-    closing.add("member metrics", process.metrics().offer(new MemberMetrics(node.member::status)));
+    closing.add(
+        "member metrics",
+        process.metrics().offer(new MemberMetrics(node.member::status, node.alerts)));
     node.readiness.check("member", () -> node.member.status().unready());
     node.readiness.checkShards(node::shardsCatchingUp);
     Listener.startAll(node.listeners, closing);
     node.port.start();
     node.member.start();
+    node.alerts.start();
     node.serveDocuments(closing);
     closing.add("part checks", node.checks::close);
     node.checks.start();
@@ -315,6 +325,11 @@ final class ClusterMember implements Deployment, Tenant {
   }
 
   @Override
+  public String metadata() {
+    return alerts.metadata();
+  }
+
+  @Override
   public void answer(Link link) {
     relay.answer(link);
   }
@@ -323,6 +338,7 @@ final class ClusterMember implements Deployment, Tenant {
   public synchronized void take(NodeConfig changed) {
     fronts.admit(changed);
     admitted = changed;
+    alerts.reload(SharedSettings.of(config, changed, Server.TAKEN));
     Running<Follower> reader = reading;
     if (reader != null) {
       reader.role().apis().policies().admit(changed);

@@ -1,15 +1,11 @@
 package dev.pinfold.node;
 
-import dev.pinfold.base.ProblemException;
-import dev.pinfold.base.tls.PemContext;
+import dev.pinfold.base.tls.ReloadingKeyManager;
+import dev.pinfold.node.config.TlsConfig;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
@@ -19,44 +15,29 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /// checks would fail, because the certificate names the public host and may have a private CA.
 final class OwnCertificate extends X509ExtendedTrustManager {
 
-  private final Path file;
+  private final ReloadingKeyManager listener;
 
-  /// The listener keeps using an old certificate until it reloads the file.
-  private final Set<Certificate> known = ConcurrentHashMap.newKeySet();
-
-  private OwnCertificate(Path file) {
-    this.file = file;
-    read();
+  private OwnCertificate(TlsConfig tls) {
+    this.listener = ReloadingKeyManager.shared(tls.certificateFile(), tls.keyFile());
   }
 
-  /// Returns a context that trusts only the first certificate in the file, also after a renewal.
-  static SSLContext trusting(Path file) {
+  /// Returns a context that trusts only the certificate that the listener currently uses.
+  static SSLContext trusting(TlsConfig tls) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {new OwnCertificate(file)}, null);
+      context.init(null, new TrustManager[] {new OwnCertificate(tls)}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the JVM does not support TLS", e);
     }
   }
 
-  private void read() {
-    known.add(PemContext.certificates(file).getFirst());
-  }
-
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    if (known.contains(chain[0])) {
-      return;
-    }
-    try {
-      read();
-    } catch (ProblemException e) {
-      throw new CertificateException("cannot read " + file, e);
-    }
-    if (!known.contains(chain[0])) {
-      throw new CertificateException("the listener's certificate is not the one in " + file);
+    if (!listener.chain().getFirst().equals(chain[0])) {
+      throw new CertificateException(
+          "the listener's certificate is not the one in " + listener.status().file());
     }
   }
 

@@ -16,6 +16,7 @@ import dev.pinfold.node.gateway.GatewayStartup;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.listen.Listener;
 import dev.pinfold.node.log.Logs;
+import dev.pinfold.node.role.CertificateMonitor;
 import dev.pinfold.node.role.Identity;
 import dev.pinfold.node.role.ServerProcess;
 import dev.pinfold.node.role.SettingsWatch;
@@ -50,7 +51,7 @@ public final class Server implements AutoCloseable {
   private static final Duration COORDINATOR_CALL = Duration.ofSeconds(90);
 
   /// The configuration keys that [#take] applies without a restart.
-  private static final Set<String> TAKEN =
+  static final Set<String> TAKEN =
       Set.of(
           "cluster.credentials",
           "cluster.credentials-file",
@@ -66,6 +67,7 @@ public final class Server implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
   private final NodeConfig config;
+  private final CertificateMonitor certificates;
   private final Deployment node;
   private final List<Listener> listeners;
   private final LostThreads threads;
@@ -75,12 +77,13 @@ public final class Server implements AutoCloseable {
   private boolean closed;
 
   private Server(
-      NodeConfig config,
+      ServerProcess process,
       Deployment node,
       List<Listener> listeners,
       LostThreads threads,
       Closing closing) {
-    this.config = config;
+    this.config = process.config();
+    this.certificates = process.certificates();
     this.node = node;
     this.listeners = listeners;
     this.threads = threads;
@@ -135,7 +138,7 @@ public final class Server implements AutoCloseable {
       process.startup().clear("gateway");
       closing.add("readiness", () -> node.readiness().hold("node", "shutting down"));
     }
-    Server server = new Server(config, node, listeners, threads, closing);
+    Server server = new Server(process, node, listeners, threads, closing);
     for (int i = 1; i <= instantPeers; i++) {
       HttpCoordinator coordinator = server.coordinator(server.localAdminUri());
       closing.add("peer coordinator", coordinator::close);
@@ -171,7 +174,7 @@ public final class Server implements AutoCloseable {
         admin,
         token == null ? null : token.text(),
         COORDINATOR_CALL,
-        tls == null ? null : OwnCertificate.trusting(tls.certificateFile()));
+        tls == null ? null : OwnCertificate.trusting(tls));
   }
 
   /// Returns the address at which this process reaches its own admin API.
@@ -218,7 +221,7 @@ public final class Server implements AutoCloseable {
   void take(NodeConfig changed) {
     node.take(changed);
     Optional.ofNullable(node.documents()).ifPresent(documents -> documents.take(changed));
-    listeners.forEach(Listener::renew);
+    certificates.check();
     if (!Objects.equals(adminToken, changed.admin().token())) {
       adminToken = changed.admin().token();
       agents.forEach(EmbeddedAgent::reconnect);

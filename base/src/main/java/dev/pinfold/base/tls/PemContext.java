@@ -16,6 +16,7 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
@@ -23,13 +24,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/// Creates TLS contexts from PEM files. The files are read once.
+/// Creates TLS contexts from PEM files. When the files change, new connections use their new
+/// content within a second. While they are unusable, the last usable content stays in use.
 public final class PemContext {
 
   private static final Pattern KEY =
@@ -48,58 +48,26 @@ public final class PemContext {
   /// @throws ProblemException `unusable_tls_files` with the file and the reason
   public static SSLContext of(
       @Nullable Path chain, @Nullable Path key, @Nullable Path authorities) {
-    KeyManager[] shown = chain == null || key == null ? null : shown(chain, key);
-    TrustManager[] trusted = authorities == null ? null : trusted(authorities);
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(shown, trusted, null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java runtime does not support TLS", e);
-    }
+    return ReloadingContext.of(
+        chain == null || key == null ? null : ReloadingKeyManager.read(chain, key),
+        authorities == null ? null : ReloadingTrustManager.read(authorities));
   }
 
   /// Returns key managers for a certificate, for libraries that do not accept an SSL context.
   ///
   /// @throws ProblemException `unusable_tls_files`
   public static KeyManager[] shown(Path chainFile, Path keyFile) {
-    List<Certificate> chain = certificates(chainFile);
-    PrivateKey key = privateKey(keyFile);
-    try {
-      if (!belongs(key, chain.getFirst())) {
-        throw unusable(keyFile, "the private key does not match the certificate", null);
-      }
-      KeyStore store = empty();
-      store.setKeyEntry("own", key, new char[0], chain.toArray(Certificate[]::new));
-      KeyManagerFactory managers =
-          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      managers.init(store, new char[0]);
-      return managers.getKeyManagers();
-    } catch (GeneralSecurityException | IOException e) {
-      throw unusable(chainFile, String.valueOf(e.getMessage()), e);
-    }
+    return new KeyManager[] {ReloadingKeyManager.read(chainFile, keyFile)};
   }
 
   /// Returns trust managers for the CAs in a file, for libraries that do not accept an SSL context.
   ///
   /// @throws ProblemException `unusable_tls_files`
   public static TrustManager[] trusted(Path file) {
-    List<Certificate> authorities = certificates(file);
-    try {
-      KeyStore store = empty();
-      for (int i = 0; i < authorities.size(); i++) {
-        store.setCertificateEntry("authority-" + i, authorities.get(i));
-      }
-      TrustManagerFactory managers =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      managers.init(store);
-      return managers.getTrustManagers();
-    } catch (GeneralSecurityException | IOException e) {
-      throw unusable(file, String.valueOf(e.getMessage()), e);
-    }
+    return new TrustManager[] {ReloadingTrustManager.read(file)};
   }
 
-  private static KeyStore empty() throws GeneralSecurityException, IOException {
+  static KeyStore empty() throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     return store;
@@ -107,12 +75,17 @@ public final class PemContext {
 
   /// Reads the certificates in a PEM file.
   public static List<Certificate> certificates(Path file) {
-    byte[] pem = read(file);
+    return List.copyOf(certificates(file, read(file)));
+  }
+
+  static List<X509Certificate> certificates(Path file, byte[] pem) {
     try {
-      List<Certificate> chain =
-          List.copyOf(
-              CertificateFactory.getInstance("X.509")
-                  .generateCertificates(new ByteArrayInputStream(pem)));
+      List<X509Certificate> chain =
+          CertificateFactory.getInstance("X.509")
+              .generateCertificates(new ByteArrayInputStream(pem))
+              .stream()
+              .map(X509Certificate.class::cast)
+              .toList();
       if (chain.isEmpty()) {
         throw unusable(file, "the file contains no PEM certificate", null);
       }
@@ -124,7 +97,11 @@ public final class PemContext {
 
   /// Reads the private key in a PEM file.
   static PrivateKey privateKey(Path file) {
-    Matcher block = KEY.matcher(new String(read(file), StandardCharsets.US_ASCII));
+    return privateKey(file, read(file));
+  }
+
+  static PrivateKey privateKey(Path file, byte[] pem) {
+    Matcher block = KEY.matcher(new String(pem, StandardCharsets.US_ASCII));
     if (!block.find()) {
       throw unusable(file, "the file contains no PEM private key", null);
     }
@@ -168,8 +145,7 @@ public final class PemContext {
   }
 
   /// Whether the private key matches the certificate, tested by verifying a signature.
-  private static boolean belongs(PrivateKey key, Certificate certificate)
-      throws GeneralSecurityException {
+  static boolean belongs(PrivateKey key, Certificate certificate) throws GeneralSecurityException {
     String algorithm =
         switch (key.getAlgorithm()) {
           case "RSA" -> "SHA256withRSA";
@@ -192,7 +168,7 @@ public final class PemContext {
     }
   }
 
-  private static byte[] read(Path file) {
+  static byte[] read(Path file) {
     try {
       if (Files.size(file) > FILE_BYTES_MAX) {
         throw unusable(file, "the file is too large to be a certificate or key", null);
@@ -203,7 +179,7 @@ public final class PemContext {
     }
   }
 
-  private static ProblemException unusable(Path file, String reason, @Nullable Throwable cause) {
+  static ProblemException unusable(Path file, String reason, @Nullable Throwable cause) {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,

@@ -215,6 +215,17 @@ public final class Member implements AutoCloseable {
         members);
   }
 
+  /// Returns the last [Tenant#metadata] of a member in [#status]. It is empty if that member is
+  /// unreachable or its version sends none. Does not block.
+  public String metadata(ClusterStatus.Seen member) {
+    if (member.report() == null) {
+      return "";
+    }
+    return member.name().equals(options.name())
+        ? tenant.metadata()
+        : poller.metadata(member.address());
+  }
+
   private ClusterStatus.Seen seen(String name, String address, Report self) {
     Report report = name.equals(self.name()) ? self : poller.of(address);
     if (report == null) {
@@ -311,7 +322,8 @@ public final class Member implements AutoCloseable {
     switch (topic) {
       case REPORT -> {
         guard.called(link);
-        link.send(Wire.encode(new PeerPoller.Response(report(), tenant.warning())));
+        link.send(
+            Wire.encode(new PeerPoller.Response(report(), tenant.warning(), tenant.metadata())));
       }
       case TENANT -> tenant.answer(link);
       case TERM, END, JOIN, CHECKPOINT -> session().answer(topic, link);

@@ -41,14 +41,20 @@ final class PeerPoller implements AutoCloseable {
   /// @param failure why no report arrived
   /// @param silences the number of consecutive polls that timed out
   /// @param warning the peer's [Tenant#warning]
-  private record Heard(@Nullable Report report, String failure, int silences, String warning) {}
+  /// @param metadata the peer's [Tenant#metadata]
+  private record Heard(
+      @Nullable Report report, String failure, int silences, String warning, String metadata) {
+    Heard(String failure, int silences) {
+      this(null, failure, silences, "", "");
+    }
+  }
 
-  /// The response to a poll: the fields of a [Report], and a warning that older versions omit.
-  record Response(@JsonUnwrapped Report report, String warning) {}
+  /// The response to a poll: the fields of a [Report], and two fields that older versions omit.
+  record Response(@JsonUnwrapped Report report, String warning, String metadata) {}
 
-  private record Warning(@Nullable String warning) {}
+  private record TenantFields(@Nullable String warning, @Nullable String metadata) {}
 
-  private static final Heard UNASKED = new Heard(null, "it has not responded yet", 0, "");
+  private static final Heard UNASKED = new Heard("it has not responded yet", 0);
 
   private final Dialer dialer;
   private final Duration every;
@@ -109,17 +115,24 @@ final class PeerPoller implements AutoCloseable {
     try (Link link = call.apply(address)) {
       byte[] response = link.receive(TIMEOUT);
       Report report = Wire.decode(response, Report.class);
-      String warning = Wire.decode(response, Warning.class).warning();
-      heard.put(address, new Heard(report, "", 0, Objects.requireNonNullElse(warning, "")));
+      TenantFields tenant = Wire.decode(response, TenantFields.class);
+      heard.put(
+          address,
+          new Heard(
+              report,
+              "",
+              0,
+              Objects.requireNonNullElse(tenant.warning(), ""),
+              Objects.requireNonNullElse(tenant.metadata(), "")));
       if (silences > 1) {
         Thread.startVirtualThread(() -> returned.accept(report));
       }
     } catch (ProblemException e) {
       boolean silent = System.nanoTime() - start >= TIMEOUT.toNanos() / 2;
-      heard.put(address, new Heard(null, e.problem().message(), silences + (silent ? 1 : 0), ""));
+      heard.put(address, new Heard(e.problem().message(), silences + (silent ? 1 : 0)));
       dialer.redial(address);
     } catch (UncheckedIOException _) {
-      heard.put(address, new Heard(null, "its response is not that of a cluster member", 0, ""));
+      heard.put(address, new Heard("its response is not that of a cluster member", 0));
     } finally {
       asking.remove(address);
     }
@@ -138,6 +151,11 @@ final class PeerPoller implements AutoCloseable {
   /// Returns the warning in the last report from an address, or an empty string.
   String warning(String address) {
     return heard.getOrDefault(address, UNASKED).warning();
+  }
+
+  /// Returns the metadata in the last report from an address, or an empty string.
+  String metadata(String address) {
+    return heard.getOrDefault(address, UNASKED).metadata();
   }
 
   /// Returns whether every address has been polled at least once, successfully or not.

@@ -39,6 +39,12 @@ public interface Tenant {
     return "";
   }
 
+  /// Returns a short string that the application on other members can read with [Member#metadata].
+  /// It is sent with every status report, but is not part of [ClusterStatus]. Must not block.
+  default String metadata() {
+    return "";
+  }
+
   /// Returns whether the application manages membership itself. If so, a member that is not in the
   /// member list does not log a request to add it, and members do not watch for other clusters.
   default boolean keepsMembers() {

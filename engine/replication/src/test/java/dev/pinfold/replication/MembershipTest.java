@@ -4,19 +4,25 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.Authority;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.Replica;
 import dev.pinfold.documents.transaction.Engine;
+import dev.pinfold.replication.link.ClusterPort;
 import dev.pinfold.replication.link.Dialer;
 import dev.pinfold.replication.link.Link;
 import dev.pinfold.replication.link.MutualTls;
 import dev.pinfold.replication.link.Topic;
+import dev.pinfold.systems.Ports;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -171,16 +177,64 @@ class MembershipTest extends OnCluster {
     assertRefused(Link.BROKEN, () -> echo(cluster.tls.read(), leader.address(), "another"));
   }
 
+  @Test
+  void tls_caRotatedWithoutRestart_rejectsSessionsOfOldCa() throws IOException {
+    Authority old = Authority.make(Instant.now());
+    Authority next = Authority.make(Instant.now());
+    cluster.tls = certify("members", old, old);
+    cluster.startAll();
+    Member.Leader leader = cluster.member("m1").leader();
+    try (Dialer dialer = new Dialer("test", "", certify("client", old, old).read())) {
+      echoThrough(dialer, leader.address(), leader.cluster());
+      certify("members", next, next).read();
+      // The open connection continues.
+      echoThrough(dialer, leader.address(), leader.cluster());
+      dialer.redial(leader.address());
+      assertRefused(Link.BROKEN, () -> echoThrough(dialer, leader.address(), leader.cluster()));
+      certify("client", next, next).read();
+      dialer.redial(leader.address());
+      echoThrough(dialer, leader.address(), leader.cluster());
+    }
+  }
+
+  @Test
+  void tls_expiredOnEitherEnd_errorSaysExpired() throws IOException {
+    Authority ca = Authority.make(Instant.now());
+    MutualTls valid = certify("valid", ca, ca);
+    MutualTls expired = certify("expired", ca, ca);
+    Authority.Pair pair = ca.vouchMutually(List.of("127.0.0.1"), Instant.EPOCH);
+    Files.writeString(expired.certificate(), pair.certificate());
+    Files.writeString(expired.key(), pair.key());
+    for (List<MutualTls> ends : List.of(List.of(valid, expired), List.of(expired, valid))) {
+      int number = Ports.free();
+      try (ClusterPort port =
+          new ClusterPort(
+              new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), number), ends.getFirst())) {
+        port.start();
+        ProblemException e =
+            assertThrows(
+                ProblemException.class,
+                () -> echo(ends.getLast().read(), "127.0.0.1:" + number, ""));
+        assertTrue(e.getMessage().contains("expired at 1979"), e::getMessage);
+      }
+    }
+  }
+
   private static void echo(GrpcTlsConfig tls, String address, String id) {
-    try (Dialer dialer = new Dialer("test", "", tls);
-        Link link = dialer.open(address, Topic.TENANT, id)) {
+    try (Dialer dialer = new Dialer("test", "", tls)) {
+      echoThrough(dialer, address, id);
+    }
+  }
+
+  private static void echoThrough(Dialer dialer, String address, String id) {
+    try (Link link = dialer.open(address, Topic.TENANT, id)) {
       link.send(json("1"));
       assertArrayEquals(json("1"), link.receive(Duration.ofMinutes(1)));
     }
   }
 
   private MutualTls certify(String name, Authority signs, Authority trusted) throws IOException {
-    MutualTls files = new MutualTls(Files.createDirectory(directory.resolve(name)));
+    MutualTls files = new MutualTls(Files.createDirectories(directory.resolve(name)));
     Authority.Pair pair = signs.vouchMutually(List.of("127.0.0.1"), Instant.now());
     Files.writeString(files.authority(), trusted.pair().certificate());
     Files.writeString(files.certificate(), pair.certificate());

@@ -511,6 +511,7 @@ export default {
   'content_backup.age': 'Longest wait',
   'content_backup.scanned': 'Existing pins scanned',
   'content_backup.keep': 'Retention after an unpin',
+  'certificates': 'Certificates',
   'members': 'Cluster members',
   'members.lag': 'Lag',
   'shards': 'Shards',

@@ -511,6 +511,7 @@ export default {
   'content_backup.age': 'Наибольшее ожидание',
   'content_backup.scanned': 'Существующие пины просмотрены',
   'content_backup.keep': 'Срок хранения после открепления',
+  'certificates': 'Сертификаты',
   'members': 'Участники кластера',
   'members.lag': 'Отставание',
   'shards': 'Шарды',

@@ -3,6 +3,7 @@ package dev.pinfold.http.server;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.tls.PemContext;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.error.Failure;
 import java.nio.ByteBuffer;
@@ -35,8 +36,8 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,15 +58,12 @@ public final class HttpListener implements AutoCloseable {
   /// The number of concurrent requests on one HTTP/2 connection.
   private static final int STREAMS_MAX = 100;
 
-  /// How often to look for a renewed certificate.
-  private static final Duration RENEWAL = Duration.ofSeconds(10);
-
   private static final Duration CLOSING = Duration.ofSeconds(1);
 
   private final ListenerConfig config;
   private final Server server;
   private final ServerConnector connector;
-  private final @Nullable RenewableCertificate certificate;
+
   private final OpenConnections connections;
   private final Draining draining = new Draining();
 
@@ -82,17 +80,18 @@ public final class HttpListener implements AutoCloseable {
     server = new Server(threads);
     HttpConnectionFactory http = httpFactory();
     if (config.tls() == null) {
-      certificate = null;
+
       connector = new ServerConnector(server, 1, 1, http);
     } else {
-      certificate = new RenewableCertificate(config.name(), config.tls());
+      SslContextFactory.Server tls = new SslContextFactory.Server();
+      tls.setSslContext(
+          PemContext.of(config.tls().certificateChain(), config.tls().privateKey(), null));
       connector =
           new ServerConnector(
               server,
               1,
               1,
-              new SslConnectionFactory(
-                  certificate.factory(), content ? "alpn" : http.getProtocol()),
+              new SslConnectionFactory(tls, content ? "alpn" : http.getProtocol()),
               http);
     }
     connector.setHost(config.host());
@@ -106,7 +105,7 @@ public final class HttpListener implements AutoCloseable {
             config.timeouts().head(),
             connector::setAccepting);
     connector.addBean(connections);
-    if (content && certificate != null) {
+    if (content && config.tls() != null) {
       addHttp2(http);
     }
     server.setStopTimeout(0);
@@ -213,7 +212,6 @@ public final class HttpListener implements AutoCloseable {
           e);
     }
     listener.connections.start();
-    listener.renewFromTimeToTime();
     LOG.info(
         "{} listens on {}:{}{}",
         config.name(),
@@ -226,30 +224,6 @@ public final class HttpListener implements AutoCloseable {
   /// Returns the bound port, which is the assigned one if port 0 was configured.
   public int port() {
     return connector.getLocalPort();
-  }
-
-  private void renewFromTimeToTime() {
-    if (certificate != null) {
-      connector
-          .getScheduler()
-          .schedule(
-              () -> {
-                try {
-                  renew();
-                } finally {
-                  renewFromTimeToTime();
-                }
-              },
-              RENEWAL.toMillis(),
-              TimeUnit.MILLISECONDS);
-    }
-  }
-
-  /// Reloads the certificate from its files if they are usable. This also happens periodically.
-  public void renew() {
-    if (certificate != null) {
-      certificate.renew();
-    }
   }
 
   /// Returns the number of requests in flight.

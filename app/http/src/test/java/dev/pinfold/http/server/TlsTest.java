@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.tls.ReloadingKeyManager;
 import dev.pinfold.http.WhenEmpty;
 import java.io.InputStream;
 import java.net.URI;
@@ -247,15 +248,15 @@ class TlsTest {
       pem("key.pem", "PRIVATE KEY", second.pkcs8());
       // Half of the renewal, as long as it lasts, and then for longer than any.
       for (int look = 0; look < 3; look++) {
-        served.listener().renew();
+        ReloadingKeyManager.shared(files.certificateChain(), files.privateKey());
         assertEquals(200, get(served, first.certificate(), "/").statusCode());
       }
       files(second);
-      served.listener().renew();
+      ReloadingKeyManager.shared(files.certificateChain(), files.privateKey());
       assertEquals(200, get(served, second.certificate(), "/").statusCode());
       assertThrows(SSLHandshakeException.class, () -> get(served, first.certificate(), "/"));
       Files.delete(files.privateKey());
-      served.listener().renew();
+      ReloadingKeyManager.shared(files.certificateChain(), files.privateKey());
       assertEquals(200, get(served, second.certificate(), "/").statusCode());
     }
   }

@@ -29,6 +29,7 @@ final class ConfigReader {
   private final ConfigLayers layers;
   private final List<ConfigMistake> mistakes = new ArrayList<>();
   private final Map<String, String> given = new TreeMap<>();
+  private final Map<String, Object> values = new TreeMap<>();
   private final List<Path> privateFiles = new ArrayList<>();
   private final Set<Setting<?>> set = new HashSet<>();
   private final Set<Setting<?>> unsound = new HashSet<>();
@@ -49,6 +50,7 @@ final class ConfigReader {
         T value = setting.type().read(found.value(), found.base());
         if (!Objects.equals(value, fallback(setting))) {
           given.put(setting.path(), shown(found.value(), value));
+          values.putIfAbsent(setting.path(), value == null ? "null" : value);
         }
         return value;
       }
@@ -95,7 +97,9 @@ final class ConfigReader {
     }
     privateFiles.add(file);
     try {
-      return load.apply(file);
+      T loaded = load.apply(file);
+      values.put(setting.path(), loaded);
+      return loaded;
     } catch (UnsuitableValueException e) {
       wrong(setting, e.wrong(), setting.type().allowed());
       return null;
@@ -148,6 +152,11 @@ final class ConfigReader {
   /// Returns the non-default values by key, without secrets.
   Map<String, String> given() {
     return Collections.unmodifiableMap(given);
+  }
+
+  /// Returns the parsed non-default values by key. A secret file has its loaded content.
+  Map<String, Object> values() {
+    return Collections.unmodifiableMap(values);
   }
 
   /// Returns the errors collected so far.

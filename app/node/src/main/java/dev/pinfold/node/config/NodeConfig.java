@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 /// @param cql the ScyllaDB or Cassandra settings
 /// @param privateFiles the files that secrets were read from
 /// @param given the non-default values by key, without secrets
+/// @param values the parsed non-default values by key, with the loaded content of secret files
 public record NodeConfig(
     Path data,
     StoreKind store,
@@ -84,7 +85,8 @@ public record NodeConfig(
     WebhooksConfig webhooks,
     List<Path> denylistFiles,
     List<Path> privateFiles,
-    Map<String, String> given) {
+    Map<String, String> given,
+    Map<String, Object> values) {
 
   /// The detail under which an `invalid_configuration` problem lists its errors.
   public static final String MISTAKES = "mistakes";
@@ -218,7 +220,8 @@ public record NodeConfig(
             WebhooksConfig.read(reader),
             reader.get(Settings.DENYLIST_FILES),
             reader.privateFiles(),
-            reader.given());
+            reader.given(),
+            reader.values());
     ListenerRules.check(config, reader);
     ListenerRules.checkDocuments(config, reader);
     GatewayConfig.check(config, reader);
@@ -258,13 +261,19 @@ public record NodeConfig(
         .toList();
   }
 
+  /// Returns the enabled listeners for clients: the APIs, MongoDB and the gateway.
+  public List<Endpoint> listeners() {
+    return Stream.concat(
+            endpoints().stream(), Stream.of(mongodb, gateway.endpoint()).filter(Endpoint::enabled))
+        .toList();
+  }
+
   /// Reports each listener that would use the port of this node in a cluster.
   ///
   /// @param nodes the setting that lists the nodes
   /// @param self this node's entry in that list
   void checkClusterPort(ConfigReader reader, ListenAddress port, Setting<?> nodes, String self) {
-    Stream.concat(
-            endpoints().stream(), Stream.of(mongodb, gateway.endpoint()).filter(Endpoint::enabled))
+    listeners().stream()
         .filter(endpoint -> endpoint.listen().overlaps(port))
         .forEach(
             endpoint ->

@@ -1,88 +1,97 @@
 package dev.pinfold.node.doctor;
 
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.base.tls.PemContext;
+import dev.pinfold.base.tls.CertificateStatus;
+import dev.pinfold.base.tls.ReloadingKeyManager;
+import dev.pinfold.base.tls.ReloadingTrustManager;
+import dev.pinfold.node.config.CertificateFiles;
+import dev.pinfold.node.config.Endpoint;
+import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.TlsConfig;
 import dev.pinfold.replication.link.MutualTls;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
-import javax.net.ssl.X509TrustManager;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 
-/// Checks that a certificate is readable, valid and not about to expire.
+/// Checks that certificates are usable, valid and not about to expire.
 public final class CertificateCheck {
+  /// The source of a server's certificate alerts in `GET /v1/alerts`.
+  public static final String ALERT_SOURCE = "certificates";
 
-  private static final Duration SOON = Duration.ofDays(14);
-  private static final Duration SOON_IN_CLUSTER = Duration.ofDays(30);
+  private static final String RENEW =
+      "renew or correct the files; the server reloads them (see docs/operations/tls.md)";
 
   private CertificateCheck() {}
 
-  static Finding examine(String subject, TlsConfig tls, Instant now) {
-    Path file = tls.certificateFile();
-    try (InputStream pem = Files.newInputStream(file)) {
-      Collection<? extends Certificate> chain =
-          CertificateFactory.getInstance("X.509").generateCertificates(pem);
-      if (chain.isEmpty() || !(chain.iterator().next() instanceof X509Certificate certificate)) {
-        return Finding.failed(
-            subject, file + " contains no certificate", "configure a PEM certificate file");
+  /// Checks the configured files, and the certificates that a running server uses. The cluster's
+  /// checks cover the certificate of a member or shard node, and the alerts of members.
+  static List<Finding> examine(NodeConfig config, RunningServer server, Instant now) {
+    CertificateFiles files = CertificateFiles.of(config);
+    List<Finding> findings = new ArrayList<>();
+    Set<TlsConfig> clients = new LinkedHashSet<>(files.identities());
+    for (Endpoint listener : config.listeners()) {
+      TlsConfig tls = listener.tls();
+      if (tls != null) {
+        clients.remove(tls);
+        findings.add(judge("certificate " + listener.api(), () -> status(tls), now));
       }
-      Instant begin = certificate.getNotBefore().toInstant();
-      Instant end = certificate.getNotAfter().toInstant();
-      if (now.isBefore(begin)) {
-        return Finding.failed(
-            subject, file + " is not valid before " + begin, "check the system clock");
-      }
-      if (now.isAfter(end)) {
-        return Finding.failed(subject, file + " expired at " + end, "renew the certificate");
-      }
-      return now.plus(SOON).isAfter(end)
-          ? Finding.warning(subject, file + " expires soon, at " + end, "renew the certificate")
-          : Finding.ok(subject, file + " is valid until " + end);
-    } catch (IOException | CertificateException e) {
-      return Finding.failed(
-          subject,
-          file + " cannot be read as a certificate (" + e.getMessage() + ")",
-          "configure a PEM certificate file");
     }
+    MutualTls cluster = files.cluster();
+    if (cluster != null) {
+      clients.remove(new TlsConfig(cluster.certificate(), cluster.key()));
+    }
+    clients.forEach(tls -> findings.add(judge("client certificate", () -> status(tls), now)));
+    for (Path file : files.authorities()) {
+      findings.add(judge("CA certificate", () -> ReloadingTrustManager.read(file).status(), now));
+    }
+    if (!findings.isEmpty() && config.member() == null) {
+      for (Finding alert :
+          server.alerts(ALERT_SOURCE, "pinfold doctor", "no certificate alert is firing", RENEW)) {
+        if (findings.stream().noneMatch(known -> known.found().equals(alert.found()))) {
+          findings.add(alert);
+        }
+      }
+    }
+    return findings;
   }
 
   /// Checks the certificate with which a server authenticates to the others of its cluster.
   /// @param server the word for such a server: `member` or `node`
   public static Finding examine(String subject, String server, MutualTls tls, Instant now) {
-    String certify =
-        "issue a new certificate with `pinfold cluster certify` and restart this " + server;
     try {
-      tls.read();
-      X509Certificate[] chain =
-          PemContext.certificates(tls.certificate()).stream()
-              .map(X509Certificate.class::cast)
-              .toArray(X509Certificate[]::new);
-      ((X509TrustManager) PemContext.trusted(tls.authority())[0])
-          .checkClientTrusted(chain, "UNKNOWN");
-      Instant end = chain[0].getNotAfter().toInstant();
-      String found = "this " + server + "'s certificate is valid until " + end;
-      return end.isBefore(now.plus(SOON_IN_CLUSTER))
-          ? Finding.warning(subject, found, certify)
-          : Finding.ok(subject, found);
+      ReloadingKeyManager keys = ReloadingKeyManager.read(tls.certificate(), tls.key());
+      String rejection = ReloadingTrustManager.read(tls.authority()).rejection(keys.chain());
+      return rejection == null
+          ? judge(subject, keys::status, now)
+          : Finding.failed(
+              subject,
+              "other " + server + "s will reject " + tls.certificate() + ": " + rejection,
+              RENEW);
     } catch (ProblemException e) {
-      return Finding.failed(
-          subject,
-          e.problem().details().get("file") + ": " + e.problem().details().get("reason"),
-          certify);
-    } catch (GeneralSecurityException e) {
-      return Finding.failed(
-          subject,
-          "other " + server + "s will reject " + tls.certificate() + ": " + e.getMessage(),
-          certify);
+      return Finding.failed(subject, CertificateStatus.describe(e), RENEW);
+    }
+  }
+
+  private static CertificateStatus status(TlsConfig tls) {
+    return ReloadingKeyManager.read(tls.certificateFile(), tls.keyFile()).status();
+  }
+
+  private static Finding judge(String subject, Supplier<CertificateStatus> load, Instant now) {
+    try {
+      CertificateStatus status = load.get();
+      String warning = status.warning(now);
+      if (warning == null) {
+        return Finding.ok(subject, status.file() + " is valid until " + status.expiry());
+      }
+      return status.invalidity(now) == null
+          ? Finding.warning(subject, warning, RENEW)
+          : Finding.failed(subject, warning, "check the system clock, then " + RENEW);
+    } catch (ProblemException e) {
+      return Finding.failed(subject, CertificateStatus.describe(e), RENEW);
     }
   }
 }

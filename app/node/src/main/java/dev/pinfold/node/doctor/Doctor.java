@@ -101,7 +101,7 @@ public final class Doctor {
   /// Checks everything that a valid configuration depends on.
   public List<Finding> examine(NodeConfig config) {
     List<Finding> findings = new ArrayList<>(ProcessCheck.examine(config));
-    ListenerCheck.Result listeners = new ListenerCheck(probe).examine(config, clock.instant());
+    ListenerCheck.Result listeners = new ListenerCheck(probe).examine(config);
     ClockCheck.OtherClock server =
         new ClockCheck.OtherClock("the running server", listeners.date(), clock.instant());
     findings.addAll(listeners.findings());
@@ -128,6 +128,7 @@ public final class Doctor {
     if (!config.admin().isOpen()) {
       findings.addAll(AgentTokenCheck.examine(running, clock.instant()));
     }
+    findings.addAll(CertificateCheck.examine(config, running, clock.instant()));
     findings.addAll(FormatCheck.examine(running));
     parts.forEach(part -> findings.addAll(part.examine(config, running, clock.instant())));
     IpfsCheck.Result ipfs =

@@ -2,7 +2,6 @@ package dev.pinfold.node.doctor;
 
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.node.config.TlsConfig;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -30,7 +29,7 @@ final class ListenerCheck {
     return "listener " + listener.api();
   }
 
-  Result examine(NodeConfig config, Instant now) {
+  Result examine(NodeConfig config) {
     List<Finding> findings = new ArrayList<>();
     List<Endpoint> served = new ArrayList<>();
     Instant date = null;
@@ -49,10 +48,7 @@ final class ListenerCheck {
         date = live && answer != null && answer.date() != null ? answer.date() : date;
         findings.add(inUse(listener, live));
       }
-      TlsConfig tls = listener.tls();
-      if (tls != null) {
-        findings.add(CertificateCheck.examine("certificate " + listener.api(), tls, now));
-      } else if (!listener.listen().isLoopback()) {
+      if (listener.tls() == null && !listener.listen().isLoopback()) {
         findings.add(
             Finding.warning(
                 subject(listener),

@@ -17,9 +17,6 @@ public interface Listener extends AutoCloseable {
   /// Returns the bound address, including the assigned port. Valid only after [#start].
   InetSocketAddress address();
 
-  /// Reloads the TLS certificate if its files have changed.
-  default void renew() {}
-
   /// Stops accepting requests and waits a limited time for those in flight. Agents' long polls,
   /// which last up to a minute, are ended early.
   @Override

@@ -104,14 +104,6 @@ public final class SocketListener implements Listener {
   }
 
   @Override
-  public void renew() {
-    HttpListener listener = listening;
-    if (listener != null) {
-      listener.renew();
-    }
-  }
-
-  @Override
   public void close() {
     HttpListener listener = listening;
     if (listener != null) {

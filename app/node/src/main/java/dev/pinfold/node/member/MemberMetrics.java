@@ -10,18 +10,19 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Metrics of a cluster member. A scrape does not contact other members.
-public record MemberMetrics(Supplier<ClusterStatus> cluster) implements MultiCollector {
+public record MemberMetrics(Supplier<ClusterStatus> cluster, MemberAlerts memberAlerts)
+    implements MultiCollector {
 
   @Override
   public MetricSnapshots collect() {
     ClusterStatus status = cluster.get();
-    Map<String, String> alerts = status.alerts();
+    Map<String, String> alerts = memberAlerts.firing(status);
     ScrapeBuilder scrape = new ScrapeBuilder();
     scrape.gauges(
         "pinfold_member_alert",
         "1 while the cluster alert is firing, otherwise 0.",
         "alert",
-        ClusterStatus.ALERTS.stream()
+        MemberAlerts.NAMES.stream()
             .collect(Collectors.toMap(name -> name, name -> alerts.containsKey(name) ? 1 : 0)));
     scrape.gauges(
         "pinfold_member_up",

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Adapts a cluster [Member] to the admin API's [Membership] interface.
 /// @param shards the member's shard node; null if it serves no documents
-public record MemberPort(Member member, ReplicatedConfig config, @Nullable ShardNode shards)
+public record MemberPort(
+    Member member, MemberAlerts memberAlerts, ReplicatedConfig config, @Nullable ShardNode shards)
     implements Membership {
 
   @Override
@@ -38,7 +39,7 @@ public record MemberPort(Member member, ReplicatedConfig config, @Nullable Shard
     }
     json.beginArray("members");
     status.members().forEach(one -> print(one, status, json));
-    json.endArray().texts("alerts", status.alerts());
+    json.endArray().texts("alerts", memberAlerts.firing(status));
     if (shards != null) {
       print(shards, status, json);
     }
@@ -99,7 +100,7 @@ public record MemberPort(Member member, ReplicatedConfig config, @Nullable Shard
 
   @Override
   public Map<String, String> alerts() {
-    return member.status().alerts();
+    return memberAlerts.firing(member.status());
   }
 
   @Override

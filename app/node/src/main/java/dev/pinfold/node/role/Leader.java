@@ -115,6 +115,10 @@ public record Leader(
     closing.add("metrics", metrics.offer(components));
     running.add(new Part.Running(Router.EMPTY, components::alerts));
     running.add(new Part.Running(Router.EMPTY, store.alerts()));
+    if (config.member() == null) {
+      // A cluster reports the certificates of all its members in one alert.
+      running.add(new Part.Running(Router.EMPTY, process.certificates()::alerts));
+    }
     HotRanges hot = backends.hotRanges();
     closing.add("metrics", metrics.offer(hot));
     running.add(new Part.Running(Router.EMPTY, hot::alerts));

@@ -25,9 +25,10 @@ public record ServerProcess(
     NodeMetrics metrics,
     RequestObserver observer,
     Apis.Budgets budgets,
-    Readiness startup) {
+    Readiness startup,
+    CertificateMonitor certificates) {
 
-  /// Creates the metrics and opens the access log.
+  /// Creates the metrics, opens the access log and starts monitoring the certificates.
   public static ServerProcess start(NodeConfig config, Closing closing) {
     Path accessFile = config.log().access();
     LineFile access = accessFile == null ? null : LineFile.open(accessFile);
@@ -36,13 +37,16 @@ public record ServerProcess(
     }
     Clock clock = Clock.systemUTC();
     NodeMetrics metrics = new NodeMetrics();
+    CertificateMonitor certificates = CertificateMonitor.start(config, clock, closing);
+    closing.add("certificate metrics", metrics.offer(certificates));
     return new ServerProcess(
         config,
         clock,
         metrics,
         observer(metrics, access, clock),
         new Apis.Budgets(),
-        new Readiness());
+        new Readiness(),
+        certificates);
   }
 
   /// Returns an observer that records request metrics and, if enabled, writes the access log.

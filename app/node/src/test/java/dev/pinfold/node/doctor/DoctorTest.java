@@ -24,6 +24,7 @@ import java.security.KeyStore;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
@@ -297,14 +298,21 @@ class DoctorTest {
     secure.start();
     server = secure;
     answer("GET", "/health/live", 200);
+    Path key =
+        Files.writeString(
+            directory.resolve("key.pem"),
+            "-----BEGIN PRIVATE KEY-----\n"
+                + Base64.getEncoder()
+                    .encodeToString(keys.getKey("it", "secret".toCharArray()).getEncoded())
+                + "\n-----END PRIVATE KEY-----\n");
     Map<String, String> tls =
         Map.of(
             "admin.listen", served(),
             "admin.tls.certificate-file", certificate.toString(),
-            "admin.tls.key-file", certificate.toString());
+            "admin.tls.key-file", key.toString());
     assertFound(Status.OK, "listener admin", "Pinfold is listening on", examine(tls));
     assertFound(Status.OK, "certificate admin", "is valid until", examine(tls));
-    Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(20));
+    Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(25));
     assertFound(
         Status.WARNING,
         "certificate admin",

@@ -1,12 +1,15 @@
 package dev.pinfold.replication.link;
 
+import dev.pinfold.base.tls.ReloadingKeyManager;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -45,6 +48,7 @@ public final class Dialer implements AutoCloseable {
   private final String name;
   private final String service;
   private final @Nullable SslContext tls;
+  private final @Nullable KeyManager keys;
   private final Map<Line, ManagedChannel> channels = new HashMap<>();
   private boolean closed;
 
@@ -55,6 +59,8 @@ public final class Dialer implements AutoCloseable {
     this.name = name;
     this.service = service;
     this.tls = GrpcUtil.buildSslContextForClient(tls);
+    this.keys =
+        tls == null || tls.getKeyManager() == null ? null : tls.getKeyManager().getKeyManager();
   }
 
   /// Opens a link without waiting for the peer.
@@ -127,7 +133,14 @@ public final class Dialer implements AutoCloseable {
     channels.values().forEach(ManagedChannel::shutdownNow);
   }
 
-  private static final class Outgoing extends Link {
+  /// Adds this end's invalid certificate to a connection failure. The peer's TLS alert omits it.
+  private String withOwnCertificate(String reason) {
+    String invalidity =
+        keys instanceof ReloadingKeyManager own ? own.status().invalidity(Instant.now()) : null;
+    return invalidity == null ? reason : reason + " (on " + name + ", " + invalidity + ")";
+  }
+
+  private final class Outgoing extends Link {
     private final ClientCall<byte[], byte[]> call;
 
     Outgoing(ClientCall<byte[], byte[]> call) {
@@ -157,6 +170,8 @@ public final class Dialer implements AutoCloseable {
             public void onClose(Status status, Metadata trailers) {
               if (status.getCause() instanceof ConnectException) {
                 notConnected(reason(status).replaceFirst("^finishConnect.*?: ", ""));
+              } else if (status.getCause() != null || status.getCode() == Status.Code.UNAVAILABLE) {
+                ended(withOwnCertificate(reason(status)));
               } else {
                 ended(reason(status));
               }

@@ -1,6 +1,7 @@
 package dev.pinfold.replication.link;
 
-import dev.pinfold.base.tls.PemContext;
+import dev.pinfold.base.tls.ReloadingKeyManager;
+import dev.pinfold.base.tls.ReloadingTrustManager;
 import java.nio.file.Path;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
@@ -22,13 +23,13 @@ public record MutualTls(Path directory) {
     return directory.resolve("tls.key");
   }
 
-  /// Reads the files.
+  /// Returns TLS settings that reload the files when they change.
   ///
   /// @throws dev.pinfold.base.ProblemException `unusable_tls_files`
   public GrpcTlsConfig read() {
     return GrpcTlsConfig.newBuilder()
-        .setKeyManager(PemContext.shown(certificate(), key())[0])
-        .setTrustManager(PemContext.trusted(authority())[0])
+        .setKeyManager(ReloadingKeyManager.shared(certificate(), key()))
+        .setTrustManager(ReloadingTrustManager.shared(authority()))
         .setMutualTls(true)
         .setSslProvider(SslProvider.JDK)
         .build();

@@ -1,0 +1,169 @@
+package dev.pinfold.node.member;
+
+import dev.pinfold.base.PeriodicTask;
+import dev.pinfold.node.role.CertificateMonitor;
+import dev.pinfold.replication.ClusterStatus;
+import dev.pinfold.replication.Member;
+import dev.pinfold.replication.link.Wire;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Adds alerts about the certificates and shared settings of all members to those of Raft. Each
+/// member publishes its own state with its status reports, so any member can raise them.
+///
+/// Thread-safe.
+public final class MemberAlerts implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberAlerts.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final String CERTIFICATE = "certificate";
+  private static final String SETTINGS = "settings";
+
+  /// The names of all alerts.
+  static final List<String> NAMES =
+      Stream.concat(ClusterStatus.ALERTS.stream(), Stream.of(CERTIFICATE, SETTINGS)).toList();
+
+  /// The state that a member publishes. Its JSON form is part of the wire format.
+  ///
+  /// @param settings the digests of the shared settings by key
+  /// @param chain the member's certificate and its issuers, in DER
+  private record Metadata(
+      Map<String, String> settings, List<String> certificateAlerts, List<byte[]> chain) {}
+
+  private final Member member;
+  private final CertificateMonitor certificates;
+  private final PeriodicTask task =
+      new PeriodicTask(
+          Thread.ofPlatform().daemon().name("member-alerts"),
+          this::publish,
+          e -> {
+            LOG.warn("cannot compare this member's settings and certificates with the others", e);
+            return Duration.ofMinutes(1);
+          });
+  private volatile SettingDigests digests;
+  private volatile String metadata = "";
+  private List<String> logged = List.of();
+
+  /// @param settings the result of [SharedSettings#of]
+  public MemberAlerts(
+      Member member, CertificateMonitor certificates, Map<String, Object> settings) {
+    this.member = member;
+    this.certificates = certificates;
+    this.digests = new SettingDigests(settings);
+  }
+
+  public void start() {
+    task.start();
+  }
+
+  /// Replaces the shared settings after a configuration reload.
+  public void reload(Map<String, Object> settings) {
+    digests = new SettingDigests(settings);
+    task.wake();
+  }
+
+  /// Returns the state for the other members. It contains digests of secrets.
+  public String metadata() {
+    return metadata;
+  }
+
+  private Duration publish() throws CertificateException {
+    ClusterStatus status = member.status();
+    SortedMap<String, Metadata> members = published(status);
+    List<String> alerts = new ArrayList<>();
+    certificates.alerts().forEach(alert -> alerts.add(alert.message()));
+    for (Map.Entry<String, Metadata> other : members.entrySet()) {
+      // Open connections would hide an untrusted certificate until the next restart.
+      String rejection =
+          other.getKey().equals(status.self().name())
+              ? null
+              : certificates.clusterRejection(decode(other.getValue().chain()));
+      if (rejection != null) {
+        alerts.add(
+            "new connections will reject the certificate of " + other.getKey() + ": " + rejection);
+      }
+    }
+    List<byte[]> chain = new ArrayList<>();
+    for (X509Certificate certificate : certificates.clusterChain()) {
+      chain.add(certificate.getEncoded());
+    }
+    metadata =
+        new String(
+            Wire.encode(new Metadata(digests.compute(), alerts, chain)), StandardCharsets.UTF_8);
+    List<String> differences = differences(members);
+    if (!differences.isEmpty() && !differences.equals(logged)) {
+      LOG.warn("{}", describe(differences));
+    }
+    logged = differences;
+    return INTERVAL;
+  }
+
+  private static List<X509Certificate> decode(List<byte[]> encoded) throws CertificateException {
+    List<X509Certificate> chain = new ArrayList<>();
+    for (byte[] der : encoded) {
+      chain.add(
+          (X509Certificate)
+              CertificateFactory.getInstance("X.509")
+                  .generateCertificate(new ByteArrayInputStream(der)));
+    }
+    return chain;
+  }
+
+  /// Omits the members that are unreachable, are starting, or run a version without metadata.
+  private SortedMap<String, Metadata> published(ClusterStatus status) {
+    SortedMap<String, Metadata> members = new TreeMap<>();
+    for (ClusterStatus.Seen seen : status.members()) {
+      String json = member.metadata(seen);
+      if (!json.isEmpty()) {
+        members.put(
+            seen.name(), Wire.decode(json.getBytes(StandardCharsets.UTF_8), Metadata.class));
+      }
+    }
+    return members;
+  }
+
+  private static List<String> differences(SortedMap<String, Metadata> members) {
+    SortedMap<String, Map<String, String>> settings = new TreeMap<>();
+    members.forEach((name, state) -> settings.put(name, state.settings()));
+    return SettingDigests.differences(settings);
+  }
+
+  private static String describe(List<String> differences) {
+    return "shared settings must be equal on all members: " + String.join("; ", differences);
+  }
+
+  /// Returns the messages of the firing alerts, by the names in [#NAMES]. Does not block.
+  Map<String, String> firing(ClusterStatus status) {
+    Map<String, String> alerts = new LinkedHashMap<>(status.alerts());
+    SortedMap<String, Metadata> members = published(status);
+    members.forEach(
+        (name, state) -> {
+          for (String message : state.certificateAlerts()) {
+            alerts.merge(CERTIFICATE, name + ": " + message, (a, b) -> a + "; " + b);
+          }
+        });
+    List<String> differences = differences(members);
+    if (!differences.isEmpty()) {
+      alerts.put(SETTINGS, describe(differences));
+    }
+    return alerts;
+  }
+
+  /// Stops publishing without waiting for a running key command.
+  @Override
+  public void close() {
+    task.cancel();
+  }
+}

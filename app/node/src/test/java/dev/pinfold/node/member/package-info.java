@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.node.member;
+
+import org.jspecify.annotations.NullMarked;
