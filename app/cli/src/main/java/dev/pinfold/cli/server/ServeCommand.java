@@ -93,7 +93,10 @@ public final class ServeCommand implements Callable<Integer> {
   /// @return the failure that requires a restart; null after a shutdown request
   private @Nullable Problem serve(Output output) throws InterruptedException {
     Problem failure = null;
-    NodeConfig config = config();
+    NodeConfig config = DnsWait.await(this::config, common.interruption());
+    if (config == null) {
+      return null;
+    }
     try (Server server = Server.start(config, instantPeers)) {
       if (ipfs != null) {
         server.startAgent(

@@ -22,6 +22,10 @@ public record MemberAddress(String name, ListenAddress address) {
   public static final String INVALID_HOST =
       "members cannot connect to a host name that contains '_'";
 
+  /// Starts the error for a server that may find its entry once more host names resolve.
+  public static final String UNRESOLVED =
+      "no member has an address of this machine, and these host names do not resolve: ";
+
   private static final int PORT = 9098;
   private static final int CONNECT_MILLIS = 1_000;
 
@@ -80,6 +84,13 @@ public record MemberAddress(String name, ListenAddress address) {
         return null;
       }
     }
+    // Checked first, so that a name which starts to resolve now is in at least one of the lists.
+    List<String> unresolved =
+        members.stream()
+            .map(MemberAddress::address)
+            .filter(address -> name == null && address.socketAddress().isUnresolved())
+            .map(ListenAddress::host)
+            .toList();
     List<MemberAddress> found =
         members.stream()
             .filter(member -> name == null ? member.isHere() : member.name().equals(name))
@@ -89,11 +100,16 @@ public record MemberAddress(String name, ListenAddress address) {
     }
     reader.wrong(
         named,
-        name == null
-            ? found.size() + " members have an address of this machine"
-            : "no member has this name",
+        name == null ? whyUnidentified(unresolved, found.size()) : "no member has this name",
         "one of " + String.join(", ", names) + option);
     return null;
+  }
+
+  private static String whyUnidentified(List<String> unresolved, int local) {
+
+    return local == 0 && !unresolved.isEmpty()
+        ? UNRESOLVED + String.join(", ", unresolved)
+        : local + " members have an address of this machine";
   }
 
   /// Returns whether gRPC and Ratis accept the host name.

@@ -82,7 +82,9 @@ public final class ClusterPort implements AutoCloseable {
               .with("port", address.getPort())
               .with(
                   "reason",
-                  String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage())),
+                  address.isUnresolved()
+                      ? "cannot resolve the host name"
+                      : String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage())),
           e);
     }
   }

@@ -72,6 +72,11 @@ public record ListenAddress(String host, int port) {
         && (host.equals(other.host) || isWildcard() || other.isWildcard());
   }
 
+  /// Returns whether the host is a name instead of an IP address.
+  public boolean hasHostName() {
+    return literal(host) == null;
+  }
+
   public boolean isWildcard() {
     InetAddress address = literal(host);
     return address != null && address.isAnyLocalAddress();
