@@ -161,21 +161,13 @@ public final class CertificateMonitor implements MultiCollector {
 
   @Override
   public MetricSnapshots collect() {
-    Result last = result;
-    Map<String, Integer> firing = new HashMap<>();
-    last.expiries().keySet().forEach(labels -> firing.put(labels.getFirst(), 0));
-    last.alerts().forEach(alert -> firing.put(alert.subject(), 1));
+
     ScrapeBuilder scrape = new ScrapeBuilder();
     scrape.gauges(
         "pinfold_certificate_expiry_timestamp_seconds",
         "Earliest expiry of the certificates in use from the file, in Unix time.",
         List.of("file", "type"),
-        last.expiries());
-    scrape.gauges(
-        "pinfold_certificate_alert",
-        "1 while an alert is firing for the certificate or CA file, otherwise 0.",
-        "file",
-        firing);
+        result.expiries());
     return scrape.build();
   }
 }
