@@ -8,10 +8,12 @@ import dev.pinfold.base.Disk;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.CommandRun;
 import dev.pinfold.cli.client.RunningServer;
+import dev.pinfold.systems.Poll;
 import dev.pinfold.systems.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -180,7 +182,15 @@ class ClusterCommandsTest {
     keys.put("admin.token-file", token);
     start("m2");
     start("m3");
-    until("m1", "cluster", "status");
+    CommandRun status =
+        Poll.every(200, Duration.ofMinutes(2))
+            .until(
+                "only the settings alert",
+                () -> running.get("m1").run("cluster", "status", "--json"),
+                run ->
+                    run.out().replaceAll("\\s", "").contains("\"alerts\":{\"settings\"")
+                        && run.out().contains("admin.token-file on m1 differs from m2, m3"));
+    assertEquals(1, status.code());
     assertRefused("requires no authentication", running.get("m2").run("owner", "ls"));
     until("m1", "cluster", "transfer", "m3", "--token-file", token);
     assertRefused("token", running.get("m2").run("owner", "ls"));
