@@ -105,6 +105,7 @@ final class ClusterMember implements Deployment, Tenant {
   private final Apis fronts;
   private final List<Listener> listeners;
   private volatile NodeConfig admitted;
+  private volatile boolean stopping;
   private volatile @Nullable DocumentsListener documentsListener;
   private volatile @Nullable Running<Leader> leading;
   private volatile @Nullable Running<Follower> reading;
@@ -132,12 +133,21 @@ final class ClusterMember implements Deployment, Tenant {
         new MemberAlerts(
             member, process.certificates(), SharedSettings.of(config, config, Server.TAKEN));
     closing.add("member alerts", alerts::close);
+    closing.add("bootstrap", () -> stopping = true);
     ShardsConfig shards = config.shards();
     this.documents =
         shards == null
             ? null
             : DocumentStore.ofShards(
-                config, shards, options -> ShardNode.start(options, this::shardSeeds, port), last);
+                config,
+                shards,
+                options ->
+                    ShardNode.start(
+                        options,
+                        this::shardSeeds,
+                        port,
+                        () -> Parts.initialRestore(config, replica)),
+                last);
     this.membership =
         new MemberPort(member, alerts, replicated, documents == null ? null : documents.node());
     this.relay = new Relay(replicated.name(), member);
@@ -213,7 +223,9 @@ final class ClusterMember implements Deployment, Tenant {
   /// Before a database becomes a replica, rejects it if a standalone server would not serve it.
   private static void verifyFitToFound(NodeConfig config) {
     Backends.requireNoBulkLoad(config);
-    UnfinishedRestore.requireNone(config);
+    if (!UnfinishedRestore.isRepeated(config)) {
+      UnfinishedRestore.requireNone(config);
+    }
     if (Database.isIn(config.databaseDirectory()) && !Replica.isIn(config.databaseDirectory())) {
       try (Backends backends = new Backends(config, new NodeMetrics(), Clock.systemUTC());
           Mover mover = Mover.start(backends.configured(), backends, Clock.systemUTC())) {
@@ -276,7 +288,7 @@ final class ClusterMember implements Deployment, Tenant {
                 process,
                 Parts.of(membership, index, volume, this::fleet),
                 backends,
-                () -> documents,
+                _ -> documents,
                 scratch,
                 closing);
         leader.announce("this member is now the leader", closing);
@@ -303,7 +315,7 @@ final class ClusterMember implements Deployment, Tenant {
 
   @Override
   public void verifyNewCluster() {
-    Parts.ALL.forEach(part -> part.verifyNewCluster(config));
+    Parts.ALL.forEach(part -> part.verifyNewCluster(config, () -> stopping));
   }
 
   @Override

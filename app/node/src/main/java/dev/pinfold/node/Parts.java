@@ -5,8 +5,10 @@ import dev.pinfold.gateway.Takedowns;
 import dev.pinfold.http.admin.parts.Membership;
 import dev.pinfold.node.backup.BackupPart;
 import dev.pinfold.node.backup.ContentBackupPart;
+import dev.pinfold.node.backup.ShardRestore;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.denylist.DenylistPart;
+import dev.pinfold.node.documents.PinReader;
 import dev.pinfold.node.feeds.FeedsPart;
 import dev.pinfold.node.feeds.SearchIndex;
 import dev.pinfold.node.gateway.GatewayHostsPart;
@@ -18,6 +20,7 @@ import dev.pinfold.node.volume.LocalVolume;
 import dev.pinfold.node.volume.VolumesPart;
 import dev.pinfold.node.webhooks.WebhooksPart;
 import dev.pinfold.pins.service.Services;
+import dev.pinfold.shards.router.InitialRestore;
 import java.time.Clock;
 import java.util.List;
 import java.util.function.Supplier;
@@ -50,6 +53,11 @@ public final class Parts {
         new WebhooksPart(),
         new GatewayHostsPart(fleet),
         new ServerInfoPart());
+  }
+
+  /// Returns the restore that a shard cluster needs if this server bootstraps it.
+  static InitialRestore initialRestore(NodeConfig config, PinReader pins) {
+    return ShardRestore.initial(config, pins);
   }
 
   /// Returns the parts' restrictions on the gateway.

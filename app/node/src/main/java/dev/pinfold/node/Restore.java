@@ -60,6 +60,7 @@ public final class Restore {
 
   /// Restores the configured backup to a point in time.
   /// @param reading creates the restoration for the opened archive
+  /// @param request the value of `--at` as the operator typed it, or empty
   /// @param withDocuments whether to restore the documents as well as the pins
   /// @param check may reject a restored database before it is moved into place
   /// @param warnings receives a message for each damaged base backup that is skipped
@@ -68,6 +69,7 @@ public final class Restore {
       NodeConfig config,
       Function<Archive, Restoration> reading,
       Moment moment,
+      String request,
       RestoreMark.Role role,
       boolean withDocuments,
       Consumer<Database> check,
@@ -77,7 +79,7 @@ public final class Restore {
       UnfinishedRestore.begin(config, UnfinishedRestore.Source.BACKUP);
       try (Archive archive = Archives.open(Objects.requireNonNull(config.backup()))) {
         return BackupRestore.restore(
-            config, reading.apply(archive), moment, role, withDocuments, check, warnings);
+            config, reading.apply(archive), moment, request, role, withDocuments, check, warnings);
       }
     }
   }
@@ -102,10 +104,10 @@ public final class Restore {
   }
 
   /// Restores the configured backup of a keyspace.
-  public static ExportRestore.Restored run(ExportRestore restore, Moment moment)
-      throws IOException {
+  public static ExportRestore.Restored run(
+      ExportRestore restore, Moment moment, boolean withDocuments) throws IOException {
     try (Closeable _ = mount(restore.config())) {
-      return restore.run(moment);
+      return restore.run(moment, withDocuments);
     }
   }
 

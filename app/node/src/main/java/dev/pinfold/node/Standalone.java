@@ -43,7 +43,9 @@ record Standalone(
             process,
             Parts.of(null, null, null, started::get),
             backends,
-            () -> DocumentStore.open(config, closing),
+            services ->
+                DocumentStore.open(
+                    config, () -> Parts.initialRestore(config, PinReader.of(services)), closing),
             config.data()::resolve,
             closing);
     Gateway.Fleet fleet = GatewayStartup.startFleet(process, leader.services(), closing);

@@ -162,6 +162,10 @@ record Joining(Context context, Tenant tenant, AtomicLong received, Consumer<Str
     }
     if (withData.isEmpty()) {
       tenant.verifyNewCluster();
+      if (context.home().holds() != Report.Holds.NOTHING) {
+        // A restore can take hours, so the next attempt checks the other members again.
+        throw waits("the bootstrap from its restored database");
+      }
     }
     try (Database database =
         Database.open(options.database(), options.engine(), options.journalBytes())) {

@@ -12,6 +12,7 @@ import dev.pinfold.shards.plan.Overview;
 import dev.pinfold.shards.plan.Plan;
 import dev.pinfold.shards.router.RestoreMarker;
 import dev.pinfold.shards.router.Router;
+import dev.pinfold.shards.router.ScheduledRestore;
 import dev.pinfold.shards.router.ShardedDatabase;
 import dev.pinfold.shards.wire.Connections;
 import dev.pinfold.shards.wire.Request;
@@ -110,7 +111,12 @@ public final class Cluster implements AutoCloseable {
     return new RestoreMarker(router).fill(merge, body);
   }
 
-  /// Serves the documents that a failed [#fill] has left.
+  /// Returns the restore that the cluster's own servers run.
+  public ScheduledRestore scheduledRestore() {
+    return new ScheduledRestore(router);
+  }
+
+  /// Gives up an unfinished restore or load, and serves the documents that it has written.
   ///
   /// @return false if no restore or load was unfinished
   public boolean acceptPartial() {

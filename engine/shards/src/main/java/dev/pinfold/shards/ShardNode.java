@@ -14,6 +14,7 @@ import dev.pinfold.shards.map.MapUpdate;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.plan.Load;
+import dev.pinfold.shards.router.InitialRestore;
 import dev.pinfold.shards.router.RestoreMarker;
 import dev.pinfold.shards.router.Router;
 import dev.pinfold.shards.wire.Connections;
@@ -67,6 +68,7 @@ public final class ShardNode implements AutoCloseable {
 
   private final NodeOptions options;
   private final Supplier<List<String>> seeds;
+  private final Supplier<InitialRestore> initial;
   private final ClusterPort port;
   private final boolean ownsPort;
   private final Runnable unroute;
@@ -103,7 +105,11 @@ public final class ShardNode implements AutoCloseable {
   private long measured = System.nanoTime();
 
   private ShardNode(
-      NodeOptions options, Supplier<List<String>> seeds, @Nullable ClusterPort shared) {
+      NodeOptions options,
+      Supplier<List<String>> seeds,
+      @Nullable ClusterPort shared,
+      Supplier<InitialRestore> initial) {
+    this.initial = initial;
     this.options = options;
     this.seeds = seeds;
     this.ownsPort = shared == null;
@@ -146,7 +152,7 @@ public final class ShardNode implements AutoCloseable {
   /// @throws ProblemException `cannot_listen`, `node_renamed`, `format_newer`,
   /// `recovery_interrupted`, `storage_failed`
   public static ShardNode start(NodeOptions options) {
-    return start(new ShardNode(options, options.steering()::founders, null));
+    return start(options, options.steering()::founders, null, () -> InitialRestore.NONE);
   }
 
   /// Starts a node in a process that is also a member of another Raft cluster, with the same nodes.
@@ -158,10 +164,19 @@ public final class ShardNode implements AutoCloseable {
   /// @throws ProblemException as [#start(NodeOptions)] does
   public static ShardNode start(
       NodeOptions options, Supplier<List<String>> seeds, ClusterPort port) {
-    return start(new ShardNode(options, seeds, port));
+    return start(options, seeds, port, () -> InitialRestore.NONE);
   }
 
-  private static ShardNode start(ShardNode node) {
+  /// Starts a node of a cluster that may have to be restored first.
+  ///
+  /// @param port null for a port of the node's own
+  /// @param initial is called if this node bootstraps the cluster, and again after it has thrown
+  public static ShardNode start(
+      NodeOptions options,
+      Supplier<List<String>> seeds,
+      @Nullable ClusterPort port,
+      Supplier<InitialRestore> initial) {
+    ShardNode node = new ShardNode(options, seeds, port, initial);
     try {
       node.start();
       return node;
@@ -318,11 +333,14 @@ public final class ShardNode implements AutoCloseable {
       throw new UncheckedIOException(e);
     }
     map.apply(
-        MapUpdate.first(
-            UUID.randomUUID().toString(),
-            SlotHash.drawn(new SecureRandom(), true),
-            options.self(),
-            options.steering().tier()));
+        initial
+            .get()
+            .mark(
+                MapUpdate.first(
+                    UUID.randomUUID().toString(),
+                    SlotHash.drawn(new SecureRandom(), true),
+                    options.self(),
+                    options.steering().tier())));
   }
 
   /// Applies map changes to the replicas. The map is saved before any replica starts, so a restart
@@ -359,6 +377,11 @@ public final class ShardNode implements AutoCloseable {
   /// Returns whether this node's map contains the cluster's initial shards.
   public boolean hasBegun() {
     return map.header().lastShard() > 0;
+  }
+
+  /// Returns the restore that this new cluster still needs, according to this node's map.
+  public InitialRestore initialRestore() {
+    return InitialRestore.of(map);
   }
 
   /// Returns the number of shard replicas on each node, according to this node's map.

@@ -9,6 +9,7 @@ import dev.pinfold.shards.leader.Steering;
 import dev.pinfold.shards.map.Node;
 import dev.pinfold.shards.plan.Overview;
 import dev.pinfold.shards.plan.Policy;
+import dev.pinfold.shards.router.InitialRestore;
 import dev.pinfold.systems.Poll;
 import java.io.IOException;
 import java.net.BindException;
@@ -37,9 +38,15 @@ final class TestNode implements AutoCloseable {
 
   /// @param shards the number of initial shards, if the directory is empty
   TestNode(Path directory, int shards) throws IOException {
+    this(directory, shards, InitialRestore.NONE);
+  }
+
+  TestNode(Path directory, int shards, InitialRestore initial) throws IOException {
     portLock = lockPorts();
     try {
-      node = ShardNode.start(options(directory, shards));
+      node =
+          ShardNode.start(
+              options(directory, shards), () -> List.of(SELF.address()), null, () -> initial);
     } catch (RuntimeException e) {
       portLock.close();
       throw e;
@@ -88,6 +95,12 @@ final class TestNode implements AutoCloseable {
   Database database() {
     await("the node is ready", () -> node.unready() == null);
     return node.cluster().database();
+  }
+
+  /// Returns the node's own client once the shards exist, whether or not they serve.
+  Cluster cluster() {
+    await("the shards exist", node::hasBegun);
+    return node.cluster();
   }
 
   String unready() {

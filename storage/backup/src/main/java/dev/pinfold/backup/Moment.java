@@ -44,6 +44,11 @@ public final class Moment {
     return position.time() <= time && position.entry() <= entry;
   }
 
+  /// Returns the earlier of this restore point's time and another.
+  public Instant atMost(Instant other) {
+    return has(other) ? other : Instant.ofEpochMilli(time);
+  }
+
   /// Returns the time in microseconds since 1970.
   long micros() {
     return TimeUnit.MILLISECONDS.toMicros(time);

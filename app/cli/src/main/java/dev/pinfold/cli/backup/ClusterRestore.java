@@ -11,8 +11,11 @@ import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Progress;
 import dev.pinfold.mongo.store.Catalog;
 import dev.pinfold.node.backup.DocumentArchive;
+import dev.pinfold.node.backup.ShardRestore;
 import dev.pinfold.shards.Cluster;
+import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Restores the continuous backup of sharded documents into a running cluster.
 ///
@@ -24,6 +27,18 @@ public record ClusterRestore(CommonOptions common, Archive root, Cluster cluster
   public boolean hasOtherCluster() {
     List<Timeline.Stretch> windows = DocumentArchive.SHARDED.in(root).timeline().stretches();
     return !windows.isEmpty() && !windows.getLast().branch().equals(cluster.database().identity());
+  }
+
+  /// Returns the result message if the cluster has already restored this request automatically, and
+  /// otherwise null.
+  public @Nullable String alreadyRestored(MomentOptions when) {
+    Instant time =
+        when.branch == null
+            ? cluster.scheduledRestore().restoredFor(ShardRestore.request(root, when.text()))
+            : null;
+    return time == null
+        ? null
+        : "documents restored as of " + time + " together with the pins; nothing was changed";
   }
 
   /// Restores a point in time, and lets the cluster continue the archive.

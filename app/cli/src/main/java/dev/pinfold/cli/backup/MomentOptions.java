@@ -27,6 +27,11 @@ public final class MomentOptions {
           "Timeline to use, if \"pinfold backup ls\" shows several branches at that time.")
   @Nullable String branch;
 
+  /// Returns the time as the operator typed it, or an empty string.
+  String text() {
+    return to == null ? "" : to;
+  }
+
   public boolean isGiven() {
     return to != null || branch != null;
   }

@@ -61,6 +61,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold restore state.json.gz --data /var/lib/pinfold",
       "  pinfold restore state.json.gz --store cql --cql-hosts db1,db2",
       "Without --pins, the store must be empty; start its server after the restore.",
+      "For a cluster, run it on one member, and then start all members.",
       "If a restore fails or is interrupted, the server does not start; run the command again."
     })
 public final class RestoreCommand implements Callable<Integer> {
@@ -164,6 +165,7 @@ public final class RestoreCommand implements Callable<Integer> {
               config,
               opened -> ArchiveOptions.restoration(opened, common, progress),
               moment,
+              when.text(),
               copy.role(),
               withDocuments(),
               this::check,
@@ -194,6 +196,16 @@ public final class RestoreCommand implements Callable<Integer> {
             "%,d pins restored to %s, with their owners", restored.pins(), config.data()));
     tell(database);
     tellDocuments(config, restored.documents());
+    if (restored.pending() != null && config.member() != null) {
+      output.note(
+          "Start all members, the others with empty data directories. They then restore the documents as of "
+              + restored.pending()
+              + ".");
+      if (archive.from != null) {
+        output.note(
+            "If their backup.to is not this backup, run \"pinfold cluster restore\" with the same options.");
+      }
+    }
     copy.printNextSteps(output);
     return ExitCode.DONE;
   }
@@ -245,6 +257,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private ExitCode restoreKeyspace(NodeConfig config, Moment moment) throws IOException {
     Output output = common.output();
+    boolean withDocuments = withDocuments();
     ExportRestore.Restored restored;
     try (Progress progress = output.progress("records", 0)) {
       restored =
@@ -255,10 +268,11 @@ public final class RestoreCommand implements Callable<Integer> {
                   check,
                   ArchiveOptions.counting(common, progress),
                   this::warn),
-              moment);
+              moment,
+              withDocuments);
     }
     KeyspacePoint point = restored.point();
-    Restoration.Restored documents = withDocuments() ? restoreDocuments(config, moment) : null;
+    Restoration.Restored documents = withDocuments ? restoreDocuments(config, moment) : null;
     if (output.isJson()) {
       output.json(
           with(

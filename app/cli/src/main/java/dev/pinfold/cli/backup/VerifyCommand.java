@@ -183,11 +183,15 @@ final class VerifyCommand implements Callable<Integer> {
       result.put(
           "document_database",
           Json.object("commit", documents.commit, "documents", documents.documents));
-      text +=
-          String.format(
-              "%ndocument database: restored up to commit %d; %,d documents checked%s",
-              documents.commit, documents.documents, compared ? " and compared" : "");
     }
     common.output().thing(result, Long.toString(pins.commit), text);
+    if (documents != null && common.output().isText()) {
+      common
+          .output()
+          .line(
+              String.format(
+                  "document database: restored up to commit %d; %,d documents checked%s",
+                  documents.commit, documents.documents, compared ? " and compared" : ""));
+    }
   }
 }

@@ -202,7 +202,7 @@ final class ContentCommands {
 
     @Option(
         names = "--accept-partial",
-        description = "Restore nothing, and serve the documents that a failed restore has left.")
+        description = "Give up an unfinished restore, and serve the documents that it has written.")
     boolean acceptPartial;
 
     @Override
@@ -225,6 +225,10 @@ final class ContentCommands {
       }
       try (Archive archive = archive(config, "--from")) {
         ClusterRestore continuous = new ClusterRestore(common, archive, cluster);
+        String earlier = moment == null && !again ? continuous.alreadyRestored(when) : null;
+        if (earlier != null) {
+          return earlier;
+        }
         if (moment == null && (when.isGiven() || continuous.hasOtherCluster())) {
           return continuous.run(when.moment(common), again);
         }

@@ -80,7 +80,7 @@ class DocumentBackupCommandsTest {
 
   private void backUp() {
     try (RunningServer running = start("data", true, false)) {
-      assertSays(0, "document database: restored", running.run("backup", "verify"));
+      assertSays(0, "\ndocument database: restored", running.run("backup", "verify"));
       assertSays(0, "documents\n  archived  up to commit", running.run("backup", "status"));
     }
   }
@@ -95,7 +95,7 @@ class DocumentBackupCommandsTest {
     backUp();
     assertSays(0, "\"data\":\"documents\"", CommandRun.of("backup", "ls", from(), "--json"));
     assertSays(0, "documents", CommandRun.of("backup", "prune", from()));
-    assertSays(0, "document database: restored", CommandRun.of("backup", "verify", from()));
+    assertSays(0, "\ndocument database: restored", CommandRun.of("backup", "verify", from()));
 
     assertSays(0, "their backup starts later", restore("old", before));
     assertFalse(Files.exists(documents("old")));

@@ -27,6 +27,9 @@ import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.Store;
 import dev.pinfold.node.store.UnfinishedRestore;
 import dev.pinfold.pins.service.RestoreMark;
+import dev.pinfold.shards.ShardNode;
+import dev.pinfold.shards.router.InitialRestore;
+import dev.pinfold.shards.router.RestoreMarker;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Instant;
@@ -34,6 +37,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,16 +63,17 @@ public final class BackupPart implements Part {
     if (backup != null && backup.restoreIfEmpty() && lacksDatabase(config)) {
       Backends.requireNoBulkLoad(config);
       try (Archive archive = Archives.open(backup)) {
-        BackupRestore.ifEmpty(config, archive);
+        BackupRestore.ifEmpty(config, archive, () -> false);
       }
     }
     return context -> {
       PendingRestoreMark.apply(config.databaseDirectory(), context.store().services());
+      shardNode(context).ifPresent(node -> ShardRestore.start(context, node));
       if (mark(context).isCopy()) {
         LOG.warn(copyAlert(mark(context).role()));
       }
       if (backup == null || mark(context).role() == RestoreMark.Role.TEST_COPY) {
-        return running(context, null, new RestoreMetrics(mark(context)));
+        return running(context, null, new RestoreMetrics(context));
       }
       StartingBackups backups =
           new StartingBackups(
@@ -75,8 +81,7 @@ public final class BackupPart implements Part {
               context.optional(
                   SUBJECT, "", started -> BackupStartup.start(backup, context, started)),
               System.nanoTime());
-      return running(
-          context, backups, new RestoreMetrics(mark(context)), new BackupMetrics(backups));
+      return running(context, backups, new RestoreMetrics(context), new BackupMetrics(backups));
     };
   }
 
@@ -98,8 +103,15 @@ public final class BackupPart implements Part {
   }
 
   @Override
-  public void verifyNewCluster(NodeConfig config) {
+  public void verifyNewCluster(NodeConfig config, BooleanSupplier stopping) {
     BackupConfig backup = config.backup();
+    if (backup != null && backup.restoreIfEmpty()) {
+      try (Archive archive = Archives.open(backup)) {
+        BackupRestore.ifEmpty(config, archive, stopping);
+      }
+      UnfinishedRestore.requireNone(config);
+      return;
+    }
     try {
       if (backup == null || !Archives.isUsed(backup)) {
         return;
@@ -121,6 +133,16 @@ public final class BackupPart implements Part {
                 + " choose another backup.to"));
   }
 
+  private static Optional<ShardNode> shardNode(Context context) {
+    return Optional.ofNullable(context.documents()).map(DocumentStore::node);
+  }
+
+  private static boolean awaitsDocuments(Context context) {
+    return shardNode(context)
+        .filter(node -> node.initialRestore() == InitialRestore.AWAITED)
+        .isPresent();
+  }
+
   private static RestoreMark mark(Context context) {
     return context.store().services().work().restoreMark();
   }
@@ -136,11 +158,11 @@ public final class BackupPart implements Part {
             mark(context),
             store.pins(),
             context.audit());
-    return new Running(
-        BackupResource.ROUTES.bind(resource), () -> alerts(work, mark(context)), metrics);
+    return new Running(BackupResource.ROUTES.bind(resource), () -> alerts(work, context), metrics);
   }
 
-  private static List<Alert> alerts(@Nullable Backups work, RestoreMark mark) {
+  private static List<Alert> alerts(@Nullable Backups work, Context context) {
+    RestoreMark mark = mark(context);
     Map<String, String> alerts =
         new LinkedHashMap<>(work == null ? Map.of() : work.status().alerts());
     if (mark.holdsUnpins()) {
@@ -150,6 +172,9 @@ public final class BackupPart implements Part {
     }
     if (mark.isCopy()) {
       alerts.put("restored_copy", copyAlert(mark.role()));
+    }
+    if (awaitsDocuments(context)) {
+      alerts.put("documents_not_restored", RestoreMarker.AWAITED);
     }
     return Alert.all("backup", "", alerts);
   }
@@ -161,10 +186,15 @@ public final class BackupPart implements Part {
             + " the original's archive, or you run `pinfold backup declare-replacement`";
   }
 
-  private record RestoreMetrics(RestoreMark mark) implements MultiCollector {
+  private record RestoreMetrics(Context context) implements MultiCollector {
     @Override
     public MetricSnapshots collect() {
+      RestoreMark mark = mark(context);
       ScrapeBuilder scrape = new ScrapeBuilder();
+      scrape.gauge(
+          "pinfold_documents_not_restored",
+          "1 while empty shards reject requests until an operator restores them, otherwise 0.",
+          awaitsDocuments(context) ? 1 : 0);
       scrape.gauge(
           "pinfold_unpins_held",
           "1 while unpinning is suspended after a restore, otherwise 0.",

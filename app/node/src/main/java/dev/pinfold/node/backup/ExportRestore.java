@@ -3,6 +3,7 @@ package dev.pinfold.node.backup;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Export;
 import dev.pinfold.backup.Moment;
+import dev.pinfold.backup.Restoration;
 import dev.pinfold.backup.Verification;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
@@ -76,7 +77,9 @@ public record ExportRestore(
 
   /// Runs the restore. No server starts on the store from now until a restore succeeds. The data
   /// directory must be mounted.
-  public Restored run(Moment moment) throws IOException {
+  ///
+  /// @param withDocuments whether the caller restores the documents next
+  public Restored run(Moment moment, boolean withDocuments) throws IOException {
     keepServersOut();
     try (Archive archive = Archives.open(Objects.requireNonNull(config.backup()))) {
       KeyspacePoint point = choose(archive, moment, warnings);
@@ -86,10 +89,26 @@ public record ExportRestore(
             config.store() == StoreKind.CQL
                 ? backends.cqlToLoad("the backup of " + point.export().ended(), null)
                 : backends.configured();
-        long pins = StateImport.run(in, into, progress, () -> check(into, backends), role).pins();
+        Runnable finish =
+            () -> {
+              check(into, backends);
+              if (withDocuments) {
+                markDocuments(archive, moment, into);
+              }
+            };
+        long pins = StateImport.run(in, into, progress, finish, role).pins();
         UnfinishedRestore.end(config);
         return new Restored(point, pins);
       }
+    }
+  }
+
+  private void markDocuments(Archive archive, Moment moment, Backend into) {
+    try {
+      new DocumentRestore(config, new Restoration(archive), _ -> {}, warnings)
+          .markPending(moment, "", into.registry());
+    } catch (IOException e) {
+      throw BackupRestore.failed(e);
     }
   }
 

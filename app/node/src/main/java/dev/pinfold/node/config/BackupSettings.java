@@ -74,7 +74,8 @@ final class BackupSettings {
           "restore-if-empty",
           ValueTypes.flag(),
           "false",
-          "Restore the latest backup at startup if the server has no database.");
+          "Restore the latest backup at startup if the server has no database. A cluster"
+              + " restores only if all of its members are running and empty.");
   static final Setting<Duration> EVERY =
       KEYS.define(
           "every",

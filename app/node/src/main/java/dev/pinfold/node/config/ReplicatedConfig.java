@@ -91,13 +91,6 @@ public record ReplicatedConfig(
               + " replicated.plaintext: true");
     }
     config.checkClusterPort(reader, own.listen, ReplicatedSettings.MEMBERS, own.self.toString());
-
-    if (config.backup() != null && config.backup().restoreIfEmpty()) {
-      reader.wrong(
-          BackupSettings.RESTORE_IF_EMPTY,
-          "is not supported on a cluster member, which gets its data from the other members",
-          "false; if all members are lost, run \"pinfold restore\" on one of them");
-    }
   }
 
   public String name() {

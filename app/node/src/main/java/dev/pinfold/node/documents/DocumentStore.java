@@ -13,11 +13,13 @@ import dev.pinfold.shards.NodeOptions;
 import dev.pinfold.shards.ShardNode;
 import dev.pinfold.shards.ShardSurvivor;
 import dev.pinfold.shards.Volumes;
+import dev.pinfold.shards.router.InitialRestore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,10 +31,16 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
   private static final Logger LOG = LoggerFactory.getLogger(DocumentStore.class);
 
   /// Opens the configured documents. Returns null if the server has none.
-  public static @Nullable DocumentStore open(NodeConfig config, Closing closing) {
+  /// @param initial is called if this server bootstraps a shard cluster
+  public static @Nullable DocumentStore open(
+      NodeConfig config, Supplier<InitialRestore> initial, Closing closing) {
     ShardsConfig shards = config.shards();
     if (shards != null) {
-      return ofShards(config, shards, ShardNode::start, closing);
+      return ofShards(
+          config,
+          shards,
+          options -> ShardNode.start(options, options.steering()::founders, null, initial),
+          closing);
     }
     if (!config.mongodb().enabled()) {
       return null;
@@ -88,7 +96,8 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
     return new ShardSurvivor(nodeOptions(config, shards));
   }
 
-  private static Path shardsDirectory(NodeConfig config) {
+  /// Returns the directory of the shard node.
+  public static Path shardsDirectory(NodeConfig config) {
     return config.data().resolve("shards");
   }
 

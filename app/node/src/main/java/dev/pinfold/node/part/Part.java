@@ -14,6 +14,7 @@ import dev.pinfold.node.store.Store;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,9 @@ public interface Part extends PartCheck {
 
   /// Throws if the part has evidence that a cluster already exists. Runs before a member bootstraps
   /// a cluster with an empty database.
-  default void verifyNewCluster(NodeConfig config) {}
+  /// It may restore that cluster's database instead.
+  /// @param stopping whether the member is shutting down
+  default void verifyNewCluster(NodeConfig config, BooleanSupplier stopping) {}
 
   /// The second half of a part's startup.
   interface Starter {

@@ -38,7 +38,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,7 +69,7 @@ public record Leader(
       ServerProcess process,
       List<Part> parts,
       Backends backends,
-      Supplier<@Nullable DocumentStore> openDocuments,
+      Function<Services, @Nullable DocumentStore> openDocuments,
       Function<String, Path> scratch,
       Closing closing) {
     long startNanos = System.nanoTime();
@@ -94,7 +93,7 @@ public record Leader(
         metrics.offer(new ReconcilerMetrics(services.sweeps().reconciler(), services.peers())));
     SettingsWatch.look(config.given(), config.member(), services.registry(), services.audit());
     ensureOwners(config, services);
-    DocumentStore documents = openDocuments.get();
+    DocumentStore documents = openDocuments.apply(services);
     Spool spool = new Spool(scratch.apply("uploads"), config.ipfs().spoolBytes());
     closing.add("metrics", metrics.offer(new SpoolMetrics(spool)));
     Uploads uploads = createUploads(config, services, spool, closing);

@@ -59,6 +59,11 @@ public final class UnfinishedRestore {
     return !Files.exists(beside(config, MARKER)) || isOf(config, Source.AUTOMATIC);
   }
 
+  /// Returns whether `backup.restore-if-empty` repeats a restore that has not finished.
+  public static boolean isRepeated(NodeConfig config) {
+    return config.backup() != null && config.backup().restoreIfEmpty() && allowsAutomatic(config);
+  }
+
   private static boolean isOf(NodeConfig config, Source source) {
     try {
       return Files.readString(beside(config, MARKER)).strip().equals(source.name());

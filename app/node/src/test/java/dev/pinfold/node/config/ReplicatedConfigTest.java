@@ -45,7 +45,6 @@ class ReplicatedConfigTest {
           replicated.name         | replicated | [a=127.0.0.1], replicated.name: b
           replicated.tls          | replicated | [a=127.0.0.1, b=192.0.2.77]
           replicated.tls          | replicated | [a=127.0.0.1], replicated.listen: "0.0.0.0:9098"
-          backup.restore-if-empty | replicated | [a=127.0.0.1], backup: {to: /b, restore-if-empty: true}
           """)
   void refuses(String key, String store, String members) {
     ProblemException refused =

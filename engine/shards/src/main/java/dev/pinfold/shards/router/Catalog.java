@@ -32,17 +32,40 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param restores whether the caller is a restore, which may access a cluster that has the
 ///     [RestoreMarker]
-record Catalog(Router router, boolean restores) {
+/// @param token the fencing token of a [ScheduledRestore], or null
+record Catalog(Router router, boolean restores, @Nullable String token) {
+  Catalog(Router router, boolean restores) {
+    this(router, restores, null);
+  }
 
-  /// Rejects access to a partly restored cluster.
+  /// Rejects access to a partly restored cluster, and by a restore that has lost its token.
   ///
-  /// @throws ProblemException `restore_unfinished`
+  /// @throws ProblemException `restore_unfinished`, `restore_concurrent`
   void requireWhole() {
-    if (!restores && RestoreMarker.isIn(map()) && fresh(RestoreMarker.COLLECTION) != null) {
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.UNAVAILABLE, ErrorCodes.RESTORE_UNFINISHED, RestoreMarker.UNFINISHED));
+    if (token != null && map().listing(token) == null) {
+      throw ScheduledRestore.superseded();
     }
+    if (!restores && (map().epoch() == 0 || RestoreMarker.rejection(map()) != null)) {
+      router.amendWithRetry(null);
+      String reason = RestoreMarker.rejection(map());
+      if (reason != null) {
+        throw new ProblemException(
+            Problem.of(Problem.Kind.UNAVAILABLE, ErrorCodes.RESTORE_UNFINISHED, reason));
+      }
+    }
+  }
+
+  /// Looks a collection up in the local map. The check comes second, so that a fenced restore never
+  /// finds a collection of its successor.
+  private @Nullable CollectionInfo listing(String name) {
+    long epoch;
+    CollectionInfo listing;
+    do {
+      epoch = map().epoch();
+      listing = map().listing(name);
+      requireWhole();
+    } while (epoch != map().epoch());
+    return listing;
   }
 
   ShardMap map() {
@@ -60,21 +83,21 @@ record Catalog(Router router, boolean restores) {
     if (map().listing(name) == null) {
       router.amendWithRetry(null);
     }
-    return map().listing(name);
+    return listing(name);
   }
 
   /// Returns a collection after refreshing the map, or null if it does not exist.
   @Nullable CollectionInfo fresh(String name) {
     router.amendWithRetry(null);
-    return map().listing(name);
+    return listing(name);
   }
 
   /// Returns a collection, creating it if necessary.
   CollectionInfo require(String name) {
-    CollectionInfo listing = map().listing(name);
+    CollectionInfo listing = listing(name);
     while (listing == null) {
       router.amendWithRetry(new Event.CreateCollection(name));
-      listing = map().listing(name);
+      listing = listing(name);
     }
     return listing;
   }

@@ -20,27 +20,45 @@ public final class RestoreMarker {
   public static final String UNFINISHED =
       "a restore or load of the shards has not finished: wait for it, or run it again";
 
+  /// The reason that the nodes of a cluster with [InitialRestore#AWAITED] give.
+  public static final String AWAITED =
+      "the cluster is empty, but its backup has documents: run `pinfold cluster restore`, or add"
+          + " --accept-partial to start without them";
+
   static final String COLLECTION = "$restoring";
   private static final String ID = "run";
 
   /// @param merges whether the cluster had documents before the first attempt
   private record Run(String id, boolean merges) {}
 
+  private final Router router;
   private final Database database;
 
   public RestoreMarker(Router router) {
+    this.router = router;
     this.database = new ShardedDatabase(new Catalog(router, true), () -> {});
   }
 
-  /// Returns whether a shard map has the marker.
+  /// Returns whether a restore or load is scheduled, is running or has failed.
   public static boolean isIn(ShardMap map) {
-    return map.listing(COLLECTION) != null;
+    return InitialRestore.of(map) == InitialRestore.SCHEDULED || map.listing(COLLECTION) != null;
+  }
+
+  /// Returns why the cluster rejects document requests, or null if it serves them.
+  static @Nullable String rejection(ShardMap map) {
+    // A restore sets its own marker before it removes the initial one.
+    boolean awaited = InitialRestore.of(map) == InitialRestore.AWAITED;
+    if (isIn(map)) {
+      return UNFINISHED;
+    }
+    return awaited ? AWAITED : null;
   }
 
   /// Sets the marker, runs `body` and removes the marker; see [dev.pinfold.shards.Cluster#fill].
   public <T> T fill(boolean merge, Function<Database, T> body) {
+    boolean takesOver = new ScheduledRestore(router).cancel();
     Run earlier = read();
-    boolean startsOver = earlier != null && !earlier.merges();
+    boolean startsOver = takesOver || (earlier != null && !earlier.merges());
     String used = startsOver ? null : firstWithDocuments();
     if (used != null && !merge) {
       throw new ProblemException(
@@ -51,6 +69,7 @@ public final class RestoreMarker {
     }
     Run run = new Run(UUID.randomUUID().toString(), used != null);
     write(run);
+    InitialRestore.remove(database);
     if (startsOver) {
       database.collections().forEach(name -> database.collection(name).drop());
     }
@@ -72,7 +91,8 @@ public final class RestoreMarker {
 
   /// Removes the marker, and returns whether it was set.
   public boolean remove() {
-    boolean set = database.collectionNumber(COLLECTION) >= 0;
+    boolean set = new ScheduledRestore(router).cancel() || rejection(router.map()) != null;
+    InitialRestore.remove(database);
     database.collection(COLLECTION).drop();
     return set;
   }

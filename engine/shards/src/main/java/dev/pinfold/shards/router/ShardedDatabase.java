@@ -70,6 +70,7 @@ public final class ShardedDatabase extends Database {
 
   @Override
   public List<String> collections() {
+    catalog.requireWhole();
     router.amendWithRetry(null);
     return router.map().listings().stream()
         .map(CollectionInfo::name)

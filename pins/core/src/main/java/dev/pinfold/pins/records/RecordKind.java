@@ -64,6 +64,7 @@ public enum RecordKind {
       "JoinGracePeriod",
       "LedgerRecords",
       "Rebalance",
+      "PendingDocuments",
       "PolicyWatch",
       "RestoreMark",
       "SearchIndex",

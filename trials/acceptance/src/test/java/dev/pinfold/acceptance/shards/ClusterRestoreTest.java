@@ -2,6 +2,7 @@ package dev.pinfold.acceptance.shards;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,6 +21,7 @@ import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Restoration;
 import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.shards.Cluster;
 import dev.pinfold.systems.Ports;
@@ -38,6 +40,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +52,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("shards")
 @Tag("soak")
 class ClusterRestoreTest {
+
+  private static final String RESTORE_IF_EMPTY = "--set=backup.restore-if-empty=true";
 
   @TempDir Path directory;
 
@@ -100,9 +105,12 @@ class ClusterRestoreTest {
             .formatted(node, list(all), shards));
   }
 
-  private ServerProcess serve(int node) throws Exception {
+  private ServerProcess serve(int node, String... options) throws Exception {
     ServerProcess server =
-        ServerProcess.start("restore-n" + node, directory.resolve("n" + node), config(node));
+        ServerProcess.start(
+            "restore-n" + node,
+            directory.resolve("n" + node),
+            Stream.concat(Stream.of(config(node)), Stream.of(options)).toArray(String[]::new));
     open.add(server);
     return server;
   }
@@ -161,16 +169,7 @@ class ClusterRestoreTest {
     for (ServerProcess server : servers) {
       awaitReady(server);
     }
-    int leader =
-        Integer.parseInt(
-            servers
-                .getFirst()
-                .admin()
-                .get("/v1/cluster")
-                .json()
-                .path("leader")
-                .asText()
-                .substring(1));
+    int leader = leader(servers.getFirst());
     ServerProcess survivor = servers.get((leader + 1) % 3);
     Backup backup = new Backup(survivor);
     awaitShards(survivor, 2);
@@ -231,14 +230,13 @@ class ClusterRestoreTest {
   private void restoreToAnotherShape(Bank.Moment moment, Bank.Moment last) throws Exception {
     member(3, "initial: 4, copies: 1, balance: false", 3);
     String at = "--at=" + moment.time();
-    assertTrue(
-        PinfoldCommand.run("restore", config(3), at).orFail().errors().contains("cluster restore"));
+    PinfoldCommand.run("restore", config(3), at).orFail();
     ServerProcess server = serve(3);
     awaitReady(server);
     server.admin().get("/v1/owners/early").expect(200);
     server.admin().get("/v1/owners/late").expect(404);
     Backup backup = new Backup(server);
-    backup.awaitAlert("archiving", "sharded-documents/ contains the backup of another database");
+    awaitShards(server, 4);
     PinfoldCommand.run("cluster", "restore", config(3), at).orFail();
     awaitReady(server);
     Bank.assertRestored(moment, driver("", 3));
@@ -255,6 +253,95 @@ class ClusterRestoreTest {
         13,
         assertThrows(MongoException.class, () -> Bank.assertRestored(last, driver("", 4)))
             .getCode());
+  }
+
+  @Test
+  void restore_leaderFailsAndAllDisksAreLostAgain_finishesWithoutACommand() throws Exception {
+    member(3, "initial: 1, copies: 1", 3);
+    ServerProcess lost = serve(3);
+    awaitReady(lost);
+    awaitShards(lost, 1);
+    Backup backup = new Backup(lost);
+    Bank bank = new Bank(driver("", 3));
+    open.add(bank);
+    lost.newOwner("early");
+    backup.awaitComplete();
+    Bank.Moment moment = bank.moment(backup::awaitDocuments);
+    lost.newOwner("late");
+    bank.moment(backup::awaitDocuments);
+    bank.stop();
+    lost.stop();
+
+    for (int node = 0; node < 3; node++) {
+      member(node, "initial: 1", 0, 1, 2);
+    }
+    String at = "--at=" + moment.time();
+    PinfoldCommand.run("restore", config(1), at).orFail();
+    // Without the chunks of the base backup, each attempt fails after it has created the
+    // collections.
+    Path chunks = directory.resolve("archive/sharded-documents/chunks");
+    Path hidden = Files.move(chunks, directory.resolve("hidden"));
+    List<ServerProcess> servers = serveUntilRestoreFails();
+    Await.until(
+        "the pins are archived on a new timeline",
+        () -> {
+          try (Archive root = archive()) {
+            return root.timeline().stretches().size() > 1
+                && !alerts(servers.getFirst()).contains("restored_copy");
+          }
+        });
+    for (ServerProcess server : servers) {
+      new Backup(server).loseMachine();
+    }
+
+    List<ServerProcess> empty = serveUntilRestoreFails();
+    int leader = leader(empty.getFirst());
+    int next = (leader + 1) % 3;
+    empty.get(leader).kill();
+    Files.move(hidden, chunks);
+    ServerProcess survivor = empty.get(next);
+    new Backup(survivor).awaitDocuments();
+    Bank.assertRestored(moment, driver("", next));
+    survivor.admin().get("/v1/owners/early").expect(200);
+    survivor.admin().get("/v1/owners/late").expect(404);
+    String repeated = PinfoldCommand.run("cluster", "restore", config(next)).orFail().output();
+    assertTrue(repeated.contains("nothing was changed"), repeated);
+
+    new Backup(empty.get(leader)).loseMachine();
+    ServerProcess replaced = serve(leader, RESTORE_IF_EMPTY);
+    awaitReady(replaced);
+    assertFalse(replaced.log().contains("restoring from"), replaced.log());
+  }
+
+  private List<ServerProcess> serveUntilRestoreFails() throws Exception {
+    List<ServerProcess> servers = new ArrayList<>();
+    for (int node = 0; node < 3; node++) {
+      servers.add(serve(node, RESTORE_IF_EMPTY));
+    }
+    for (ServerProcess server : servers) {
+      awaitReady(server);
+    }
+    awaitShards(servers.getFirst(), 1);
+    Await.until("the restore has failed", () -> alerts(servers.getFirst()).contains("not_started"));
+    assertRejectsDocuments(0);
+    return servers;
+  }
+
+  private static List<String> alerts(ServerProcess server) throws Exception {
+    return server.admin().get("/v1/alerts").json().findValuesAsText("name");
+  }
+
+  private static int leader(ServerProcess server) throws Exception {
+    return Integer.parseInt(
+        server.admin().get("/v1/cluster").json().path("leader").asText().substring(1));
+  }
+
+  private void assertRejectsDocuments(int node) {
+    try (Cluster cluster = Cluster.connect(List.of(address(node, 0)), null)) {
+      assertEquals(
+          "restore_unfinished",
+          assertThrows(ProblemException.class, cluster.database()::collections).problem().code());
+    }
   }
 
   /// Without a replicated pin store, every node runs the backup.
@@ -305,7 +392,9 @@ class ClusterRestoreTest {
     backup.awaitDocuments();
     backup.loseMachine();
 
-    serveAlone(1);
+    ServerProcess empty = serveAlone(1);
+    assertTrue(alerts(empty).contains("documents_not_restored"));
+    assertRejectsDocuments(1);
     PinfoldCommand.run("cluster", "restore", config(1)).orFail();
     for (String collection : List.of("old", "new")) {
       assertEquals(
