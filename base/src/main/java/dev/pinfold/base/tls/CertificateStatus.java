@@ -57,7 +57,7 @@ public record CertificateStatus(
 
   /// Describes a certificate that is invalid, or has less than a fifth of its lifetime and less
   /// than
-  /// 30 days left. Returns null if there is none.
+  /// 30 days left. Otherwise returns null.
   public @Nullable String warning(Instant now) {
     String invalidity = invalidity(now);
     if (invalidity != null) {

@@ -63,7 +63,6 @@ public final class HttpListener implements AutoCloseable {
   private final ListenerConfig config;
   private final Server server;
   private final ServerConnector connector;
-
   private final OpenConnections connections;
   private final Draining draining = new Draining();
 
@@ -80,7 +79,6 @@ public final class HttpListener implements AutoCloseable {
     server = new Server(threads);
     HttpConnectionFactory http = httpFactory();
     if (config.tls() == null) {
-
       connector = new ServerConnector(server, 1, 1, http);
     } else {
       SslContextFactory.Server tls = new SslContextFactory.Server();
