@@ -46,6 +46,7 @@ public final class Parts {
         new VolumesPart(volume),
         new ReplicationPart(membership),
         new ShardsPart(),
+        new UniqueIndexPart(),
         new BackupPart(),
         new FeedsPart(index),
         new DenylistPart(),

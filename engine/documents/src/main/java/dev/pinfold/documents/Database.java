@@ -15,6 +15,7 @@ import dev.pinfold.documents.transaction.CommittedChanges;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.documents.transaction.EngineOptions;
+import dev.pinfold.documents.transaction.IndexRepair;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -246,6 +247,23 @@ public abstract class Database implements AutoCloseable {
   ///     nothing changes then
   public boolean upgradeFormat() {
     return engine().upgradeFormat();
+  }
+
+  /// Repairs derived data if an earlier release may have written to the database since the last
+  /// call.
+  /// That reads every collection with a computed index, such as a unique MongoDB index. The pin
+  /// store and
+  /// the MongoDB server call this when they start. It does nothing on a follower, or on shards,
+  /// whose leaders
+  /// repair them.
+  ///
+  /// @param invalidate runs first if a repair is due, to mark the caller's own derived data as
+  /// stale
+  public void repairAfterRollback(Runnable invalidate) {
+    if (!isSharded() && IndexRepair.isDue(engine())) {
+      invalidate.run();
+      IndexRepair.run(engine(), IndexRepair.COUNTER, () -> {});
+    }
   }
 
   /// Drops the oldest of the journal, where more is kept than was asked for. Without this call that

@@ -102,6 +102,7 @@ public final class MongoServer implements AutoCloseable {
                   "a MongoDB listener on a non-loopback address requires a TLS certificate and a password")
               .with("address", host.getHostAddress()));
     }
+    database.repairAfterRollback(() -> {});
     this.commands =
         new Commands(database, users, options.foreign(), clients::size, options.clock());
     this.listener =

@@ -89,7 +89,10 @@ public record ComputedIndex(
         : 0;
   }
 
-  ComputedKeys keys() {
+  /// Returns the function.
+  ///
+  /// @throws ProblemException `invalid_index` if it is not on the class path
+  public ComputedKeys keys() {
     for (ComputedKeys each : Functions.ALL) {
       if (each.name().equals(function)) {
         return each;

@@ -69,6 +69,11 @@ public record Envelope(
   /// The format that this code writes, and the last one it can read.
   static final int VERSION = 1;
 
+  /// The version of an entry whose database has verified derived data. Its layout is that of
+  /// version
+  /// 1. Earlier releases read it and write version 1 again, so the last entry reveals a rollback.
+  private static final int VERIFIED = 2;
+
   static final int BYTES = 59;
 
   private static final int CHECKSUM = 52;
@@ -95,6 +100,17 @@ public record Envelope(
         Math.max(time, now),
         checksum,
         0);
+  }
+
+  /// Returns whether no earlier release had written since the derived data was last verified.
+  public boolean isVerified() {
+    return version >= VERIFIED;
+  }
+
+  /// Returns this envelope with the mark of [#isVerified].
+  public Envelope asVerified() {
+    return new Envelope(
+        VERIFIED, least, kind, database, branch, number, first, last, time, before, checksum);
   }
 
   /// The same in another branch.

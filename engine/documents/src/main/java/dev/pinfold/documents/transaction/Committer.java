@@ -244,6 +244,24 @@ final class Committer {
     return journal.hasNewestFormat();
   }
 
+  boolean isVerified() {
+    return journal.isVerified();
+  }
+
+  /// Marks the derived data as verified.
+  ///
+  /// @param now whether to store the mark immediately, instead of with the next write
+  void markVerified(boolean now) {
+    journal.markVerified();
+    if (now) {
+      pause(
+          sequence -> {
+            journal.writeEmpty(Math.max(lastTime, clock.millis()));
+            return sequence;
+          });
+    }
+  }
+
   private List<Commit> takeGroup() {
     List<Commit> group = new ArrayList<>();
     synchronized (monitor) {

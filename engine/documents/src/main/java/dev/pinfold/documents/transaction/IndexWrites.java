@@ -67,6 +67,11 @@ final class IndexWrites {
     }
   }
 
+  /// Inserts or deletes one entry, without checking that it is unique.
+  void set(byte[] entry, boolean present) {
+    entries.put(entry, present);
+  }
+
   /// Overlays committed entries with these writes, as they are now.
   ///
   /// @param committed the entries from `from` to `to`

@@ -33,6 +33,7 @@ final class Journal {
 
   private boolean formatDue;
   private volatile boolean newestFormat;
+  private volatile boolean verified;
   private @Nullable Branch due;
 
   /// Continues the journal after its last entry.
@@ -59,6 +60,7 @@ final class Journal {
         catalog.format() < Catalog.FORMAT
             && (consensus == null || consensus.format() >= Catalog.FORMAT);
     this.newestFormat = catalog.format() == Catalog.FORMAT_MAX;
+    this.verified = last.isVerified();
     Branches known = catalog.branches();
     if (before == null) {
       due = new Branch(random.nextLong(), lastCommit + 1, lastCommit, 0);
@@ -98,7 +100,7 @@ final class Journal {
     if (due != null) {
       WriteBuffer branch = new WriteBuffer();
       catalog.putBranch(branch, due, time);
-      last = branch.end(last.next(Kind.BRANCH, due.first(), due.first() - 1, time).in(due.id()));
+      last = branch.end(next(Kind.BRANCH, due.first(), due.first() - 1, time).in(due.id()));
       store.write(branch, true);
       store.settle();
       due = null;
@@ -117,6 +119,26 @@ final class Journal {
     return newestFormat;
   }
 
+  boolean isVerified() {
+    return verified;
+  }
+
+  /// Marks all later entries as [verified][Envelope#isVerified]. Any thread may call this.
+  void markVerified() {
+    verified = true;
+  }
+
+  /// Writes an entry that consists of its envelope.
+  void writeEmpty(long time) {
+    begin(time);
+    await(write(end(new WriteBuffer(), Kind.HOUSEKEEPING, time), true));
+  }
+
+  private Envelope next(Kind kind, long firstCommit, long lastCommit, long time) {
+    Envelope next = last.next(kind, firstCommit, lastCommit, time);
+    return verified ? next.asVerified() : next;
+  }
+
   private void writeFormat(int format, long time) {
     WriteBuffer entry = new WriteBuffer();
     catalog.putFormat(entry, format, hashKey);
@@ -125,7 +147,7 @@ final class Journal {
 
   /// Ends an entry that has no commits, and is written next: after a failure nothing is any more.
   WriteBuffer end(WriteBuffer entry, Kind kind, long time) {
-    last = entry.end(last.next(kind, last.last() + 1, last.last(), time));
+    last = entry.end(next(kind, last.last() + 1, last.last(), time));
     return entry;
   }
 
@@ -134,7 +156,7 @@ final class Journal {
   /// @param lastCommit in it
   /// @param change the record of that
   void end(WriteBuffer entry, long first, long lastCommit, byte[] change, long time) {
-    Envelope next = last.next(Kind.COMMITS, first, lastCommit, time);
+    Envelope next = next(Kind.COMMITS, first, lastCommit, time);
     last = entry.end(Table.CHANGES, ChangeRecord.key(lastCommit), change, next);
   }
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Safe for use by many threads.
 public final class Catalog {
-  private static final String NOTES = "catalog";
+  static final String NOTES = "catalog";
   private static final int COLLECTIONS_MAX = 10_000;
 
   /// The limit for the heap size of all notes, which stay in memory.

@@ -5,10 +5,12 @@ import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.transaction.Expiry;
+import dev.pinfold.documents.transaction.IndexRepair;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.replication.Leadership;
 import dev.pinfold.replication.Member;
 import dev.pinfold.replication.Readership;
+import dev.pinfold.shards.map.CounterShare;
 import dev.pinfold.shards.map.Route;
 import dev.pinfold.shards.map.ShardAssignment;
 import dev.pinfold.shards.plan.Load;
@@ -77,11 +79,16 @@ public final class ShardLeader implements Leader {
         });
     start(
         "documents",
-        assignment ->
-            context.isOpen()
-                && definitions.follow(assignment)
-                && assignment.transfer() != null
-                && transfers.step(assignment, assignment.transfer()));
+        assignment -> {
+          if (!context.isOpen() || !definitions.follow(assignment)) {
+            return false;
+          }
+          if (assignment.transfer() != null) {
+            return transfers.step(assignment, assignment.transfer());
+          }
+          repairIndexes(assignment);
+          return false;
+        });
     tasks.start("decisions", decisions::sweep);
     tasks.follow(host.map());
   }
@@ -92,6 +99,18 @@ public final class ShardLeader implements Leader {
         () -> {
           ShardAssignment assignment = context.assignment();
           return assignment != null && task.test(assignment);
+        });
+  }
+
+  /// Repairs the indexes that a leader with an earlier release has not maintained.
+  private void repairIndexes(ShardAssignment assignment) {
+    IndexRepair.run(
+        context.shard.engine(),
+        CounterShare.of(IndexRepair.COUNTER, assignment.shard().slots().from()),
+        () -> {
+          if (hasEnded()) {
+            throw context.elsewhere("its leader has changed");
+          }
         });
   }
 

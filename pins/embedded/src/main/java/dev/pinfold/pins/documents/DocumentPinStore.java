@@ -120,6 +120,7 @@ public final class DocumentPinStore implements MovablePinStore {
     this.requests = new RequestLists(database);
     this.usage = new DocumentUsage(database, aliases, clock);
     this.placements = new PlacementIndex(database, aliases);
+    database.repairAfterRollback(usage::invalidate);
     PinIndexes.create(database);
     if (upgraded) {
       conversion.switchFormat(isNew && database.collection(PINS).count() == 0);

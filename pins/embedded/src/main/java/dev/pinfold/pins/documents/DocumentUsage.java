@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// usage/bytes                                the total
-/// usage-recount                              the ordinal of the Recount that is due, in format 5
+/// usage-recount                              the ordinal of the Recount that is due
 /// usage-check                                the counted requests and replicas, see checksum
 /// usage-internal                             the counted internal requests
 /// usage-class-check                          like usage-check, for the class accounts
@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 /// `usage-internal` does the same for the release that billed no retentions, and
 /// `usage-class-check` for those without storage classes. No such version opens format 5, so the
 /// switch replaces these three counters with their verdict.
+///
+/// Changes can cancel out in these checks, so a rollback that the engine detects also causes a
+/// recount.
 final class DocumentUsage implements UsageCounters {
 
   private static final String CURRENT = "usage/";
@@ -214,6 +217,17 @@ final class DocumentUsage implements UsageCounters {
     return complete;
   }
 
+  /// Schedules a recount, because an earlier release has written to the store.
+  void invalidate() {
+    if (database.counter(CHECK) != 0 && database.counter(RECOUNT) == 0) {
+      database.transact(
+          transaction -> {
+            transaction.add(RECOUNT, Recount.FROM_NOW.ordinal());
+            return true;
+          });
+    }
+  }
+
   private static Recount recount(ReadView view) {
     if (FormatStage.of(view) != FormatStage.OLD) {
       return Recount.values()[(int) view.counter(RECOUNT)];
@@ -225,7 +239,9 @@ final class DocumentUsage implements UsageCounters {
     long internal =
         Arrays.stream(CounterSet.REQUESTS.ofOwner(view, RequestId.RETENTION_OWNER)).sum();
     boolean classesAgree = view.counter(CLASS_CHECK) == expected || !hasClassAccounts(view);
-    return classesAgree && view.counter(INTERNAL) == internal ? Recount.NONE : Recount.FROM_NOW;
+    return classesAgree && view.counter(RECOUNT) == 0 && view.counter(INTERNAL) == internal
+        ? Recount.NONE
+        : Recount.FROM_NOW;
   }
 
   private static long expectedChecksum(ReadView view) {
