@@ -250,15 +250,12 @@ public abstract class Database implements AutoCloseable {
   }
 
   /// Repairs derived data if an earlier release may have written to the database since the last
-  /// call.
-  /// That reads every collection with a computed index, such as a unique MongoDB index. The pin
-  /// store and
-  /// the MongoDB server call this when they start. It does nothing on a follower, or on shards,
-  /// whose leaders
-  /// repair them.
+  /// call. That reads every collection with a computed index, such as a unique MongoDB index. The
+  /// pin store and the MongoDB server call this when they start. It does nothing on a follower, or
+  /// on shards, whose leaders repair them.
   ///
   /// @param invalidate runs first if a repair is due, to mark the caller's own derived data as
-  /// stale
+  ///     stale
   public void repairAfterRollback(Runnable invalidate) {
     if (!isSharded() && IndexRepair.isDue(engine())) {
       invalidate.run();

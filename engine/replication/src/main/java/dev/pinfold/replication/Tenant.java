@@ -19,8 +19,8 @@ public interface Tenant {
 
   /// Runs before this member bootstraps a cluster with an empty database. If it throws a
   /// `ProblemException`, for example because a backup shows that the cluster already exists, the
-  /// member reports the message and retries later. It may also restore the database, from which
-  /// the member then bootstraps.
+  /// member reports the message and retries later. It may also restore the database, from which the
+  /// member then bootstraps.
   default void verifyNewCluster() {}
 
   /// Returns the database format to which this member agrees to upgrade. The cluster allows a

@@ -70,8 +70,8 @@ public record Envelope(
   static final int VERSION = 1;
 
   /// The version of an entry whose database has verified derived data. Its layout is that of
-  /// version
-  /// 1. Earlier releases read it and write version 1 again, so the last entry reveals a rollback.
+  /// version 1. Earlier releases read it and write version 1 again, so the last entry reveals a
+  /// rollback.
   private static final int VERIFIED = 2;
 
   static final int BYTES = 59;

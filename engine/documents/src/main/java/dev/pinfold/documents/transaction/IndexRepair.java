@@ -47,8 +47,7 @@ public final class IndexRepair {
   private final Runnable progress;
 
   /// The stored entries that no document accounts for, by the hash of the document's id. This
-  /// spares
-  /// most entries a lookup of their document.
+  /// spares most entries a lookup of their document.
   private final int[] surplus;
 
   private final List<byte[]> suspects = new ArrayList<>();

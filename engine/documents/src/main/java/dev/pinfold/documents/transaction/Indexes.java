@@ -58,8 +58,7 @@ public final class Indexes {
         && !engine.isShard()
         && engine.collections().stream().allMatch(each -> IndexRepair.computed(each).isEmpty())) {
       // Some releases with format 4 do not maintain such an index. A database that already has one
-      // keeps
-      // its format, so that the release which created it can still open it.
+      // keeps its format, so that the release which created it can still open it.
       engine.upgradeFormat();
     }
     IndexDefinition index = announce(collection, wanted, rule);

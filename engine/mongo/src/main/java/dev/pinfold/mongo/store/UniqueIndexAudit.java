@@ -31,8 +31,7 @@ public final class UniqueIndexAudit {
   }
 
   /// Returns a message for each affected index, keyed by its collection and name. After a run
-  /// without
-  /// findings, it reads only one counter until the next [IndexRepair].
+  /// without findings, it reads only one counter until the next [IndexRepair].
   public SortedMap<String, String> run() {
     SortedMap<String, String> findings = new TreeMap<>();
     long repaired = database.counter(IndexRepair.COUNTER);

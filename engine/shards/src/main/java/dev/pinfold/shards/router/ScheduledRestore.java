@@ -15,10 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// Runs the restore of a cluster that was bootstrapped with [InitialRestore#SCHEDULED].
 ///
 /// Attempts can overlap after a failover. Each has an empty collection as its fencing token. A
-/// later
-/// attempt drops the earlier tokens and then all data, so an earlier attempt can address only
-/// dropped
-/// collections. One document decides which attempt may finish, and that none starts afterwards.
+/// later attempt drops the earlier tokens and then all data, so an earlier attempt can address only
+/// dropped collections. One document decides which attempt may finish, and that none starts
+/// afterwards.
 public final class ScheduledRestore {
   private static final String COLLECTION = ShardedDatabase.INTERNAL + "restore";
   private static final String ID = "state";
