@@ -50,6 +50,11 @@ final class ErrorResponses {
     if (json == null) {
       return refused(status, ErrorCodes.REFUSED, message);
     }
+    // A failed readiness check has reasons instead of a message.
+    if (!json.path("reasons").isEmpty()) {
+      message =
+          String.join("; ", json.path("reasons").valueStream().map(JsonNode::asText).toList());
+    }
     String code = json.path("code").isTextual() ? json.path("code").asText() : ErrorCodes.REFUSED;
     ProblemException refused =
         refused(status, code, json.path("message").asText(json.path("title").asText(message)));
