@@ -63,12 +63,7 @@ record Enrollment(
       common.output().note("enrolled peer " + peer + "; its token is in " + file);
       return token;
     } catch (IOException e) {
-      throw new ProblemException(
-          Failures.file(pending.toString(), e)
-              .with(
-                  NextStep.DETAIL,
-                  "pass --state-dir with a writable, persistent directory for the agent's token"),
-          e);
+      throw new ProblemException(Failures.file(pending.toString(), e), e);
     }
   }
 
@@ -76,8 +71,17 @@ record Enrollment(
     // A crash can leave an empty file, whose token was never sent.
     if (!Files.exists(pending) || Files.size(pending) == 0) {
       Files.deleteIfExists(pending);
-      PrivateFile.folder(directory);
-      PrivateFile.write(pending, Tokens.newSecret(new SecureRandom()) + "\n");
+      try {
+        PrivateFile.folder(directory);
+        PrivateFile.write(pending, Tokens.newSecret(new SecureRandom()) + "\n");
+      } catch (ProblemException e) {
+        throw new ProblemException(
+            e.problem()
+                .with(
+                    NextStep.DETAIL,
+                    "pass --state-dir with a writable, persistent directory for the agent's token"),
+            e);
+      }
     }
     Disk.sync(pending);
     Disk.sync(directory);
