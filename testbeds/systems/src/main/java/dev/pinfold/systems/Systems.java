@@ -34,6 +34,12 @@ public final class Systems {
 
   private Systems() {}
 
+  /// Installs the packages of `etc/locks/NAME.conda.lock`, and returns the directory of their
+  /// programs.
+  public static Path lockedPrograms(String name) throws IOException {
+    return Installed.conda(name).resolve("bin");
+  }
+
   /// A command as a user without rights, who gets the system's directory.
   private static List<String> unprivileged(SystemProcess system, Object... command)
       throws IOException {

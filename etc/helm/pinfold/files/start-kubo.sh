@@ -1,0 +1,28 @@
+#!/bin/sh
+# Configures and starts Kubo for the Helm chart and the Compose files.
+# Each line of KUBO_CONFIG has a configuration key, a space and a JSON value.
+set -eu
+
+if [ ! -f "$IPFS_PATH/config" ]; then
+  ipfs init
+  # Without fsync, a power failure can lose the blocks of an acknowledged pin.
+  sed -i 's/"sync": false/"sync": true/' "$IPFS_PATH/config"
+fi
+# After a crash, this file would direct the following commands to the dead daemon.
+rm -f "$IPFS_PATH/api"
+
+secret=$(cat /etc/pinfold/kubo.token)
+printf '%s\n' \
+  "API.Authorizations {\"pinfold\": {\"AuthSecret\": \"$secret\", \"AllowedPaths\": [\"/api/v0\"]}}" \
+  'Addresses.API "/ip4/0.0.0.0/tcp/5001"' \
+  'Addresses.Gateway "/ip4/0.0.0.0/tcp/8080"' \
+  'Gateway.NoFetch true' \
+  'Datastore.HashOnRead true' \
+  'Discovery.MDNS.Enabled false' \
+  'Swarm.DisableNatPortMap true' \
+  "${KUBO_CONFIG:-}" |
+  while read -r key value; do
+    [ -z "$key" ] || ipfs config --json "$key" "$value"
+  done
+
+exec ipfs daemon --migrate

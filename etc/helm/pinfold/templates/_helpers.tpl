@@ -1,0 +1,70 @@
+{{/* The labels of a component. Arguments: the root context and the component. */}}
+{{- define "pinfold.labels" -}}
+{app.kubernetes.io/name: pinfold, app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}, app.kubernetes.io/component: {{ last . }}}
+{{- end }}
+
+{{/* The name of a Secret. Arguments: the root context and a key of existingSecrets. */}}
+{{- define "pinfold.secret" -}}
+{{ get (first .).Values.existingSecrets (last .) | default (printf "%s-%s" (first .).Release.Name (last .)) }}
+{{- end }}
+
+{{- define "pinfold.domain" -}}
+{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/* The DNS names of the server pods, as a YAML list. */}}
+{{- define "pinfold.hosts" -}}
+{{- range until (int .Values.members) }}
+- {{ $.Release.Name }}-server-{{ . }}.{{ $.Release.Name }}-server.{{ include "pinfold.domain" $ }}
+{{- end }}
+{{- end }}
+
+{{/* The ports for clients, by name. */}}
+{{- define "pinfold.apis" -}}
+cluster: 9094
+admin: 9096
+pinning: 9097
+{{- if .Values.documents.enabled }}
+mongodb: 27017
+{{- end }}
+{{- end }}
+
+{{- define "pinfold.containerSecurity" -}}
+{allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+{{- end }}
+
+{{/* The fields that all pods share. Arguments: the root context and the component. */}}
+{{- define "pinfold.pod" -}}
+{{- $values := (first .).Values }}
+{{- $own := get $values (last .) -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+terminationGracePeriodSeconds: 60
+securityContext: {{ toJson $values.podSecurityContext }}
+imagePullSecrets: {{ toJson $values.imagePullSecrets }}
+nodeSelector: {{ toJson $own.nodeSelector }}
+tolerations: {{ toJson $own.tolerations }}
+affinity:
+  podAntiAffinity:
+    preferredDuringSchedulingIgnoredDuringExecution:
+      - weight: 100
+        podAffinityTerm:
+          topologyKey: kubernetes.io/hostname
+          labelSelector:
+            matchLabels: {{ include "pinfold.labels" . }}
+{{- end }}
+
+{{/* The volume claim of a StatefulSet. The argument is the component's values. */}}
+{{- define "pinfold.claim" -}}
+- apiVersion: v1
+  kind: PersistentVolumeClaim
+  metadata:
+    name: data
+  spec:
+    accessModes: [ReadWriteOnce]
+    {{- with .storageClass }}
+    storageClassName: {{ quote . }}
+    {{- end }}
+    resources:
+      requests: {storage: {{ .size }}}
+{{- end }}

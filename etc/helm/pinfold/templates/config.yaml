@@ -1,0 +1,55 @@
+{{- define "pinfold.config" -}}
+data: /var/lib/pinfold
+admin.token-file: admin.token
+admin.join-token-file: join.token
+cluster.credentials-file: users.yaml
+{{- range $api, $port := include "pinfold.apis" . | fromYaml }}
+{{ $api }}.enabled: true
+{{ $api }}.listen: 0.0.0.0:{{ $port }}
+{{ $api }}.tls.certificate-file: api/tls.crt
+{{ $api }}.tls.key-file: api/tls.key
+{{- end }}
+{{- if .Values.gateway.enabled }}
+gateway.listen: 0.0.0.0:8080
+{{- end }}
+{{- if .Values.storage.replicas }}
+ipfs.add-api: http://{{ .Release.Name }}-storage-0.{{ .Release.Name }}-storage.{{ include "pinfold.domain" . }}:5001
+ipfs.add-authorization-file: kubo.token
+{{- end }}
+{{- if gt (int .Values.members) 1 }}
+store: replicated
+replicated.listen: 0.0.0.0:9098
+replicated.tls: member
+replicated.members:
+  {{- range include "pinfold.hosts" . | fromYamlArray }}
+  - {{ splitList "." . | first }}={{ . }}:9098
+  {{- end }}
+{{- end }}
+{{- with .Values.backup.to | trimSuffix "/" }}
+{{- if and (eq . "/backup") (not $.Values.backup.existingClaim) }}
+{{- fail "backup.to=/backup needs backup.existingClaim" }}
+{{- end }}
+backup.to: {{ print . "/pins" | quote }}
+# backup.key-file needs mode 0600, but Kubernetes lets a non-root pod read a Secret only through its group.
+backup.key-command: [cat, /etc/pinfold/backup.key]
+backup.restore-if-empty: true
+{{- if $.Values.backup.content }}
+backup.content.to: {{ print . "/content" | quote }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- $config := include "pinfold.config" . | fromYaml }}
+{{- range $key, $value := .Values.config }}
+{{- $_ := set $config $key $value }}
+{{- end }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}-server
+  labels: {{ include "pinfold.labels" (list . "server") }}
+data:
+  pinfold.yaml: |
+    {{- range $key, $value := $config }}
+    {{ $key }}: {{ toJson $value }}
+    {{- end }}
