@@ -86,7 +86,9 @@ public final class Lease {
     Grant next =
         new Grant(
             last == null ? 1 : last.number + 1, clock.millis() + length, length, process, holder);
-    if (!archive.putIfAbsent(Names.of(FOLDER, next.number), text(next))) {
+    // A store rejects the repetition of an upload whose response was lost, so read the grant.
+    if (!archive.putIfAbsent(Names.of(FOLDER, next.number), text(next))
+        && !next.equals(current())) {
       throw inUse("it acquired the lease at the same time");
     }
     own = next;

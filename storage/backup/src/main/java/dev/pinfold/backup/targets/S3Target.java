@@ -1,5 +1,6 @@
 package dev.pinfold.backup.targets;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -7,12 +8,14 @@ import dev.pinfold.base.tls.PemContext;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
@@ -29,6 +32,7 @@ import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
@@ -37,6 +41,9 @@ import software.amazon.awssdk.utils.Md5Utils;
 /// uploads.
 public final class S3Target implements Target {
 
+  private static final System.Logger LOG = System.getLogger(S3Target.class.getName());
+  private static final int CONFLICT_RETRIES = 4;
+  private static final Duration CONFLICT_BACKOFF = Duration.ofMillis(50);
   private static final Duration CONNECT = Duration.ofSeconds(5);
   private static final Duration SILENCE = Duration.ofSeconds(30);
 
@@ -56,6 +63,7 @@ public final class S3Target implements Target {
 
   private final Bucket bucket;
   private final S3Client client;
+  private final AtomicBoolean versioningReported = new AtomicBoolean();
 
   /// Creates a client without connecting to the store. It connects only to its endpoint, and never
   /// asks a cloud metadata service for credentials.
@@ -113,24 +121,33 @@ public final class S3Target implements Target {
       throws IOException {
     ContentStreamProvider content = () -> new ByteArrayInputStream(bytes, 0, length);
     String md5 = Md5Utils.md5AsBase64(content.newStream());
-    client.putObject(
-        put ->
-            put.bucket(bucket.name())
-                .key(bucket.prefix() + name)
-                .contentMD5(md5)
-                .ifNoneMatch(ifNoneMatch),
-        RequestBody.fromContentProvider(content, length, "application/octet-stream"));
+    PutObjectResponse response =
+        client.putObject(
+            put ->
+                put.bucket(bucket.name())
+                    .key(bucket.prefix() + name)
+                    .contentMD5(md5)
+                    .ifNoneMatch(ifNoneMatch),
+            RequestBody.fromContentProvider(content, length, "application/octet-stream"));
+    // A bucket with suspended versioning returns the ID "null".
+    boolean versioned = response.versionId() != null && !response.versionId().equals("null");
+    if (versioned && !versioningReported.getAndSet(true)) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          location()
+              + " has versioning enabled, so deleted objects keep using space unless a lifecycle rule"
+              + " removes noncurrent versions and expired delete markers; see docs/operations/backups.md");
+    }
   }
 
   /// @throws ProblemException `backup_target_unsuitable` if the store rejects the condition
   @Override
   public boolean putIfAbsent(String name, byte[] bytes) throws IOException {
     try {
-      put(name, bytes, bytes.length, "*");
+      putConditionally(name, bytes);
       return true;
     } catch (SdkException e) {
-      if (e instanceof S3Exception refusal
-          && (refusal.statusCode() == PRECONDITION_FAILED || refusal.statusCode() == CONFLICT)) {
+      if (e instanceof S3Exception refusal && refusal.statusCode() == PRECONDITION_FAILED) {
         return false;
       }
       if (e instanceof S3Exception refusal && rejectsConditions(refusal)) {
@@ -145,6 +162,26 @@ public final class S3Target implements Target {
             e);
       }
       throw failed(e);
+    }
+  }
+
+  /// Retries after HTTP 409, which reports a concurrent operation and not an existing object.
+  private void putConditionally(String name, byte[] bytes) throws IOException {
+    for (int retries = 0; ; retries++) {
+      try {
+        put(name, bytes, bytes.length, "*");
+        return;
+      } catch (S3Exception e) {
+        if (e.statusCode() != CONFLICT || retries == CONFLICT_RETRIES) {
+          throw e;
+        }
+      }
+      try {
+        Thread.sleep(Backoff.delay(CONFLICT_BACKOFF, CONNECT, retries));
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("interrupted while retrying the upload of " + name);
+      }
     }
   }
 
