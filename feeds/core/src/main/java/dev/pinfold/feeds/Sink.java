@@ -9,6 +9,12 @@ import java.io.IOException;
 public interface Sink extends AutoCloseable {
   Pace pace();
 
+  /// Returns whether each attempt uses quota or costs money. Retries then back off up to the
+  /// heartbeat interval, however long that is.
+  default boolean isMetered() {
+    return false;
+  }
+
   /// Opens the live copy, creating it if necessary.
   Copy open() throws IOException;
 

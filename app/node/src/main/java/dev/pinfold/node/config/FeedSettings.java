@@ -111,7 +111,7 @@ final class FeedSettings {
         unset(
             "aws-region",
             BackupSettings.S3_REGION.type(),
-            "Region of an Amazon OpenSearch Service domain or serverless collection. If set,"
+            "Region of an Amazon OpenSearch Service domain. If set,"
                 + " requests are signed with SigV4.");
     caFile =
         unset(

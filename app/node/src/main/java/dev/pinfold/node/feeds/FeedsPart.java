@@ -80,7 +80,12 @@ public final class FeedsPart implements Part {
 
   @Override
   public List<Finding> examine(NodeConfig config, RunningServer server, Instant now) {
-    return server.ask("/v1/feeds", SUBJECT, "pinfold feed ls", FeedsPart::judge);
+    return Stream.concat(
+            server.ask("/v1/feeds", SUBJECT, "pinfold feed ls", FeedsPart::judge).stream(),
+            config.feeds().all().stream()
+                .flatMap(feed -> Sinks.quotaWarning(feed).stream())
+                .map(warning -> Finding.warning(SUBJECT, warning, "see docs/guides/warehouses.md")))
+        .toList();
   }
 
   /// @param answer the response to `GET /v1/feeds`

@@ -35,8 +35,7 @@ final class SigV4Authorizer implements HttpLink.Authorizer {
     } catch (SdkException e) {
       throw new IOException("cannot obtain AWS credentials: " + e.rawMessage(), e);
     }
-    // Serverless collections have their own service name, and no custom host names.
-    String service = uri.getHost().contains(".aoss.") ? "aoss" : "es";
+
     SdkHttpRequest request =
         SdkHttpRequest.builder().method(SdkHttpMethod.fromValue(method)).uri(uri).build();
     Map<String, String> headers = new HashMap<>();
@@ -47,7 +46,7 @@ final class SigV4Authorizer implements HttpLink.Authorizer {
                     .identity(identity)
                     .request(request)
                     .payload(ContentStreamProvider.fromByteArrayUnsafe(body))
-                    .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, service)
+                    .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "es")
                     .putProperty(AwsV4HttpSigner.REGION_NAME, region))
         .request()
         .forEachHeader((name, values) -> headers.put(name, values.getFirst()));

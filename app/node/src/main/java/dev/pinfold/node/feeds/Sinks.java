@@ -4,6 +4,9 @@ import dev.pinfold.backup.targets.AwsCredentialSource;
 import dev.pinfold.backup.targets.Bucket;
 import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.backup.targets.S3Target;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.feeds.HttpLink;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.feeds.Row;
@@ -21,15 +24,23 @@ import dev.pinfold.feeds.databases.PostgresSink;
 import dev.pinfold.feeds.search.AlgoliaSink;
 import dev.pinfold.feeds.search.OpenSearchSink;
 import dev.pinfold.node.config.FeedConfig;
+import dev.pinfold.node.config.SinkKind;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Creates the sink of a configured feed.
 public final class Sinks {
+  private static final Logger LOG = LoggerFactory.getLogger(Sinks.class);
+  private static final Duration BIGQUERY_HEARTBEAT_MIN = Duration.ofMinutes(2);
+
   private Sinks() {}
 
   /// Creates a sink without connecting to it.
@@ -71,6 +82,15 @@ public final class Sinks {
 
   static HttpLink.Authorizer authorizer(FeedConfig config) {
     FeedConfig.Signing signing = config.signing();
+    if (signing != null && config.url().contains(".aoss.")) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  ErrorCodes.INVALID_CONFIGURATION,
+                  "Amazon OpenSearch Serverless is not supported, because it has no refresh API;"
+                      + " use an OpenSearch Service domain")
+              .with("feed", config.name()));
+    }
     return signing == null
         ? HttpLink.Authorizer.of(() -> remote(config))
         : new SigV4Authorizer(awsCredentials(config, signing.credentials()), signing.region());
@@ -101,7 +121,21 @@ public final class Sinks {
         config.there());
   }
 
+  /// Describes a setting that can exhaust a quota of the sink, if there is one.
+  static Optional<String> quotaWarning(FeedConfig config) {
+    return Optional.ofNullable(config.heartbeat())
+        .filter(
+            heartbeat ->
+                config.to() == SinkKind.BIGQUERY && heartbeat.compareTo(BIGQUERY_HEARTBEAT_MIN) < 0)
+        .map(
+            _ ->
+                "feeds."
+                    + config.name()
+                    + ".heartbeat is below 2m, which can exceed BigQuery's 1,500 loads per day");
+  }
+
   public static FeedPlan plan(FeedConfig config, Sink sink) {
+    quotaWarning(config).ifPresent(LOG::warn);
     return new FeedPlan(
         config.name(),
         config.place(),

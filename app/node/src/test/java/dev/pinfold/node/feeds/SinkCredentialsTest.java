@@ -157,19 +157,24 @@ class SinkCredentialsTest {
     }
   }
 
-  /// Only computes the headers, and sends nothing.
   @Test
-  void aServerlessCollectionHasItsOwnServiceName() throws Exception {
+  void quotaWarning_shortBigQueryHeartbeat_isPresent() throws Exception {
+    String keys = "to: bigquery, url: 'bigquery://p/d?endpoint=http://127.0.0.1:1', heartbeat: ";
+    assertTrue(Sinks.quotaWarning(feed(keys + "119s")).isPresent());
+    assertTrue(Sinks.quotaWarning(feed(keys + "2m")).isEmpty());
+  }
+
+  /// Creating an authorizer sends nothing.
+  @Test
+  void authorizer_serverlessCollection_isRejected() throws Exception {
     String url = "https://id.eu-west-1.aoss.example";
     FeedConfig config =
         feed(
             "to: opensearch, url: '%s', aws-region: eu-west-1, secret-file: %s"
                 .formatted(url, awsKey("k")));
-    try (HttpLink.Authorizer authorizer = Sinks.authorizer(config)) {
-      Map<String, String> headers = authorizer.headers("GET", URI.create(url + "/"), new byte[0]);
-      assertTrue(headers.get("Authorization").contains("/eu-west-1/aoss/aws4_request"));
-      assertEquals(sha256(""), headers.get("x-amz-content-sha256"));
-    }
+    ProblemException rejection =
+        assertThrows(ProblemException.class, () -> Sinks.authorizer(config));
+    assertTrue(rejection.getMessage().contains("Serverless is not supported"));
   }
 
   @Test

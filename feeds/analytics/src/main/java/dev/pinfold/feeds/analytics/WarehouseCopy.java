@@ -21,18 +21,20 @@ import org.jspecify.annotations.Nullable;
 /// Buffers versions of rows as JSON lines in a local file. The file is loaded when it is full, and
 /// together with the progress on each save. Loading a version twice does not change the views.
 final class WarehouseCopy implements Copy {
+  private static final System.Logger LOG = System.getLogger(WarehouseCopy.class.getName());
   private static final long BUFFER_BYTES_MAX = 128 << 20;
 
   /// Every account of both warehouses accepts rows of this size. A larger row would fail its whole
   /// load, so it is rejected before it is buffered.
   private static final int ROW_BYTES_MAX = 16_000_000;
 
-  private final Warehouse warehouse;
+  private final WarehouseSink.Connector connector;
   private final String table;
   private final Row.Kind kind;
   private final Path scratch;
   private final Path buffer;
   private final Duck duck;
+  private Warehouse warehouse;
   private long buffered;
 
   /// The digests of all loaded and buffered rows during a full scan, otherwise null.
@@ -40,8 +42,15 @@ final class WarehouseCopy implements Copy {
 
   /// @param warehouse closed with this copy
   /// @param scratch a directory, which this copy empties
-  WarehouseCopy(Warehouse warehouse, String table, Row.Kind kind, Path scratch) throws IOException {
+  WarehouseCopy(
+      Warehouse warehouse,
+      WarehouseSink.Connector connector,
+      String table,
+      Row.Kind kind,
+      Path scratch)
+      throws IOException {
     this.warehouse = warehouse;
+    this.connector = connector;
     this.table = table;
     this.kind = kind;
     this.scratch = scratch;
@@ -53,7 +62,43 @@ final class WarehouseCopy implements Copy {
 
   @Override
   public @Nullable String progress() throws IOException {
-    return warehouse.progress(table);
+    try {
+      return warehouse.progress(table);
+    } catch (IOException e) {
+      reconnect(e);
+      return warehouse.progress(table);
+    }
+  }
+
+  @FunctionalInterface
+  private interface Call {
+    void run() throws IOException;
+  }
+
+  /// Runs an idempotent call, and repeats it once on a new connection if it fails.
+  private void retrying(Call call) throws IOException {
+    try {
+      call.run();
+    } catch (IOException e) {
+      reconnect(e);
+      call.run();
+    }
+  }
+
+  /// Replaces the connection. A session can expire between two heartbeats, and failing the call
+  /// would discard the buffer.
+  private void reconnect(IOException failure) throws IOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw failure;
+    }
+    LOG.log(System.Logger.Level.INFO, "reconnecting for " + table + ": " + failure.getMessage());
+    Warehouse previous = warehouse;
+    warehouse = connector.connect();
+    try {
+      previous.close();
+    } catch (IOException e) {
+      LOG.log(System.Logger.Level.INFO, "cannot close the previous connection: " + e.getMessage());
+    }
   }
 
   @Override
@@ -141,7 +186,7 @@ final class WarehouseCopy implements Copy {
 
   private void flush() throws IOException {
     if (buffered > 0) {
-      warehouse.load(table, buffer, buffered);
+      retrying(() -> warehouse.load(table, buffer, buffered));
       Files.delete(buffer);
       buffered = 0;
     }
@@ -178,7 +223,7 @@ final class WarehouseCopy implements Copy {
     if (digests == null) {
       flush();
       Digests loaded = new Digests(duck);
-      add(loaded, consumer -> warehouse.digests(table, consumer));
+      retrying(() -> add(loaded, consumer -> warehouse.digests(table, consumer)));
       loaded.sort();
       digests = loaded;
     }
@@ -209,12 +254,12 @@ final class WarehouseCopy implements Copy {
   @Override
   public void distrust() throws IOException {
     dropDigests();
-    warehouse.compact(table);
+    retrying(() -> warehouse.compact(table));
   }
 
   @Override
   public void close() throws IOException {
-    try (warehouse) {
+    try (Warehouse _ = warehouse) {
       duck.close();
       Disk.deleteTree(scratch);
     }

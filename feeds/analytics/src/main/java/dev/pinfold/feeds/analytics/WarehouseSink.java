@@ -47,6 +47,11 @@ public final class WarehouseSink implements Sink.Rebuildable {
   }
 
   @Override
+  public boolean isMetered() {
+    return true;
+  }
+
+  @Override
   public Copy open() throws IOException {
     return open(live);
   }
@@ -63,7 +68,7 @@ public final class WarehouseSink implements Sink.Rebuildable {
       if (table.equals(live)) {
         createViews(warehouse);
       }
-      return new WarehouseCopy(warehouse, table, kind, scratch.resolve(table));
+      return new WarehouseCopy(warehouse, connector, table, kind, scratch.resolve(table));
     } catch (IOException | RuntimeException e) {
       try (warehouse) {
         throw e;

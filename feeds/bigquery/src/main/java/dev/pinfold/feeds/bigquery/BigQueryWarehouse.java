@@ -1,13 +1,11 @@
 package dev.pinfold.feeds.bigquery;
 
 import com.google.api.services.bigquery.Bigquery;
-import com.google.api.services.bigquery.BigqueryRequest;
 import com.google.api.services.bigquery.model.Clustering;
 import com.google.api.services.bigquery.model.Dataset;
 import com.google.api.services.bigquery.model.DatasetReference;
 import com.google.api.services.bigquery.model.JobConfiguration;
 import com.google.api.services.bigquery.model.JobConfigurationLoad;
-import com.google.api.services.bigquery.model.JobConfigurationTableCopy;
 import com.google.api.services.bigquery.model.Table;
 import com.google.api.services.bigquery.model.TableFieldSchema;
 import com.google.api.services.bigquery.model.TableReference;
@@ -50,13 +48,13 @@ final class BigQueryWarehouse implements Warehouse {
     this.client = client;
     this.project = dataset.getProjectId();
     this.dataset = dataset.getDatasetId();
-    this.jobs = new BigQueryJobs(client, project);
+    this.jobs = new BigQueryJobs(client, project, this.dataset);
     this.location = location;
     this.kind = kind;
   }
 
   /// Returns the resource, or null if it does not exist.
-  private static <T> @Nullable T find(BigqueryRequest<T> request) throws IOException {
+  private static <T> @Nullable T find(BigQueryJobs.RequestFactory<T> request) throws IOException {
     try {
       return BigQueryJobs.send(request);
     } catch (BigQueryJobs.Rejection e) {
@@ -78,7 +76,7 @@ final class BigQueryWarehouse implements Warehouse {
 
   @Override
   public Origin origin(String table) throws IOException {
-    Table found = find(client.tables().get(project, dataset, table));
+    Table found = find(() -> client.tables().get(project, dataset, table));
     if (found == null) {
       return Origin.ABSENT;
     }
@@ -96,10 +94,10 @@ final class BigQueryWarehouse implements Warehouse {
 
   @Override
   public void createTable(String table) throws IOException {
-    if (find(client.datasets().get(project, dataset)) == null) {
+    if (find(() -> client.datasets().get(project, dataset)) == null) {
       DatasetReference name = new DatasetReference().setProjectId(project).setDatasetId(dataset);
       Dataset created = new Dataset().setDatasetReference(name).setLocation(location);
-      BigQueryJobs.send(client.datasets().insert(project, created));
+      BigQueryJobs.send(() -> client.datasets().insert(project, created));
     }
     List<TableFieldSchema> fields = new ArrayList<>(rowFields());
     fields.addAll(VERSION_FIELDS);
@@ -118,7 +116,10 @@ final class BigQueryWarehouse implements Warehouse {
   private void create(String name, Table definition) throws IOException {
     if (origin(name) == Origin.ABSENT) {
       BigQueryJobs.send(
-          client.tables().insert(project, dataset, definition.setTableReference(reference(name))));
+          () ->
+              client
+                  .tables()
+                  .insert(project, dataset, definition.setTableReference(reference(name))));
     }
   }
 
@@ -217,21 +218,23 @@ final class BigQueryWarehouse implements Warehouse {
             .formatted(identifier(table), kind.key()));
   }
 
+  /// Uses DML, because a copy job would remove the table's row access policies.
   @Override
   public void replace(String table, String source) throws IOException {
-    jobs.run(
-        new JobConfiguration()
-            .setCopy(
-                new JobConfigurationTableCopy()
-                    .setSourceTable(reference(source))
-                    .setDestinationTable(reference(table))
-                    .setCreateDisposition("CREATE_NEVER")
-                    .setWriteDisposition("WRITE_TRUNCATE")));
+    List<String> columns = new ArrayList<>(names(rowFields()));
+    columns.addAll(names(VERSION_FIELDS));
+    jobs.execute(
+        """
+        BEGIN TRANSACTION;
+        DELETE FROM %1$s WHERE TRUE;
+        INSERT INTO %1$s (%3$s) SELECT %3$s FROM %2$s;
+        COMMIT TRANSACTION;"""
+            .formatted(identifier(table), identifier(source), String.join(", ", columns)));
   }
 
   @Override
   public void drop(String table) throws IOException {
-    BigQueryJobs.send(client.tables().delete(project, dataset, table));
+    BigQueryJobs.send(() -> client.tables().delete(project, dataset, table));
   }
 
   @Override

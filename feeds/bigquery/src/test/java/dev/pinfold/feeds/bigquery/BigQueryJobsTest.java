@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 class BigQueryJobsTest {
   private final Queue<String> responses = new ConcurrentLinkedQueue<>();
   private final List<String> requests = new CopyOnWriteArrayList<>();
+  private final List<String> bodies = new CopyOnWriteArrayList<>();
   private HttpServer server;
 
   @BeforeEach
@@ -43,11 +44,12 @@ class BigQueryJobsTest {
 
   private void respond(HttpExchange exchange) throws IOException {
     try (exchange) {
-      exchange.getRequestBody().readAllBytes();
+      bodies.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
       requests.add(exchange.getRequestURI().toString().replace("/bigquery/v2/projects/p", ""));
       String body = responses.remove();
       exchange.getResponseHeaders().set("Content-Type", "application/json");
-      exchange.sendResponseHeaders(body.startsWith("{\"error\"") ? 403 : 200, 0);
+      exchange.sendResponseHeaders(
+          body.startsWith("{\"error\"") ? Integer.parseInt(body.replaceAll("\\D", "")) : 200, 0);
       exchange.getResponseBody().write(body.getBytes(UTF_8));
     }
   }
@@ -106,5 +108,19 @@ class BigQueryJobsTest {
     IOException failure = assertThrows(IOException.class, () -> connect("hush"));
     assertTrue(failure.getMessage().startsWith("the secret file is not a service account key"));
     assertEquals(List.of(), requests);
+  }
+
+  @Test
+  void replace_temporaryErrors_runsOneTransactionInOneJob() throws IOException {
+    responses.add("{\"error\": {\"code\": 503}}");
+    responses.add("{\"error\": {\"code\": 409}}");
+    responses.add("{\"location\": \"EU\"}");
+    responses.add("{\"error\": {\"code\": 500}}");
+    job("\"state\": \"DONE\"");
+    connect(null).replace("a", "b");
+    assertEquals(bodies.get(0), bodies.get(1));
+    assertTrue(bodies.getFirst().contains("BEGIN TRANSACTION"));
+    String id = bodies.getFirst().replaceAll("(?s).*\"jobId\":\"([^\"]+).*", "$1");
+    assertEquals("/jobs/" + id + "?location=EU", requests.getLast());
   }
 }

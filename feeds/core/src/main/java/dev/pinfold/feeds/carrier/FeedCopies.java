@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.carrier;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -38,12 +40,20 @@ final class FeedCopies {
   /// Whether the second copy was dropped since the last rebuild ran in this process.
   private boolean discarded;
 
+  /// A failed switch to the rebuilt copy, which is retried when it is due or the commands change.
+  private record FailedSwitch(Exception cause, FeedCommands orders, long dueNanos) {}
+
+  private @Nullable FailedSwitch failedSwitch;
+  private final Backoff switchBackoff;
+
   FeedCopies(FeedPlan plan, Source source, Sink sink, Notes notes, Clock clock) {
     this.plan = plan;
     this.source = source;
     this.sink = sink;
     this.notes = notes;
     this.clock = clock;
+    this.switchBackoff =
+        new Backoff(Duration.ofSeconds(1), RetryingSynchronizer.backoffMax(plan, sink));
   }
 
   /// Does what is due.
@@ -51,6 +61,7 @@ final class FeedCopies {
   /// @param fulfil strikes out an order
   /// @return nanoseconds until more is
   long step(FeedCommands orders, Consumer<UnaryOperator<FeedCommands>> fulfil) throws IOException {
+    boolean reopens = live == null;
     if (live == null) {
       live = connect(DeadLetters.load(notes), 0, sink::open);
     }
@@ -76,16 +87,30 @@ final class FeedCopies {
         twice.dropNext();
       }
     }
+    // Reopening can outlast the backoff, and only a step that returns updates the status.
+    if (failedSwitch != null
+        && failedSwitch.orders().equals(orders)
+        && (reopens || failedSwitch.dueNanos() - System.nanoTime() > 0)) {
+      return wait;
+    }
+    failedSwitch = null;
     if (orders.rebuild() == 0 || carrier.isHeld() || !(sink instanceof Sink.Rebuildable twice)) {
       return wait;
     }
-    if (progress != null && progress.build() == orders.rebuild()) {
-      abandonNext();
-      twice.dropNext();
-      fulfil.accept(given -> given.withRebuildDone(orders.rebuild()));
-      return 0;
+    try {
+      if (progress != null && progress.build() == orders.rebuild()) {
+        abandonNext();
+        twice.dropNext();
+        fulfil.accept(given -> given.withRebuildDone(orders.rebuild()));
+        switchBackoff.reset();
+        return 0;
+      }
+      return Math.min(wait, rebuild(live, twice, orders));
+    } catch (IOException | RuntimeException e) {
+      failedSwitch =
+          new FailedSwitch(e, orders, System.nanoTime() + switchBackoff.next().toNanos());
+      throw e;
     }
-    return Math.min(wait, rebuild(live, twice, orders));
   }
 
   private long rebuild(RetryingSynchronizer first, Sink.Rebuildable twice, FeedCommands orders)
@@ -130,6 +155,7 @@ final class FeedCopies {
       DeadLetters aside, long build, RetryingSynchronizer.Opener opener) {
     return new RetryingSynchronizer(
         plan,
+        sink,
         new SinkSynchronizer(plan, source, aside, carried, clock, build),
         opener,
         this::failed);
@@ -165,6 +191,9 @@ final class FeedCopies {
     }
     SinkSynchronizer carrier = live.carrier();
     Exception failure = live.failure() != null || next == null ? live.failure() : next.failure();
+    if (failure == null && failedSwitch != null) {
+      failure = failedSwitch.cause();
+    }
     Progress progress =
         Objects.requireNonNullElse(
             carrier.progress(), new Progress("", 0, null, 0, 0, null, 0, 0, 0));
@@ -210,6 +239,7 @@ final class FeedCopies {
 
   /// Saves the progress of both, and closes them.
   void leave() throws IOException {
+    failedSwitch = null;
     try {
       if (live != null) {
         live.leave();

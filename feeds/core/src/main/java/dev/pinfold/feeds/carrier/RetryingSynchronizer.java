@@ -1,13 +1,14 @@
 package dev.pinfold.feeds.carrier;
 
 import dev.pinfold.feeds.Copy;
+import dev.pinfold.feeds.Sink;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a synchronizer and reopens its copy after each failure. It retries indefinitely, with an
-/// exponential backoff capped at the heartbeat interval.
+/// exponential backoff capped at [#backoffMax].
 ///
 /// Used by one thread.
 final class RetryingSynchronizer {
@@ -22,6 +23,7 @@ final class RetryingSynchronizer {
   }
 
   private final FeedPlan plan;
+  private final Sink sink;
   private final SinkSynchronizer carrier;
   private final Opener opener;
   private final Consumer<Exception> failures;
@@ -29,14 +31,26 @@ final class RetryingSynchronizer {
   private @Nullable Exception failure;
   private FeedCommands obeyed = FeedCommands.NONE;
   private long pause;
+  private long retriedNanos = System.nanoTime();
   private long dueNanos = System.nanoTime();
 
   RetryingSynchronizer(
-      FeedPlan plan, SinkSynchronizer carrier, Opener opener, Consumer<Exception> failures) {
+      FeedPlan plan,
+      Sink sink,
+      SinkSynchronizer carrier,
+      Opener opener,
+      Consumer<Exception> failures) {
     this.plan = plan;
+    this.sink = sink;
     this.carrier = carrier;
     this.opener = opener;
     this.failures = failures;
+  }
+
+  /// Returns the longest delay between two attempts.
+  static Duration backoffMax(FeedPlan plan, Sink sink) {
+    Duration heartbeat = plan.pace().heartbeat();
+    return sink.isMetered() || heartbeat.compareTo(PAUSE_MAX) < 0 ? heartbeat : PAUSE_MAX;
   }
 
   SinkSynchronizer carrier() {
@@ -71,15 +85,17 @@ final class RetryingSynchronizer {
       }
       wait = carrier.step(open, orders);
       failure = null;
-      pause /= 2;
+      // A lasting fault may affect only a later step, so a few successes prove no recovery.
+      if (!sink.isMetered()
+          || System.nanoTime() - retriedNanos > plan.pace().heartbeat().toNanos()) {
+        pause /= 2;
+      }
     } catch (IOException | RuntimeException e) {
       failure = e;
       failures.accept(e);
       abandon();
-      pause =
-          Math.min(
-              2 * pause + PAUSE_FIRST.toNanos(),
-              Math.min(PAUSE_MAX.toNanos(), plan.pace().heartbeat().toNanos()));
+      pause = Math.min(2 * pause + PAUSE_FIRST.toNanos(), backoffMax(plan, sink).toNanos());
+      retriedNanos = System.nanoTime() + pause;
       wait = pause;
     }
     dueNanos = System.nanoTime() + wait;

@@ -145,12 +145,20 @@ public final class OpenSearchSink implements Sink.Rebuildable {
     String next = behind(nextAlias);
     link.call("POST", "/" + nextAlias + "/_refresh", null);
     ArrayNode actions = RowJson.MAPPER.createArrayNode();
-    actions
-        .addObject()
-        .putObject("add")
-        .put("index", next)
-        .put("alias", alias)
-        .put("is_write_index", true);
+    ObjectNode aliases =
+        old == null
+            ? RowJson.MAPPER.createObjectNode()
+            : link.call("GET", "/" + old + "/_alias", null).path(old).withObject("aliases");
+    aliases.withObjectProperty(alias).put("is_write_index", true);
+    // Operators' aliases move too, with their filters and routing.
+    aliases.forEachEntry(
+        (name, settings) ->
+            actions
+                .addObject()
+                .putObject("add")
+                .put("index", next)
+                .put("alias", name)
+                .setAll((ObjectNode) settings));
     actions.addObject().putObject("remove").put("index", next).put("alias", nextAlias);
     if (old != null) {
       actions.addObject().putObject("remove_index").put("index", old);

@@ -43,14 +43,17 @@ public final class SnowflakeDriver implements Warehouse.Driver {
     // The default format, Arrow, needs access to internals of the JDK.
     options.setProperty("JDBC_QUERY_RESULT_FORMAT", "JSON");
     // The defaults let a large result take 1.5 GB of heap. Sizes are in megabytes.
-    options.setProperty("CLIENT_MEMORY_LIMIT", "64");
+    // The limit must fit the chunk that is being read and the prefetched one.
+    options.setProperty("CLIENT_MEMORY_LIMIT", "128");
     options.setProperty("CLIENT_RESULT_CHUNK_SIZE", "48");
     options.setProperty("CLIENT_PREFETCH_THREADS", "1");
     options.setProperty("AUTOCOMMIT", "true");
     options.setProperty("QUERY_TAG", "pinfold");
-    // The feed retries, and reports each failure. Snowflake answers a long query every 45 s.
-    options.setProperty("maxHttpRetries", "1");
+    // The driver counts a postponed prefetch as a retry, so 1 fails large results. Its default of 7
+    // would delay the report of an outage.
+    options.setProperty("maxHttpRetries", "3");
     options.setProperty("loginTimeout", String.valueOf(Remote.CALLING.toSeconds()));
+    // Snowflake responds to a long query every 45 s.
     options.setProperty("HTTP_CLIENT_SOCKET_TIMEOUT", "90000");
     options.setProperty("user", Objects.requireNonNull(remote.user()));
     String secret = Objects.requireNonNull(remote.secret());

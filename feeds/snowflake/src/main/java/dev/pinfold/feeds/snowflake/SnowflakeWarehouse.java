@@ -126,8 +126,11 @@ final class SnowflakeWarehouse implements Warehouse {
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(compressed), 1 << 16)) {
       Files.copy(file, out);
     }
-    put(compressed);
-    Files.delete(compressed);
+    try {
+      put(compressed);
+    } finally {
+      Files.delete(compressed);
+    }
     long loaded =
         session.update(
             "COPY INTO %s FROM @%s/%s FILE_FORMAT = (TYPE = JSON) ON_ERROR = ABORT_STATEMENT PURGE = TRUE"

@@ -154,4 +154,21 @@ abstract class SearchEngineContract extends SinkContract {
     call(remote(), "PUT", "/" + name + "/_doc/1", "{}");
     assertTrue(String.valueOf(feed().catchUp().failure()).contains("was not created by a feed"));
   }
+
+  @Test
+  void rebuild_aliasOfTheOperator_keepsItWithItsFilter() throws Exception {
+    pins.want(1, 1, "visible");
+    pins.want(2, 1, "hidden");
+    Feed feed = feed();
+    carry(feed);
+    call(
+        remote(),
+        "PUT",
+        "/" + name + "-*/_alias/own_" + name,
+        "{\"filter\": {\"term\": {\"cid\": \"" + Pins.cid(1) + "\"}}}");
+    feed.rebuild();
+    carry(feed);
+    assertEquals(
+        1, json(call(remote(), "GET", "/own_" + name + "/_count", "")).path("count").asInt());
+  }
 }
