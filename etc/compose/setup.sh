@@ -34,4 +34,4 @@ fi
 for name in agent "$@"; do
   install --compare -o 999 -g 999 -m 600 "site/$name"/* site/kubo.token "/volumes/$name/"
 done
-chown 999:999 /volumes/*
+for name in ipfs agent "$@"; do chown 999:999 "/volumes/$name"; done
