@@ -334,11 +334,6 @@ public final class Systems {
     return Installed.conda("mongo-tools").resolve("bin").resolve(name).toString();
   }
 
-  /// Returns `prometheus` or `promtool`, or skips the calling test if it is not available.
-  public static String prometheusProgram(String name) throws IOException {
-    return Installed.program("prometheus", name).toString();
-  }
-
   /// Returns the `minio` program, or skips the calling test if it is not available.
   public static Path minioProgram() throws IOException {
     return Installed.program("minio", "minio");
