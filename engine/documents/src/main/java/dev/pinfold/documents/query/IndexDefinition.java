@@ -356,4 +356,17 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
       }
     }
   }
+
+  /// Returns whether a function computes the keys of this index.
+  public boolean isComputed() {
+    return ComputedIndex.of(this) != null;
+  }
+
+  /// Throws if this index is computed and its function is not available.
+  public void requireKeyFunction() {
+    ComputedIndex computed = ComputedIndex.of(this);
+    if (computed != null) {
+      ComputedKeys _ = computed.keys();
+    }
+  }
 }

@@ -6,8 +6,6 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
 import dev.pinfold.documents.index.IndexEntry;
 import dev.pinfold.documents.lock.rules.LockRequest;
-import dev.pinfold.documents.query.ComputedIndex;
-import dev.pinfold.documents.query.ComputedKeys;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.storage.DocumentLayout;
 import dev.pinfold.documents.storage.Keys;
@@ -19,12 +17,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Compares the [computed indexes][ComputedIndex] with their documents after an earlier release has
+/// Compares the computed indexes with their documents after an earlier release has
 /// written to the database, and corrects their entries. Other transactions may run meanwhile.
 ///
 /// A release without such indexes reads the definition as a path that no document has. It adds one
@@ -93,14 +90,12 @@ public final class IndexRepair {
   }
 
   static List<IndexDefinition> computed(CollectionState collection) {
-    return collection.maintainedIndexes().stream()
-        .filter(index -> ComputedIndex.of(index) != null)
-        .toList();
+    return collection.maintainedIndexes().stream().filter(IndexDefinition::isComputed).toList();
   }
 
   private void repair() {
     // Without its function, every document would seem to have no entries.
-    ComputedKeys _ = Objects.requireNonNull(ComputedIndex.of(index)).keys();
+    index.requireKeyFunction();
     LOG.log(System.Logger.Level.INFO, "verifying " + name() + " after an upgrade");
     try (Store.View view = engine.store().view()) {
       findMissing(view);

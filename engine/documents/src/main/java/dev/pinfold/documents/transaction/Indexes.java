@@ -5,7 +5,6 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.index.IndexEntry;
 import dev.pinfold.documents.lock.rules.LockRequest;
-import dev.pinfold.documents.query.ComputedIndex;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.query.IndexRule;
 import dev.pinfold.documents.storage.DocumentLayout;
@@ -54,7 +53,7 @@ public final class Indexes {
   public IndexDefinition create(
       CollectionState collection, IndexDefinition wanted, IndexRule rule, LongConsumer progress) {
     rule.check(wanted);
-    if (ComputedIndex.of(wanted) != null
+    if (wanted.isComputed()
         && !engine.isShard()
         && engine.collections().stream().allMatch(each -> IndexRepair.computed(each).isEmpty())) {
       // Some releases with format 4 do not maintain such an index. A database that already has one
