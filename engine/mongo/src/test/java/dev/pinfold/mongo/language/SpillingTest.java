@@ -129,7 +129,9 @@ final class SpillingTest {
       for (Path each : all) {
         try {
           count +=
-              Files.readSymbolicLink(each).toString().matches(".*pinfold-spill.*deleted.") ? 1 : 0;
+              Files.readSymbolicLink(each).toString().matches(".*pinfold-temp-.*-spill.*deleted.")
+                  ? 1
+                  : 0;
         } catch (NoSuchFileException _) {
           // Another thread has closed the file.
         }

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.Folders;
-import dev.pinfold.acceptance.fixtures.LoopbackNamespace;
 import dev.pinfold.acceptance.fixtures.Programs;
 import dev.pinfold.systems.Poll;
 import java.io.IOException;

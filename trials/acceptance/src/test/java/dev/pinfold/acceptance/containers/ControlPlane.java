@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.acceptance.fixtures.Folders;
 import dev.pinfold.acceptance.fixtures.Http;
-import dev.pinfold.acceptance.fixtures.LoopbackNamespace;
 import dev.pinfold.acceptance.fixtures.Programs;
 import dev.pinfold.systems.Systems;
 import java.net.URI;

@@ -1,6 +1,5 @@
 package dev.pinfold.acceptance.containers;
 
-import dev.pinfold.acceptance.fixtures.LoopbackNamespace;
 import dev.pinfold.acceptance.fixtures.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
