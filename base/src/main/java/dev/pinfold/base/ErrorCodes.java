@@ -453,6 +453,7 @@ public final class ErrorCodes {
   public static final String TOKEN_AMBIGUOUS = "token_ambiguous";
   public static final String TOKEN_NEEDED = "token_needed";
   public static final String TOKEN_NOT_FOUND = "token_not_found";
+  public static final String TOKEN_OUTLASTS_CREATOR = "token_outlasts_creator";
   public static final String TOO_COMPRESSED = "too_compressed";
   public static final String TOO_DEEP = "too_deep";
   public static final String TOO_MANY_COLLECTIONS = "too_many_collections";
@@ -473,6 +474,7 @@ public final class ErrorCodes {
   public static final String TOO_MANY_ROOTS = "too_many_roots";
   public static final String TOO_MANY_SILENCES = "too_many_silences";
   public static final String TOO_MANY_STREAMS = "too_many_streams";
+  public static final String TOO_MANY_TOKENS = "too_many_tokens";
   public static final String TOO_MANY_VIEWS = "too_many_views";
   public static final String TOO_MANY_WEBHOOKS = "too_many_webhooks";
   public static final String TRANSACTION_BROKEN = "transaction_broken";

@@ -435,7 +435,12 @@ paths:
       operationId: issueToken
       tags: [owners]
       summary: Create an owner token
-      description: The secret is shown only in this response. The server stores only its hash.
+      description: |-
+        The secret is shown only in this response. The server stores only its hash.
+
+        An owner can create up to 100 tokens (`too_many_tokens`). By default such a token has the
+        permission and the expiry of its creator, and it can exceed neither (`right_missing`,
+        `token_outlasts_creator`).
       requestBody:
         content:
           application/json:
@@ -895,6 +900,10 @@ paths:
       operationId: revokeToken
       tags: [owners]
       summary: Revoke a token
+      description: |-
+        Also revokes the tokens that an owner created with it, directly or indirectly, except the caller's own
+        token and those created with that. An owner can revoke its own tokens; with a read-only token, only
+        that token and those created with it.
       parameters:
         - name: id
           in: path
@@ -4325,6 +4334,12 @@ components:
           type: [string, "null"]
           description: The calling owner, or null for an operator.
         right: {enum: [read, pin, administer]}
+        token_id:
+          type: [string, "null"]
+          description: The ID of the caller's token, or null for the configured admin token.
+        pinning_url:
+          type: [string, "null"]
+          description: The configured public URL of the Pinning Service API, or null.
         key: {type: string}
     Edit:
       description: |-
@@ -4572,6 +4587,9 @@ components:
           type: [string, "null"]
           format: date-time
           description: The expiry time, or null if the token never expires.
+        created_by:
+          type: [string, "null"]
+          description: The ID of the owner's token that created this one, or null if an operator did.
     Publication:
       type: object
       required: [name, owner, tag, path]

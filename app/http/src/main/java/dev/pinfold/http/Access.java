@@ -15,6 +15,13 @@ public enum Access {
   OWNER_READ(Right.READ),
   OWNER_PIN(Right.PIN),
 
+  /// Like [#ADMINISTER], and also any token of an owner. The handler checks the owner's permission.
+  OWNER_ADMINISTER(Right.ADMINISTER),
+
+  /// Anyone who knows the path, which contains a secret. The handler checks the secret and then
+  /// calls [Exchange#actAs]. Pages of any origin may call the route, and its path is never logged.
+  URL_SECRET(Right.NONE),
+
   /// Like [#READ], and also the token of the peer in the path parameter `peer`.
   PEER_READ(Right.READ),
 
@@ -42,7 +49,8 @@ public enum Access {
     return switch (caller.right()) {
       case PEER -> admitsPeers() && caller.owner().equals(peer);
       case JOIN -> this == JOIN;
-      case NONE, READ, PIN, ADMINISTER -> caller.right().compareTo(needs) >= 0;
+      case NONE, READ, PIN, ADMINISTER ->
+          caller.right().compareTo(needs) >= 0 || (this == OWNER_ADMINISTER && caller.confined());
     };
   }
 
@@ -53,6 +61,11 @@ public enum Access {
 
   /// Returns whether a confined principal may call the route.
   public boolean admitsOwners() {
-    return this == OWNER_READ || this == OWNER_PIN;
+    return this == OWNER_READ || this == OWNER_PIN || this == OWNER_ADMINISTER;
+  }
+
+  /// Returns whether the route needs no `Authorization` header.
+  public boolean isAnonymous() {
+    return needs == Right.NONE;
   }
 }

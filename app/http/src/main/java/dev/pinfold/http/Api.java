@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +54,11 @@ public final class Api {
   private final Duration sharedFor;
   private final RequestObserver observer;
   private final @Nullable BiConsumer<Api, Transport> relay;
+  private final @Nullable Mount mount;
+
+  /// The routes with [Access#URL_SECRET], including relayed ones.
+  private final Router secretUrls;
+
   private final RequestIds requestIds = new RequestIds();
 
   private Api(Builder from, Router router, ErrorShape errors, Authenticator authenticator) {
@@ -71,7 +77,13 @@ public final class Api {
     this.sharedFor = from.sharedFor;
     this.observer = from.observer;
     this.relay = from.relay;
+    this.mount = from.mount;
+    this.secretUrls =
+        Router.matching(from.relay == null ? router.routes() : from.relayed)
+            .only(route -> route.access() == Access.URL_SECRET);
   }
+
+  private record Mount(Predicate<Transport> selects, Api api) {}
 
   /// Returns a builder for an API with the given name.
   public static Builder named(String name) {
@@ -95,6 +107,10 @@ public final class Api {
 
   /// Handles one request. Only fatal errors propagate.
   public void handle(Transport transport) {
+    if (mount != null && mount.selects().test(transport)) {
+      mount.api().handle(transport);
+      return;
+    }
     long startNanos = System.nanoTime();
     RuntimeException unrelayed = null;
     if (relay != null && !(router.find(transport) instanceof Router.Found.Match)) {
@@ -106,12 +122,15 @@ public final class Api {
       }
     }
     String requestId = requestIds.choose(transport.header(RequestIds.HEADER));
-    Progress progress = new Progress(requestId);
+    Progress progress = new Progress(requestId, secretUrls.pattern(transport));
     try {
       if (!transport.begun()) {
         transport.setHeader(RequestIds.HEADER, requestId);
       }
       if (unrelayed != null) {
+        if (!transport.begun()) {
+          cors(progress).mark(transport);
+        }
         throw unrelayed;
       }
       answer(transport, progress);
@@ -130,27 +149,39 @@ public final class Api {
   /// The state of a request, for logging and metrics.
   private static final class Progress {
     final String requestId;
+
+    /// The route's pattern if the path contains a secret, otherwise null.
+    final @Nullable String secretPath;
+
     int status;
     String route = "";
     @Nullable String owner;
 
-    Progress(String requestId) {
+    Progress(String requestId, @Nullable String secretPath) {
       this.requestId = requestId;
+      this.secretPath = secretPath;
     }
+  }
+
+  private Cors cors(Progress progress) {
+    return progress.secretPath == null ? cors : Cors.FOR_SECRET_URLS;
   }
 
   private void answer(Transport transport, Progress progress) {
     if (Cors.isPreflight(transport) && !router.takesAll()) {
-      cors.preflight(transport);
+      cors(progress).preflight(transport);
       progress.status = 204;
       return;
     }
-    cors.mark(transport);
+    cors(progress).mark(transport);
     List<String> segments = Router.segments(transport.rawPath());
     Router.Found found =
         segments == null ? new Router.Found.Nothing() : router.find(transport.method(), segments);
     Principal principal = null;
-    if (!isOpen(transport, found)) {
+    if (progress.secretPath != null
+        && !(found instanceof Router.Found.Match match && !match.route().access().isAnonymous())) {
+      transport.setHeader("Cache-Control", "no-store");
+    } else if (!isOpen(transport, found)) {
       if (!router.takesAll()
           && (transport.method().equals("GET") || transport.method().equals("HEAD"))) {
         transport.setHeader("Cache-Control", "no-store");
@@ -168,16 +199,7 @@ public final class Api {
           return;
         }
       }
-      progress.owner = principal.owner();
-      long seconds = rateLimit == null ? 0 : rateLimit.secondsUntilAllowed(principal);
-      if (seconds > 0) {
-        fail(
-            transport,
-            progress,
-            Failure.of(429, ErrorCodes.TOO_MANY_REQUESTS, "too many requests")
-                .header("Retry-After", Long.toString(seconds)));
-        return;
-      }
+      checkRate(progress, principal);
     }
     if (segments == null) {
       fail(
@@ -217,6 +239,16 @@ public final class Api {
     }
   }
 
+  private void checkRate(Progress progress, Principal principal) {
+    progress.owner = principal.owner();
+    long seconds = rateLimit == null ? 0 : rateLimit.secondsUntilAllowed(principal);
+    if (seconds > 0) {
+      throw Failure.of(429, ErrorCodes.TOO_MANY_REQUESTS, "too many requests")
+          .header("Retry-After", Long.toString(seconds))
+          .raise();
+    }
+  }
+
   private void run(
       Transport transport,
       Progress progress,
@@ -232,6 +264,14 @@ public final class Api {
         if (principal != null) {
           exchange.authenticated(principal, () -> authenticatedAgain(transport));
           permit.enter();
+        } else {
+          exchange.admittedBy(
+              caller -> {
+                checkRate(progress, caller);
+                permit.chargeTo(sharer(caller, match.path()));
+                permit.enter();
+                permit.admit(admission, queueTimeout(transport, match.route()));
+              });
         }
         if (isRead(transport, match.route())) {
           limit.watch(transport::clientGone);
@@ -395,7 +435,7 @@ public final class Api {
               name,
               transport.method(),
               progress.route,
-              transport.rawPath(),
+              progress.secretPath == null ? transport.rawPath() : progress.secretPath,
               progress.status,
               nanos,
               transport.bytesSent(),
@@ -426,6 +466,8 @@ public final class Api {
     private @Nullable OwnerRateLimit rateLimit;
     private Duration sharedFor = Duration.ZERO;
     private @Nullable BiConsumer<Api, Transport> relay;
+    private List<Route> relayed = List.of();
+    private @Nullable Mount mount;
     private RequestObserver observer = request -> {};
 
     private Builder(String name) {
@@ -510,8 +552,16 @@ public final class Api {
 
     /// Sets the relay for requests that match no route. This API's policies do not apply to them,
     /// but exceptions from the relay become error responses.
-    public Builder relay(BiConsumer<Api, Transport> value) {
+    /// @param routes the routes that the relay's destination serves
+    public Builder relay(List<Route> routes, BiConsumer<Api, Transport> value) {
+      relayed = routes;
       relay = value;
+      return this;
+    }
+
+    /// Passes the selected requests to another API, to which none of this API's policies apply.
+    public Builder mount(Predicate<Transport> selects, Api other) {
+      mount = new Mount(selects, other);
       return this;
     }
 

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// token if `Authorization` is among the allowed request headers.
 /// @param origins the allowed origins, or only `*`
 /// @param methods the allowed methods
-/// @param requestHeaders the allowed request headers beyond the safelisted ones, in lower case
+/// @param requestHeaders the allowed request headers beyond the safelisted ones, in lower case,
+///     or only `*`
 /// @param exposedHeaders the readable response headers beyond the safelisted ones
 /// @param maxAgeSeconds how long a browser may cache a preflight; 0 uses the browser's default
 public record Cors(
@@ -41,6 +42,33 @@ public record Cors(
         List.of("X-Next-Cursor", "X-Request-Id", "Retry-After", RequestPermit.NOT_STARTED),
         600);
   }
+
+  /// Returns the policy for an owner's routes of the admin API, which include resumable uploads.
+  public static Cors forOwners(Set<String> origins) {
+    return new Cors(
+        origins,
+        Set.of("GET", "HEAD", "POST", "PATCH", "DELETE", "OPTIONS"),
+        Set.of("*"),
+        List.of(
+            "Location",
+            "Pinfold-Cid",
+            RequestPermit.NOT_STARTED,
+            "Retry-After",
+            "Tus-Extension",
+            "Tus-Max-Size",
+            "Tus-Resumable",
+            "Tus-Version",
+            "Upload-Expires",
+            "Upload-Length",
+            "Upload-Metadata",
+            "Upload-Offset",
+            "X-Next-Cursor",
+            "X-Request-Id"),
+        600);
+  }
+
+  /// The policy of all routes with [Access#URL_SECRET].
+  static final Cors FOR_SECRET_URLS = forOwners(Set.of("*"));
 
   /// Allows no cross-origin requests.
   public static final Cors NONE = new Cors(Set.of(), Set.of(), Set.of(), List.of(), 0);
@@ -114,7 +142,7 @@ public record Cors(
   }
 
   private boolean allows(@Nullable String headers) {
-    if (headers == null || headers.isBlank()) {
+    if (headers == null || headers.isBlank() || requestHeaders.contains("*")) {
       return true;
     }
     Set<String> asked = new TreeSet<>();

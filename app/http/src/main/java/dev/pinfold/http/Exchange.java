@@ -49,6 +49,7 @@ public final class Exchange {
   private final Query query;
   private @Nullable Principal principal;
   private Supplier<Principal> authentication = this::principal;
+  private @Nullable Consumer<Principal> admission;
   private PathMatch match = PathMatch.NONE;
   private BodyLimit limit = BodyLimit.NONE;
   private int status;
@@ -69,6 +70,20 @@ public final class Exchange {
   void authenticated(Principal asking, Supplier<Principal> again) {
     principal = asking;
     authentication = again;
+  }
+
+  /// @param limits applies the API's limits to a caller, or throws
+  void admittedBy(Consumer<Principal> limits) {
+    admission = limits;
+  }
+
+  /// Sets the caller of a route with [Access#URL_SECRET], and applies the caller's rate and
+  /// concurrency limits. The handler calls this once, before it reads the body.
+  /// @param caller checks the secret and returns its owner, or throws; [#principalNow] repeats it
+  /// @throws FailureException 429 or 503 if a limit rejects the request
+  public void actAs(Supplier<Principal> caller) {
+    authenticated(caller.get(), caller);
+    Objects.requireNonNull(admission).accept(principal());
   }
 
   void matched(PathMatch found, BodyLimit declared) {

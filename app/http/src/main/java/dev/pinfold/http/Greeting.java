@@ -39,7 +39,11 @@ public record Greeting(String title, String about, String example, List<String> 
 
   /// Returns whether the request accepts HTML.
   public static boolean isForBrowser(Exchange exchange) {
-    String accept = exchange.header("Accept");
+    return acceptsHtml(exchange.header("Accept"));
+  }
+
+  /// Returns whether the value of an `Accept` header lists HTML.
+  public static boolean acceptsHtml(@Nullable String accept) {
     return accept != null && accept.contains("text/html");
   }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,16 @@ public final class Router {
     return new Router(Stream.concat(targets.stream(), other.targets.stream()).toList());
   }
 
+  /// Returns a router with only the routes that satisfy a condition.
+  public Router only(Predicate<Route> condition) {
+    return new Router(targets.stream().filter(target -> condition.test(target.route())).toList());
+  }
+
+  /// Returns a router that finds routes but does not serve them.
+  static Router matching(List<Route> routes) {
+    return new Router(routes.stream().map(route -> new Target(route, _ -> {})).toList());
+  }
+
   /// Returns the routes that this router serves.
   public List<Route> routes() {
     return targets.stream().map(Target::route).toList();
@@ -59,7 +70,7 @@ public final class Router {
   /// Returns a function that finds the forwarding policy of a request. A write that matches no
   /// route is never retried, because a leader that runs a later release may serve it.
   public static Function<Transport, ForwardingPolicy> policies(List<Route> routes) {
-    Router router = new Router(routes.stream().map(route -> new Target(route, _ -> {})).toList());
+    Router router = matching(routes);
     return request -> {
       if (router.find(request) instanceof Found.Match match) {
         return match.route().forwarding();
@@ -87,6 +98,15 @@ public final class Router {
 
     /// No route matches.
     record Nothing() implements Found {}
+  }
+
+  /// Returns the pattern that matches a request's path under any method, or null.
+  @Nullable String pattern(Transport request) {
+    return switch (entries.isEmpty() ? new Found.Nothing() : find(request)) {
+      case Found.Match match -> match.path().pattern();
+      case Found.OtherMethods other -> other.pattern();
+      case Found.Nothing _ -> null;
+    };
   }
 
   Found find(Transport request) {

@@ -10,6 +10,7 @@ import dev.pinfold.http.Api;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.ForwardingPolicy;
 import dev.pinfold.http.Handler;
+import dev.pinfold.http.Route;
 import dev.pinfold.http.Router;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.LocalResource;
@@ -260,10 +261,10 @@ final class ClusterMember implements Deployment, Tenant {
     if (!endpoint.equals(config.ipfsProxy())) {
       own = own.and(CLUSTER.bind(this::identify));
     }
-    Function<Transport, ForwardingPolicy> policies =
-        Router.policies(RoleApis.declared(endpoint.api(), Parts.ALL));
+    List<Route> relayed = RoleApis.served(endpoint.api(), Parts.ALL);
+    Function<Transport, ForwardingPolicy> policies = Router.policies(relayed);
     return fronts.front(
-        endpoint, own, (api, client) -> relay.relay(api, client, policies.apply(client)));
+        endpoint, own, relayed, (api, client) -> relay.relay(api, client, policies.apply(client)));
   }
 
   /// Responds with the first part of the cluster id, which lets a client compare its servers.

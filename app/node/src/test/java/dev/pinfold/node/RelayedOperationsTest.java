@@ -79,7 +79,7 @@ class RelayedOperationsTest {
             .router(Router.EMPTY)
             .errors(ErrorShape.cluster())
             .authenticator(new OpenAccess(new Principal("cluster")))
-            .relay((_, transport) -> apis.get(api).handle(under(id, transport)))
+            .relay(List.of(), (_, transport) -> apis.get(api).handle(under(id, transport)))
             .build();
     try (HttpListener listener =
             HttpListener.start(

@@ -153,7 +153,12 @@ class RightsTest {
         rights(
             "admin",
             access ->
-                access == Access.OPEN || access.admitsOwners() ? access.needs() : Right.ADMINISTER);
+                switch (access) {
+                  case OPEN, URL_SECRET, OWNER_READ, OWNER_PIN -> access.needs();
+                  // `PublicPortTest` covers the checks of these handlers.
+                  case OWNER_ADMINISTER -> Right.READ;
+                  default -> Right.ADMINISTER;
+                });
     check(
         server.adminUri(),
         table,

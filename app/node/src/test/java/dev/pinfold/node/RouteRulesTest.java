@@ -72,10 +72,12 @@ class RouteRulesTest {
         admin DELETE /v1/owners/{name}/webhooks/{id}
         admin DELETE /v1/requests/{id}
         admin DELETE /v1/session
+        admin DELETE /v1/tokens/{id}
         admin GET /v1/jobs
         admin GET /v1/jobs/{id}
         admin GET /v1/owners/{name}
         admin GET /v1/owners/{name}/gateway
+        admin GET /v1/owners/{name}/tokens
         admin GET /v1/owners/{name}/webhooks
         admin GET /v1/owners/{name}/webhooks/{id}
         admin GET /v1/owners/{name}/webhooks/{id}/deliveries
@@ -96,6 +98,7 @@ class RouteRulesTest {
         admin POST /v1/jobs
         admin POST /v1/jobs/{id}/stop
         admin POST /v1/owners/{name}/links
+        admin POST /v1/owners/{name}/tokens
         admin POST /v1/owners/{name}/webhooks
         admin POST /v1/owners/{name}/webhooks/{id}/replay
         admin POST /v1/owners/{name}/webhooks/{id}/rotate

@@ -167,6 +167,7 @@ class ServerTest {
         data: data
         cluster.enabled: false
         pinning.listen: 127.0.0.1:0
+        pinning.owner-api: false
         admin: {listen: "127.0.0.1:0", token-file: token, url: "https://localhost/pinfold/"}
         """;
     try (Server server = Server.start(config(yaml), 0)) {

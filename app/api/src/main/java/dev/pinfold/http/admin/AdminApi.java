@@ -2,6 +2,7 @@ package dev.pinfold.http.admin;
 
 import static dev.pinfold.http.Access.ADMINISTER;
 import static dev.pinfold.http.Access.JOIN;
+import static dev.pinfold.http.Access.OWNER_ADMINISTER;
 import static dev.pinfold.http.Access.OWNER_PIN;
 import static dev.pinfold.http.Access.OWNER_READ;
 import static dev.pinfold.http.Access.PEER_PIN;
@@ -56,6 +57,7 @@ import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Services;
+import java.net.URI;
 import java.time.Clock;
 import java.util.List;
 import java.util.function.Supplier;
@@ -104,11 +106,16 @@ public final class AdminApi {
               ONCE,
               NONE,
               a -> a.ownerGateway::revokeLinks)
-          .add("GET /v1/owners/{name}/tokens", READ, RETRY, a -> a.tokens::list)
-          .add("POST /v1/owners/{name}/tokens", ADMINISTER, ONCE, kib(16), a -> a.tokens::issue)
+          .add("GET /v1/owners/{name}/tokens", OWNER_READ, RETRY, a -> a.tokens::list)
+          .add(
+              "POST /v1/owners/{name}/tokens",
+              OWNER_ADMINISTER,
+              ONCE,
+              kib(16),
+              a -> a.tokens::issue)
           .add("GET /v1/tokens", READ, RETRY, a -> a.tokens::listOfServer)
           .add("POST /v1/tokens", ADMINISTER, ONCE, kib(16), a -> a.tokens::issueForServer)
-          .add("DELETE /v1/tokens/{id}", ADMINISTER, ONCE, NONE, a -> a.tokens::revoke)
+          .add("DELETE /v1/tokens/{id}", OWNER_ADMINISTER, ONCE, NONE, a -> a.tokens::revoke)
           .add("GET /v1/publications", READ, RETRY, a -> a.publications::list)
           .add("PUT /v1/publications/{name}", ADMINISTER, ONCE, kib(4), a -> a.publications::put)
           .add(
@@ -231,6 +238,7 @@ public final class AdminApi {
   /// @param importOwner the default owner for imports, created if necessary; null if each import
   ///     must name an owner
   /// @param highest the highest priority that owners may request
+  /// @param publicUrl the URL at which owners reach the public port; null if it is not configured
   public AdminApi(
       Services services,
       Jobs jobs,
@@ -239,7 +247,8 @@ public final class AdminApi {
       LocalResource front,
       Supplier<List<Alert>> alerts,
       @Nullable String importOwner,
-      Priority highest) {
+      Priority highest,
+      @Nullable URI publicUrl) {
     PinService service = services.pins();
     PinStore store = services.store();
     Owners ownerList = services.owners();
@@ -247,7 +256,7 @@ public final class AdminApi {
     Audit audit = new Audit(services.audit());
     EditJson edits = new EditJson(clock, highest);
     this.front = front;
-    this.session = new SessionResource(services.sessions());
+    this.session = new SessionResource(services.sessions(), publicUrl);
     this.requests = new RequestsResource(services, edits);
     this.jobs = new JobsResource(jobs, ownerList, edits, audit);
     this.overview = new OverviewResource(services);
@@ -265,7 +274,7 @@ public final class AdminApi {
             services.classes(),
             audit);
     this.ownerGateway = new OwnerGatewayResource(services, uploads.gateway(), audit);
-    this.tokens = new TokensResource(ownerList, clock, audit);
+    this.tokens = new TokensResource(services, audit);
     this.publications =
         new PublicationsResource(
             new Publications(services.registry()), ownerList, services.departures(), audit);

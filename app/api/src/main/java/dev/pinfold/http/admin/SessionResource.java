@@ -2,6 +2,7 @@ package dev.pinfold.http.admin;
 
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.admin.owners.TokensResource;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.SessionCookie;
@@ -9,11 +10,12 @@ import dev.pinfold.http.auth.TokenAuthenticator;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.pins.service.Sessions;
+import java.net.URI;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the caller's identity, and exchanges a token for a browser session.
-record SessionResource(Sessions sessions) {
+record SessionResource(Sessions sessions, @Nullable URI publicUrl) {
 
   void get(Exchange exchange) {
     Parameters.of(exchange);
@@ -53,7 +55,7 @@ record SessionResource(Sessions sessions) {
         "Set-Cookie", cookie.header(length, origin != null && origin.startsWith("https:")));
   }
 
-  private static void answer(Exchange exchange, @Nullable String key) {
+  private void answer(Exchange exchange, @Nullable String key) {
     Principal caller = exchange.principal();
     exchange.setHeader("Cache-Control", "no-store");
     exchange.json(
@@ -62,7 +64,9 @@ record SessionResource(Sessions sessions) {
               json.beginObject()
                   .text("caller", caller.owner())
                   .text("owner", caller.confined() ? caller.owner() : null)
-                  .text("right", caller.right().word());
+                  .text("right", caller.right().word())
+                  .text("token_id", TokensResource.id(caller.tokenHash()))
+                  .text("pinning_url", publicUrl == null ? null : publicUrl.toString());
               if (key != null) {
                 json.text("key", key);
               }

@@ -120,7 +120,8 @@ final class TestServer implements AutoCloseable {
             front,
             List::of,
             "cluster",
-            Priority.NORMAL);
+            Priority.NORMAL,
+            null);
     askAs(new Principal("admin"));
   }
 

@@ -7,7 +7,15 @@ import org.jspecify.annotations.Nullable;
 /// @param right its permission
 /// @param confined whether it is an owner on the admin API and restricted to its own data
 /// @param user the user whose password authenticated the request; null for any other credentials
-public record Principal(String owner, Right right, boolean confined, @Nullable String user) {
+/// @param tokenHash the hash of the stored token that authenticated the request, directly or
+/// through
+///     a session; null for any other credentials
+public record Principal(
+    String owner,
+    Right right,
+    boolean confined,
+    @Nullable String user,
+    @Nullable String tokenHash) {
 
   /// @throws IllegalArgumentException if the owner name is empty
   public Principal {
@@ -16,7 +24,12 @@ public record Principal(String owner, Right right, boolean confined, @Nullable S
     }
   }
 
-  /// Creates a principal that has no password.
+  /// Creates a principal that has no stored token.
+  public Principal(String owner, Right right, boolean confined, @Nullable String user) {
+    this(owner, right, confined, user, null);
+  }
+
+  /// Creates a principal that has no password and no stored token.
   public Principal(String owner, Right right, boolean confined) {
     this(owner, right, confined, null);
   }

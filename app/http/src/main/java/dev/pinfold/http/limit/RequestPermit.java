@@ -28,7 +28,7 @@ public final class RequestPermit {
   /// Most reservations are brief, so a request waits this long for memory before it is rejected.
   private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(10);
 
-  private final String caller;
+  private volatile String caller;
   private final RequestsInFlight places;
   private final MemoryPool memory;
   private boolean inside;
@@ -41,6 +41,15 @@ public final class RequestPermit {
     this.caller = caller;
     this.places = places;
     this.memory = memory;
+  }
+
+  /// Charges another fair share from now on.
+  /// @throws IllegalStateException if the request holds a slot or memory
+  public void chargeTo(String identified) {
+    if (inside || bytes.get() > 0) {
+      throw new IllegalStateException("The request already holds resources");
+    }
+    caller = identified;
   }
 
   /// Acquires an in-flight slot.

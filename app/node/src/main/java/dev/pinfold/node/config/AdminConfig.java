@@ -2,6 +2,7 @@ package dev.pinfold.node.config;
 
 import dev.pinfold.node.config.value.Secret;
 import dev.pinfold.node.config.value.SecretFiles;
+import dev.pinfold.node.config.value.Setting;
 import java.net.URI;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -20,14 +21,19 @@ public record AdminConfig(
 
   private static final int JOIN_TOKEN_CHARS_MIN = 32;
 
-  static AdminConfig read(ConfigReader reader) {
-    URI url = reader.get(Settings.ADMIN_URL);
+  static @Nullable URI publicUrl(ConfigReader reader, Setting<@Nullable URI> setting) {
+    URI url = reader.get(setting);
     if (url != null && url.getUserInfo() != null) {
       reader.wrong(
-          Settings.ADMIN_URL,
+          setting,
           "must not contain credentials, because the URL is shown publicly",
           "a URL without credentials");
     }
+    return url;
+  }
+
+  static AdminConfig read(ConfigReader reader) {
+    URI url = publicUrl(reader, Settings.ADMIN_URL);
     Secret token = reader.load(Settings.ADMIN_TOKEN_FILE, SecretFiles::token);
     Secret joinToken = reader.load(Settings.ADMIN_JOIN_TOKEN_FILE, SecretFiles::token);
     if (joinToken != null && reader.sound(Settings.ADMIN_TOKEN_FILE)) {

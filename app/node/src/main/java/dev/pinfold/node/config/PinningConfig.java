@@ -2,6 +2,7 @@ package dev.pinfold.node.config;
 
 import dev.pinfold.model.Priority;
 import dev.pinfold.node.config.value.Secret;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +13,17 @@ import org.jspecify.annotations.Nullable;
 /// @param highestPriority the highest priority that owners may request
 /// @param credentials passwords by user name; null if only tokens are accepted
 /// @param anonymous whether requests without valid credentials are accepted
+/// @param ownerApi whether the port also serves the console and the owners' routes of the admin API
+/// @param url the public URL; null if it is not configured
 public record PinningConfig(
     Endpoint endpoint,
     List<String> delegates,
     List<String> corsOrigins,
     Priority highestPriority,
     @Nullable Map<String, Secret> credentials,
-    boolean anonymous) {
+    boolean anonymous,
+    boolean ownerApi,
+    @Nullable URI url) {
 
   /// The limit set by the specification.
   private static final int DELEGATES_MAX = 20;
@@ -42,6 +47,13 @@ public record PinningConfig(
         reader.get(Settings.PINNING_CORS_ORIGINS),
         reader.get(Settings.PINNING_HIGHEST_PRIORITY),
         ClusterConfig.users(reader, Settings.PINNING_CREDENTIALS_FILE),
-        reader.get(Settings.PINNING_ANONYMOUS));
+        reader.get(Settings.PINNING_ANONYMOUS),
+        reader.get(Settings.PINNING_OWNER_API),
+        AdminConfig.publicUrl(reader, Settings.PINNING_URL));
+  }
+
+  /// Returns whether owners can use the admin API and the console on this port.
+  public boolean servesOwners() {
+    return ownerApi && endpoint.enabled();
   }
 }

@@ -169,6 +169,21 @@ final class Settings {
           "Let requests without valid credentials act as cluster.owner, like an IPFS Cluster"
               + " without credentials.");
 
+  static final Setting<Boolean> PINNING_OWNER_API =
+      KEYS.define(
+          "pinning.owner-api",
+          ValueTypes.flag(),
+          "true",
+          "Also serve the console and the owners' routes of the admin API on this port. They"
+              + " accept only an owner's token or a signed URL.");
+  static final Setting<@Nullable URI> PINNING_URL =
+      KEYS.define(
+          "pinning.url",
+          ValueTypes.optional(ValueTypes.httpUri()),
+          "null",
+          "Public URL of this port, as owners reach it. The console shows it, and signed upload"
+              + " URLs start with it.");
+
   static final Setting<List<String>> PINNING_DELEGATES =
       KEYS.define(
           "pinning.delegates",
@@ -181,8 +196,8 @@ final class Settings {
           "pinning.cors-origins",
           ValueTypes.list(ValueTypes.origin()),
           "[]",
-          "Origins that may call this API from a browser (CORS). They still need a token."
-              + " \"*\" allows all origins.");
+          "Origins that may call this port from a browser (CORS). They still need a token."
+              + " \"*\" allows all origins. Signed upload URLs work from any origin.");
   static final Setting<Priority> PINNING_HIGHEST_PRIORITY =
       KEYS.define(
           "pinning.highest-priority",

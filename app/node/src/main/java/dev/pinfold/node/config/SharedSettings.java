@@ -21,6 +21,7 @@ public final class SharedSettings {
           "replicated.*",
           "*.listen",
           "admin.url",
+          "pinning.url",
           "host-names",
           "open-to-network",
           "shards.region",

@@ -10,8 +10,10 @@ import dev.pinfold.http.Api;
 import dev.pinfold.http.Cors;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.RequestObserver;
+import dev.pinfold.http.Route;
 import dev.pinfold.http.Router;
 import dev.pinfold.http.TokenHandler;
+import dev.pinfold.http.admin.OwnerRoutes;
 import dev.pinfold.http.auth.Authenticator;
 import dev.pinfold.http.auth.EitherAuthenticator;
 import dev.pinfold.http.auth.OpenAccess;
@@ -37,11 +39,13 @@ import java.security.MessageDigest;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Applies authentication, rate limits, CORS and the error format to each API's routes.
@@ -223,11 +227,34 @@ public final class Apis {
             Cors.READING.maxAgeSeconds());
   }
 
-  public Api pinning(Router routes) {
-    return api(config.pinning().endpoint(), routes, ErrorShape.pinningService(), pinningUsers)
-        .cors(Cors.withTokens(Set.copyOf(config.pinning().corsOrigins())))
-        .rateLimit(rateLimit)
-        .build();
+  /// Builds the API of the public port.
+  /// @param admin the routes of the admin API, of which the port serves the [OwnerRoutes]
+  public Api pinning(Router routes, Router admin) {
+    Authenticator owners =
+        new TokenAuthenticator(this::ownerOnly, callers.bySession(), ADMIN_REALM);
+    return publicPort(
+        routes, admin.only(OwnerRoutes::includes), owners, api -> api.rateLimit(rateLimit));
+  }
+
+  private Api publicPort(
+      Router routes, Router ownerRoutes, Authenticator owners, UnaryOperator<Api.Builder> both) {
+    Endpoint endpoint = config.pinning().endpoint();
+    Set<String> origins = Set.copyOf(config.pinning().corsOrigins());
+    Api.Builder api =
+        api(endpoint, routes, ErrorShape.pinningService(), pinningUsers)
+            .cors(Cors.withTokens(origins));
+    if (config.pinning().ownerApi()) {
+      Api.Builder forOwners =
+          api(endpoint, ownerRoutes, ErrorShape.problemDetails(), owners)
+              .cors(Cors.forOwners(origins));
+      api.mount(OwnerRoutes::receives, both.apply(forOwners).build());
+    }
+    return both.apply(api).build();
+  }
+
+  private @Nullable Principal ownerOnly(byte[] sha256) {
+    Principal principal = onAdmin(sha256);
+    return principal != null && principal.confined() ? principal : null;
   }
 
   private @Nullable Principal onPinning(byte[] sha256) {
@@ -242,7 +269,9 @@ public final class Apis {
 
   private static @Nullable Principal holder(Token token, boolean confined) {
     Right right = Right.ofToken(token.right(), token.owner() != null);
-    return right == Right.NONE ? null : new Principal(token.caller(), right, confined);
+    return right == Right.NONE
+        ? null
+        : new Principal(token.caller(), right, confined, null, token.hash());
   }
 
   public Api admin(Router routes) {
@@ -255,12 +284,16 @@ public final class Apis {
 
   /// Builds the API that a cluster member listens with. It serves `own` locally and relays all
   /// other routes.
-  public Api front(Endpoint endpoint, Router own, BiConsumer<Api, Transport> relay) {
+  /// @param relayed the routes that the leader serves on this endpoint
+  public Api front(
+      Endpoint endpoint, Router own, List<Route> relayed, BiConsumer<Api, Transport> relay) {
+    if (endpoint.equals(config.pinning().endpoint())) {
+      // The relay compares the whole port's authentication with the leader's.
+      return publicPort(own, Router.EMPTY, pinningUsers, api -> api.relay(relayed, relay));
+    }
     Api.Builder api;
     if (endpoint.equals(config.admin().endpoint())) {
       api = api(endpoint, own, ErrorShape.problemDetails(), operators);
-    } else if (endpoint.equals(config.pinning().endpoint())) {
-      api = api(endpoint, own, ErrorShape.pinningService(), pinningUsers);
     } else {
       api =
           api(
@@ -269,7 +302,7 @@ public final class Apis {
               endpoint.equals(config.ipfsProxy()) ? ErrorShape.kubo() : ErrorShape.cluster(),
               clusterUsers);
     }
-    return api.relay(relay).build();
+    return api.relay(relayed, relay).build();
   }
 
   private Api.Builder api(

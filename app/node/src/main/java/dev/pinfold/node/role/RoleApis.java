@@ -5,6 +5,7 @@ import dev.pinfold.http.Route;
 import dev.pinfold.http.Router;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.AdminApi;
+import dev.pinfold.http.admin.OwnerRoutes;
 import dev.pinfold.http.admin.pins.UploadsResource;
 import dev.pinfold.http.cluster.ClusterApi;
 import dev.pinfold.http.cluster.Collecting;
@@ -24,7 +25,9 @@ import dev.pinfold.node.part.Part;
 import dev.pinfold.node.store.Store;
 import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.service.Services;
+import java.net.URI;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The HTTP APIs of a leader or a follower.
 /// @param policies the credentials and limits that they share
-/// @param admin null if the admin API is disabled
+/// @param admin null if no port serves routes of the admin API
 public record RoleApis(Apis policies, Map<String, Api> byName, @Nullable AdminApi admin) {
 
   /// Returns the routes that an API declares, whether or not a role is running.
@@ -49,6 +52,17 @@ public record RoleApis(Apis policies, Map<String, Api> byName, @Nullable AdminAp
               .toList();
       default -> throw new IllegalArgumentException("Unknown API: " + api);
     };
+  }
+
+  /// Returns the routes on an API's port. The public port adds the owners' routes to its own.
+  public static List<Route> served(String api, List<Part> parts) {
+    List<Route> routes = new ArrayList<>(declared(api, parts));
+    if (api.equals("pinning")) {
+      declared("admin", parts).stream()
+          .filter(route -> OwnerRoutes.includes(route) && !route.name().equals("GET /"))
+          .forEach(routes::add);
+    }
+    return routes;
   }
 
   /// Builds the enabled APIs.
@@ -101,6 +115,31 @@ public record RoleApis(Apis policies, Map<String, Api> byName, @Nullable AdminAp
                       services.clock())));
       made.put(api.name(), api);
     }
+    AdminApi admin = null;
+    Router adminRoutes = Router.EMPTY;
+    if (config.admin().endpoint().enabled() || config.pinning().servesOwners()) {
+      admin =
+          new AdminApi(
+              services,
+              jobs,
+              store.mover(),
+              new UploadsResource(
+                  new UploadHandler(uploads, services.clock()),
+                  services.owners(),
+                  config.ipfs().gatewayUrl(),
+                  config.cluster().owner()),
+              process.front(readiness),
+              () -> parts.stream().flatMap(part -> part.alerts().get().stream()).toList(),
+              config.cluster().owner(),
+              config.pinning().highestPriority(),
+              config.pinning().url());
+      adminRoutes =
+          parts.stream().map(Part.Running::routes).reduce(AdminApi.ROUTES.bind(admin), Router::and);
+    }
+    if (config.admin().endpoint().enabled()) {
+      Api api = apis.admin(adminRoutes);
+      made.put(api.name(), api);
+    }
     if (config.pinning().endpoint().enabled()) {
       PublishedPinsets published = new PublishedPinsets(services);
       closing.add("published pinsets", published::close);
@@ -117,31 +156,9 @@ public record RoleApis(Apis policies, Map<String, Api> byName, @Nullable AdminAp
                       config.pinning().highestPriority(),
                       apis::issuePinningToken,
                       published,
-                      config.admin().console(),
-                      services.clock())));
-      made.put(api.name(), api);
-    }
-    AdminApi admin = null;
-    if (config.admin().endpoint().enabled()) {
-      admin =
-          new AdminApi(
-              services,
-              jobs,
-              store.mover(),
-              new UploadsResource(
-                  new UploadHandler(uploads, services.clock()),
-                  services.owners(),
-                  config.ipfs().gatewayUrl(),
-                  config.cluster().owner()),
-              process.front(readiness),
-              () -> parts.stream().flatMap(part -> part.alerts().get().stream()).toList(),
-              config.cluster().owner(),
-              config.pinning().highestPriority());
-      Api api =
-          apis.admin(
-              AdminApi.ROUTES
-                  .bind(admin)
-                  .and(parts.stream().map(Part.Running::routes).reduce(Router.EMPTY, Router::and)));
+                      config.pinning().ownerApi() ? URI.create("/") : config.admin().console(),
+                      services.clock())),
+              adminRoutes);
       made.put(api.name(), api);
     }
     if (config.ipfsProxy().enabled() && uploads != null) {

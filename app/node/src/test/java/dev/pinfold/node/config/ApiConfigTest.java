@@ -51,7 +51,9 @@ class ApiConfigTest {
             List.of(),
             Priority.NORMAL,
             null,
-            false),
+            false,
+            true,
+            null),
         DEFAULTS.pinning());
     assertEquals(
         new AdminConfig(
@@ -143,7 +145,9 @@ class ApiConfigTest {
             List.of("https://app.example.org", "moz-extension://0a1b"),
             Priority.CRITICAL,
             null,
-            false),
+            false,
+            true,
+            null),
         config.pinning());
     assertEquals(
         new AdminConfig(

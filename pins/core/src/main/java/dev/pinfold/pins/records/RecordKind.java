@@ -23,7 +23,10 @@ public enum RecordKind {
   CLASS_CHANGES("class-changes", Transfer.EXPORTED, "ClassChanges"),
   QUOTA_FAILURES("quota-failures", Transfer.EXPORTED, "QuotaFailures"),
   SIZE_DISPUTES("size-disputes", Transfer.EXPORTED, "SizeDispute"),
+
+  // An export reads the tokens first, so that it contains no derived token without its creator.
   TOKENS("tokens", Transfer.EXPORTED, "Tokens"),
+  TOKEN_CREATORS("token-creators", Transfer.EXPORTED, "DerivedTokens"),
   ENROLLMENTS("enrollments", Transfer.EXPORTED, "Enrollments"),
   PUBLICATIONS("publications", Transfer.EXPORTED, "Publications"),
   DEPARTURES("departures", Transfer.EXPORTED, "Departures"),

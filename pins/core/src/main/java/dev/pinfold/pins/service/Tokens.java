@@ -38,6 +38,9 @@ public final class Tokens {
   /// The fewest digits of its hash that identify a token.
   private static final int ID_MIN = 6;
 
+  /// More tokens than are likely to share [#ID_MIN] digits.
+  private static final int SAME_PREFIX_MAX = 64;
+
   private final Owners owners;
   private final Registry registry;
   private final Clock clock;
@@ -243,8 +246,21 @@ public final class Tokens {
   /// @param id the token's hash or a prefix of it
   /// @throws ProblemException `token_not_found`, `token_ambiguous`
   public Token revoke(String id) {
+    Token token = require(id, null);
+    remove(token);
+    return token;
+  }
+
+  /// Returns a stored token, even if it has expired.
+  ///
+  /// @param id the token's hash or a prefix of it
+  /// @param owner the owner that the token must belong to; null for any token
+  /// @throws ProblemException `token_not_found`, `token_ambiguous`
+  public Token require(String id, @Nullable String owner) {
     List<Token> found =
-        id.length() < ID_MIN ? List.of() : all(token -> token.hash().startsWith(id));
+        withPrefix(id).stream()
+            .filter(token -> owner == null || owner.equals(token.owner()))
+            .toList();
     if (found.size() > 1) {
       throw new ProblemException(
           Problem.of(
@@ -260,13 +276,27 @@ public final class Tokens {
                   "no token id starts with this prefix, or the prefix is shorter than 6 digits")
               .with("token", id));
     }
-    remove(found.getFirst());
     return found.getFirst();
+  }
+
+  private List<Token> withPrefix(String prefix) {
+    if (prefix.length() < ID_MIN) {
+      return List.of();
+    }
+    Token exact = stored(prefix);
+    if (exact != null) {
+      return List.of(exact);
+    }
+    return RecordKind.TOKENS.list(registry, prefix, SAME_PREFIX_MAX).entrySet().stream()
+        .filter(record -> record.getKey().startsWith(prefix))
+        .map(record -> decode(record.getKey(), record.getValue()))
+        .toList();
   }
 
   /// Takes back all tokens of an owner.
   void removeAll(String owner) {
     of(owner).forEach(this::remove);
+    RecordKind.TOKEN_CREATORS.remove(registry, owner);
   }
 
   private void remove(Token token) {

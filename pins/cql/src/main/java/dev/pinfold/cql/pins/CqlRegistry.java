@@ -48,6 +48,7 @@ final class CqlRegistry implements Registry {
           RecordKind.OWNERS.storedName(),
           RecordKind.OWNER_NUMBERS.storedName(),
           RecordKind.TOKENS.storedName(),
+          RecordKind.TOKEN_CREATORS.storedName(),
           RecordKind.OWNER_GATEWAYS.storedName(),
           RecordKind.CONTENT_INDEX.storedName(),
           RecordKind.CONTENT_MANIFESTS.storedName(),

@@ -169,7 +169,8 @@ final class Servers {
                 exchange -> exchange.empty(204)),
             List::of,
             "cluster",
-            Priority.NORMAL);
+            Priority.NORMAL,
+            null);
     services.pins().filter(world.takedowns);
     services.peers().defineClasses(StorageClasses.definitions());
     services

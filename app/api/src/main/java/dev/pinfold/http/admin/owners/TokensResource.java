@@ -1,25 +1,35 @@
 package dev.pinfold.http.admin.owners;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.peers.PeersResource;
 import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.admin.support.Parameters;
+import dev.pinfold.http.admin.support.Scope;
+import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
+import dev.pinfold.http.error.Failure;
+import dev.pinfold.http.error.FailureException;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
+import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Token;
 import dev.pinfold.pins.service.Tokens;
+import dev.pinfold.pins.tokens.DerivedTokens;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Serves the routes for owner tokens and admin API tokens. A token's secret is shown only when it
 /// is created.
@@ -33,25 +43,45 @@ public final class TokensResource {
 
   private final Owners owners;
   private final Tokens tokens;
+  private final DerivedTokens derived;
   private final Clock clock;
   private final Audit audit;
 
-  public TokensResource(Owners owners, Clock clock, Audit audit) {
-    this.owners = owners;
+  public TokensResource(Services services, Audit audit) {
+    this.owners = services.owners();
     this.tokens = owners.tokens();
-    this.clock = clock;
+    this.derived = new DerivedTokens(tokens, services.registry());
+    this.clock = services.clock();
     this.audit = audit;
   }
 
   public void issue(Exchange exchange) {
-    Owner owner = owners.require(exchange.path("name"));
+    Owner owner = Scope.of(exchange, owners).owner(exchange.path("name"));
     Members body = Members.optionalBody(exchange.bytes());
     body.only("label", "right", "expires_at", "expires_in");
     String label = body.text("label", "", LABEL_CHARS_MAX);
     String right = body.has("right") ? right(body, OF_OWNERS) : null;
-    issued(
-        exchange,
-        tokens.issue(owner.name(), label, right, body.end("expires_at", "expires_in", clock)));
+    Instant expires = body.end("expires_at", "expires_in", clock);
+    Principal caller = exchange.principal();
+    if (!caller.confined()) {
+      issued(exchange, tokens.issue(owner.name(), label, right, expires), null);
+      return;
+    }
+    owner.checkMayWrite();
+    Right own = caller.right() == Right.READ ? Right.READ : Right.PIN;
+    Right asked = right == null ? own : Right.of(right).orElseThrow();
+    if (asked.compareTo(own) > 0) {
+      throw needsPin("A token cannot create a token with a higher permission than its own.");
+    }
+    Token creator = tokens.require(Objects.requireNonNull(caller.tokenHash()), owner.name());
+    issued(exchange, derived.issue(creator, label, asked.word(), expires), creator.hash());
+  }
+
+  private static FailureException needsPin(String message) {
+    return Failure.of(403, ErrorCodes.RIGHT_MISSING, message)
+        .with("needed", Right.PIN.word())
+        .with("given", Right.READ.word())
+        .raise();
   }
 
   public void issueForServer(Exchange exchange) {
@@ -64,7 +94,8 @@ public final class TokensResource {
         exchange,
         right.equals(Token.PEER)
             ? tokens.issueForPeer(label, expires)
-            : tokens.issueForServer(label, right, expires));
+            : tokens.issueForServer(label, right, expires),
+        null);
   }
 
   /// Stores the token that a new peer has generated.
@@ -88,35 +119,42 @@ public final class TokensResource {
     return word;
   }
 
-  private void issued(Exchange exchange, Tokens.Issued made) {
-    audit.note(exchange, AuditEvent.Kind.TOKEN_CREATED, made.token().owner(), named(made.token()));
+  private void issued(Exchange exchange, Tokens.Issued made, @Nullable String creator) {
+    audit.note(
+        exchange,
+        AuditEvent.Kind.TOKEN_CREATED,
+        made.token().owner(),
+        named(made.token()) + (creator == null ? "" : ", created by " + id(creator)));
     exchange.setHeader("Cache-Control", "no-store");
     exchange.answer(
         201,
         "application/json",
         Json.document(
             json ->
-                print(made.token(), json.beginObject().text("token", made.text())).endObject()));
+                print(made.token(), creator, json.beginObject().text("token", made.text()))
+                    .endObject()));
   }
 
   public void list(Exchange exchange) {
     Parameters.of(exchange);
-    Owner owner = owners.require(exchange.path("name"));
-    list(exchange, tokens.of(owner.name()));
+    Owner owner = Scope.of(exchange, owners).owner(exchange.path("name"));
+    // This scans the tokens of all owners.
+    exchange.takeTurn();
+    list(exchange, tokens.of(owner.name()), derived.creators(owner.name()));
   }
 
   public void listOfServer(Exchange exchange) {
     Parameters.of(exchange);
-    list(exchange, tokens.ofServer());
+    list(exchange, tokens.ofServer(), Map.of());
   }
 
-  private static void list(Exchange exchange, List<Token> found) {
+  private static void list(Exchange exchange, List<Token> found, Map<String, String> creators) {
     exchange.json(
         Json.document(
             json -> {
               json.beginObject().beginArray("tokens");
               for (Token token : found) {
-                print(token, json.beginObject()).endObject();
+                print(token, creators.get(token.hash()), json.beginObject()).endObject();
               }
               json.endArray().endObject();
             }));
@@ -128,9 +166,21 @@ public final class TokensResource {
     if (!ID.matcher(id).matches()) {
       throw Parameters.invalid("id", id, "6 to 64 lower-case hexadecimal digits");
     }
-    Token revoked = tokens.revoke(id);
-    audit.note(exchange, AuditEvent.Kind.TOKEN_REVOKED, revoked.owner(), named(revoked));
+    Principal caller = exchange.principal();
+    String own = caller.confined() ? Objects.requireNonNull(caller.tokenHash()) : null;
+    Token token = tokens.require(id, own == null ? null : caller.owner());
+    if (own != null && caller.right() == Right.READ && !derived.descendsFrom(token, own)) {
+      throw needsPin("A read-only token can revoke only itself and the tokens created with it.");
+    }
+    for (Token revoked : derived.revoke(token, own)) {
+      audit.note(exchange, AuditEvent.Kind.TOKEN_REVOKED, revoked.owner(), named(revoked));
+    }
     exchange.empty(204);
+  }
+
+  /// Returns the ID of the token with this hash, as [Token#id] does.
+  public static @Nullable String id(@Nullable String hash) {
+    return hash == null ? null : hash.substring(0, 12);
   }
 
   /// Describes a token by its ID, label and permission.
@@ -140,13 +190,14 @@ public final class TokensResource {
         .collect(Collectors.joining(" "));
   }
 
-  private static JsonWriter print(Token token, JsonWriter json) {
+  private static JsonWriter print(Token token, @Nullable String creator, JsonWriter json) {
     Instant expires = token.expires();
     return json.text("id", token.id())
         .text("owner", token.owner())
         .text("label", token.label())
         .text("right", token.right() == null ? Right.PIN.word() : token.right())
         .text("created", Rfc3339.format(token.created()))
+        .text("created_by", id(creator))
         .text("expires_at", expires == null ? null : Rfc3339.format(expires));
   }
 }
