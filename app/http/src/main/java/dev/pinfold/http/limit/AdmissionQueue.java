@@ -2,6 +2,7 @@ package dev.pinfold.http.limit;
 
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -37,6 +38,9 @@ public final class AdmissionQueue {
   /// A higher value serves more requests, but at 6 the agents already fall behind.
   private static final int RUNNABLE_PER_PROCESSOR = 4;
 
+  /// A caller is not rejected while the average caller has this many times its requests.
+  private static final int LIGHT_FACTOR = 4;
+
   private static final Duration POLL = Duration.ofMillis(2);
 
   private final int processors;
@@ -45,6 +49,9 @@ public final class AdmissionQueue {
 
   /// The waiting requests by caller. The first caller has the next turn.
   private final SequencedMap<String, SequencedSet<CountDownLatch>> callers = new LinkedHashMap<>();
+
+  /// The number of running and waiting requests by caller.
+  private final Map<String, Integer> loads = new HashMap<>();
 
   private int waiting;
   private int running;
@@ -81,32 +88,44 @@ public final class AdmissionQueue {
 
   /// Waits for a request's turn. If this returns true, the caller must call [#leave].
   ///
-  /// @param timeout the longest wait after a burst, or zero for no limit
+  /// @param timeout the longest wait after a burst, or zero for no limit. It does not apply while
+  ///     the caller has a small part of the load, because rejecting it would relieve nothing
   /// @return false after the timeout or an interrupt, which stays set
   public boolean enter(String caller, Duration timeout) {
-    if (startUncongested()) {
+    if (startUncongested(caller)) {
       return true;
     }
     CountDownLatch turn = new CountDownLatch(1);
     boolean sustained = enqueue(caller, turn);
     try {
-      if (turn.await(
-          sustained && !timeout.isZero() ? timeout.toNanos() : Long.MAX_VALUE,
-          TimeUnit.NANOSECONDS)) {
-        return true;
-      }
+      long wait = sustained && !timeout.isZero() ? timeout.toNanos() : Long.MAX_VALUE;
+      do {
+        if (turn.await(wait, TimeUnit.NANOSECONDS)) {
+          return true;
+        }
+        wait = Math.max(wait, STALL_MAX.toNanos());
+      } while (isLight(caller));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     return !withdraw(caller, turn);
   }
 
-  private synchronized boolean startUncongested() {
+  private synchronized boolean isLight(String caller) {
+    return (long) LIGHT_FACTOR * loads.getOrDefault(caller, 0) * loads.size() <= running + waiting;
+  }
+
+  private void count(String caller, int change) {
+    loads.merge(caller, change, (before, added) -> before + added == 0 ? null : before + added);
+  }
+
+  private synchronized boolean startUncongested(String caller) {
     long now = nanos.getAsLong();
     if (waiting > 0 || running >= UNQUEUED_MAX || now - congestedUntil < 0) {
       return false;
     }
     running++;
+    count(caller, 1);
     lastStart = now;
     return true;
   }
@@ -115,6 +134,7 @@ public final class AdmissionQueue {
   private synchronized boolean enqueue(String caller, CountDownLatch turn) {
     callers.computeIfAbsent(caller, _ -> new LinkedHashSet<>()).add(turn);
     waiting++;
+    count(caller, 1);
     dispatch();
     if (waiting > 0 && !polling) {
       Thread.ofVirtual().name("admission").start(this::poll);
@@ -130,14 +150,16 @@ public final class AdmissionQueue {
       return false;
     }
     waiting--;
+    count(caller, -1);
     if (own.isEmpty()) {
       callers.remove(caller);
     }
     return true;
   }
 
-  public synchronized void leave() {
+  public synchronized void leave(String caller) {
     running--;
+    count(caller, -1);
     if (waiting > 0) {
       dispatch();
     }
@@ -165,7 +187,6 @@ public final class AdmissionQueue {
   private void dispatch() {
     long now = nanos.getAsLong();
     if (running + waiting > UNQUEUED_MAX) {
-
       congestedUntil = now + RECOVERY.toNanos();
     }
     for (long left = Math.min(waiting, capacity(now)); left > 0; left--) {

@@ -88,7 +88,7 @@ public final class RequestPermit {
   public void idle() {
     leave();
     if (admittedBy != null) {
-      admittedBy.leave();
+      admittedBy.leave(caller);
       admittedBy = null;
     }
   }

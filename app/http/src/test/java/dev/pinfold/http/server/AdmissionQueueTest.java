@@ -78,6 +78,15 @@ class AdmissionQueueTest {
   }
 
   @Test
+  void enter_inAnOverloadByAnotherCaller_waitsForItsTurn() throws InterruptedException {
+    sustainOverload();
+    enqueue("bob");
+    assertFalse(queue.enter("alice", AdmissionQueue.STALL_MAX));
+
+    assertEquals("bob", startedAfter(AdmissionQueue.STALL_MAX));
+  }
+
+  @Test
   void enter_whileRequestsOnlyWaitForTheStore_isUnlimited() throws InterruptedException {
     sustainOverload();
     runnable.set(1);
@@ -90,7 +99,7 @@ class AdmissionQueueTest {
   void enter_afterAnOverload_isRejectedOnlyUntilTheRecovery() throws InterruptedException {
     sustainOverload();
     for (int i = 0; i < 10; i++) {
-      queue.leave();
+      queue.leave("alice");
     }
     assertFalse(queue.enter("alice", SHORT));
 
@@ -133,6 +142,13 @@ class AdmissionQueueTest {
   @Test
   void api_overloaded_rejectsClientsServesAgentsAndDelaysStreams() throws Exception {
     sustainOverload();
+    for (int i = 0; i < AdmissionQueue.UNQUEUED_MAX; i++) {
+      // Spreads the load, so that no caller has a much smaller part than the others.
+      queue.leave("alice");
+      runnable.set(0);
+      assertTrue(queue.enter("caller " + i, SHORT));
+    }
+    runnable.set(100);
     AtomicInteger handled = new AtomicInteger();
     Handler handler =
         exchange -> {
