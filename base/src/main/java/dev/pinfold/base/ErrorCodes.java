@@ -475,6 +475,7 @@ public final class ErrorCodes {
   public static final String TOO_MANY_SILENCES = "too_many_silences";
   public static final String TOO_MANY_STREAMS = "too_many_streams";
   public static final String TOO_MANY_TOKENS = "too_many_tokens";
+  public static final String TOO_MANY_UPLOADS = "too_many_uploads";
   public static final String TOO_MANY_VIEWS = "too_many_views";
   public static final String TOO_MANY_WEBHOOKS = "too_many_webhooks";
   public static final String TRANSACTION_BROKEN = "transaction_broken";
@@ -483,6 +484,7 @@ public final class ErrorCodes {
   public static final String TRANSACTION_RESTARTED = "transaction_restarted";
   public static final String TRANSACTION_TOO_LARGE = "transaction_too_large";
   public static final String TRANSFER_FAILED = "transfer_failed";
+  public static final String TUS_VERSION_UNSUPPORTED = "tus_version_unsupported";
   public static final String UNAUTHORIZED = "unauthorized";
   public static final String UNEXPECTED_JSON_VALUE = "unexpected_json_value";
   public static final String UNKNOWN_CLASS = "unknown_class";
@@ -498,12 +500,19 @@ public final class ErrorCodes {
   public static final String UNSAFE_PROPERTY = "unsafe_property";
   public static final String UNSUITABLE_SETTING = "unsuitable_setting";
   public static final String UNSUPPORTED_ENCODING = "unsupported_encoding";
+  public static final String UNSUPPORTED_MEDIA_TYPE = "unsupported_media_type";
   public static final String UNUSABLE_ARCHIVE = "unusable_archive";
   public static final String UNUSABLE_TLS_FILES = "unusable_tls_files";
   public static final String UPGRADE_INCOMPLETE = "upgrade_incomplete";
   public static final String UPLOAD_COLLECTED = "upload_collected";
+  public static final String UPLOAD_EXPIRED = "upload_expired";
   public static final String UPLOAD_INCOMPLETE = "upload_incomplete";
+  public static final String UPLOAD_NOT_FOUND = "upload_not_found";
+  public static final String UPLOAD_OFFSET_MISMATCH = "upload_offset_mismatch";
+  public static final String UPLOAD_PENDING = "upload_pending";
   public static final String UPLOAD_TOO_LARGE = "upload_too_large";
+  public static final String UPLOAD_UNPINNED = "upload_unpinned";
+  public static final String UPLOAD_URL_USED = "upload_url_used";
   public static final String URI_TOO_LONG = "uri_too_long";
   public static final String USAGE = "usage";
   public static final String VERIFICATION_FAILED = "verification_failed";

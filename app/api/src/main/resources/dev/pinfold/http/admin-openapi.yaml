@@ -3394,6 +3394,8 @@ paths:
         An upload succeeds or fails as a whole, and its size counts for the byte quota before the response. An existing
         request keeps its settings. A CAR file that lacks a block is rejected with `dag_incomplete`. Without
         `ipfs.add-api`, the status is 501.
+
+        With `Tus-Resumable` and `Upload-Length`, the request creates a resumable upload (tus 1.0) and reserves its quota.
       parameters:
         - name: owner
           in: query
@@ -3431,8 +3433,11 @@ paths:
           in: query
           description: The expected length of a chunked body, so that disk space and quota can be checked in advance.
           schema: {type: integer, minimum: 0}
+        - $ref: "#/components/parameters/tusResumable"
+        - $ref: "#/components/parameters/uploadLength"
+        - $ref: "#/components/parameters/uploadMetadata"
       requestBody:
-        required: true
+        description: The form. A tus creation has no body.
         content:
           multipart/form-data:
             schema:
@@ -3440,7 +3445,11 @@ paths:
               description: One part per file. Slashes in a file name create directories. Text fields are ignored.
       responses:
         "201":
-          description: The pins were requested.
+          description: The pins of a form were requested, or a resumable upload was created. Only the former has a body.
+          headers:
+            Location:
+              description: The URL of a resumable upload, relative to the request's URL. It needs no token.
+              schema: {type: string}
           content:
             application/json:
               schema:
@@ -3448,17 +3457,195 @@ paths:
                 required: [roots]
                 properties:
                   roots:
-                    type: array
-                    items:
-                      type: object
-                      required: [cid, file, url]
-                      properties:
-                        cid:
-                          $ref: "#/components/schemas/Cid"
-                        file: {type: string, description: The name of the part. Empty for a wrapping directory.}
-                        url:
-                          type: [string, "null"]
-                          description: A link to the content, or null without `ipfs.gateway-url`.
+                    $ref: "#/components/schemas/UploadRoots"
+        default:
+          $ref: "#/components/responses/Problem"
+    options:
+      operationId: describeResumableUploads
+      tags: [pins]
+      summary: Get the supported tus version, extensions and size
+      security: []
+      responses:
+        "204":
+          description: The headers `Tus-Version`, `Tus-Extension` and `Tus-Max-Size`.
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/uploads/{secret}:
+    parameters:
+      - $ref: "#/components/parameters/uploadSecret"
+    get:
+      operationId: getResumableUpload
+      tags: [pins]
+      summary: Get the state of a resumable upload
+      description: |-
+        `HEAD` returns `Upload-Offset`, `Upload-Length`, `Upload-Metadata`, `Upload-Expires` and, once the upload is complete,
+        `Pinfold-Cid` with its first root. For a failed upload, it returns the status of the failure.
+
+        If all bytes have arrived, both methods wait for the pins to be requested. They return 503 with `upload_pending` after
+        20 seconds, and also while the server with the bytes is unreachable. An unknown URL gets 404, and an expired one 404 or 410.
+      security: []
+      responses:
+        "200":
+          description: The state.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [state, offset, length, expires_at]
+                properties:
+                  state: {enum: [receiving, complete, failed]}
+                  offset: {type: integer, description: The number of bytes on disk.}
+                  length: {type: integer}
+                  expires_at: {type: string, format: date-time}
+                  roots:
+                    $ref: "#/components/schemas/UploadRoots"
+                  error:
+                    type: object
+                    description: The `status`, `code`, `title` and `details` of a failed upload.
+        default:
+          $ref: "#/components/responses/Problem"
+    patch:
+      operationId: appendToResumableUpload
+      tags: [pins]
+      summary: Append bytes to a resumable upload
+      description: |-
+        The part of the body that arrives is kept. The request with the last byte returns after the pins have been requested.
+        A wrong offset gets 409, a body beyond the length 413, and another content type 415.
+      security: []
+      parameters:
+        - $ref: "#/components/parameters/tusResumable"
+        - name: Upload-Offset
+          in: header
+          required: true
+          schema: {type: integer, minimum: 0}
+      requestBody:
+        content:
+          application/offset+octet-stream: {}
+      responses:
+        "204":
+          description: The bytes are on disk.
+          headers:
+            Upload-Offset:
+              schema: {type: integer}
+            Pinfold-Cid:
+              description: The first root, once the upload is complete.
+              schema: {type: string}
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: overrideResumableUploadMethod
+      tags: [pins]
+      summary: Send PATCH or DELETE as POST
+      security: []
+      parameters:
+        - name: X-HTTP-Method-Override
+          in: header
+          required: true
+          schema: {enum: [PATCH, DELETE]}
+      responses:
+        "204":
+          description: The response of the named method.
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: terminateResumableUpload
+      tags: [pins]
+      summary: Terminate a resumable upload
+      description: Frees the upload's quota and disk space. The pins of a complete upload stay.
+      security: []
+      parameters:
+        - $ref: "#/components/parameters/tusResumable"
+      responses:
+        "204":
+          description: The upload was terminated.
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/upload-urls:
+    post:
+      operationId: createUploadUrl
+      tags: [pins]
+      summary: Create a signed URL for one upload
+      description: The URL, and an upload in progress under it, end with the caller's token.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [bytes_max]
+              additionalProperties: false
+              properties:
+                bytes_max: {type: integer, minimum: 1, description: "The limit on the files of a form, or on `Upload-Length`."}
+                expires_in: {type: string, default: 10m, description: The time in which the upload must begin. At most 24 hours.}
+                expires_at: {type: string, format: date-time, description: An alternative to `expires_in`.}
+                owner: {type: string, description: "The default is the token's owner, or `cluster.owner` for an operator."}
+                name: {type: string}
+                class: {type: string}
+                tier: {enum: [hot, warm, cold]}
+                format: {enum: [unixfs, car], default: unixfs}
+                wrap: {type: boolean, default: false}
+                cid_version: {type: integer, minimum: 0, maximum: 1, default: 1}
+                file_names: {enum: [literal, encoded], default: literal}
+      responses:
+        "201":
+          description: The URL.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [url, expires_at]
+                properties:
+                  url: {type: string}
+                  expires_at: {type: string, format: date-time}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/upload-urls/{secret}:
+    parameters:
+      - $ref: "#/components/parameters/uploadSecret"
+    post:
+      operationId: uploadToSignedUrl
+      tags: [pins]
+      summary: Upload a form to a signed URL, or create a resumable upload
+      description: |-
+        Pages of any origin may call this route. It accepts no query parameters. A form that fails does not use up the URL.
+        An altered URL gets 404, an expired or used one 410, and too many bytes 413.
+      security: []
+      parameters:
+        - $ref: "#/components/parameters/tusResumable"
+        - $ref: "#/components/parameters/uploadLength"
+        - $ref: "#/components/parameters/uploadMetadata"
+      requestBody:
+        description: The form. A tus creation has no body.
+        content:
+          multipart/form-data:
+            schema:
+              type: object
+              description: One part per file. Slashes in a file name create directories. Text fields are ignored.
+      responses:
+        "201":
+          description: The pins of a form were requested, or a resumable upload was created. Only the former has a body.
+          headers:
+            Location:
+              description: The URL of a resumable upload, relative to the request's URL. It needs no token.
+              schema: {type: string}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [roots]
+                properties:
+                  roots:
+                    $ref: "#/components/schemas/UploadRoots"
+        default:
+          $ref: "#/components/responses/Problem"
+    options:
+      operationId: describeSignedUrl
+      tags: [pins]
+      summary: Get the supported tus version, extensions and size for a signed URL
+      security: []
+      responses:
+        "204":
+          description: The headers `Tus-Version`, `Tus-Extension` and `Tus-Max-Size`.
         default:
           $ref: "#/components/responses/Problem"
   /v1/classes:
@@ -3884,6 +4071,29 @@ components:
         gives access to that owner's data at `/v1/session`, `/v1/search`, `/v1/pins`, `/v1/requests`,
         `/v1/jobs` and `GET /v1/owners/{name}`.
   parameters:
+    uploadSecret:
+      name: secret
+      in: path
+      required: true
+      description: The end of a URL that the server has returned. It authorizes the request.
+      schema: {type: string}
+    tusResumable:
+      name: Tus-Resumable
+      in: header
+      description: Required in all requests of the tus protocol. Another version gets 412.
+      schema: {enum: [1.0.0]}
+    uploadLength:
+      name: Upload-Length
+      in: header
+      description: The length of a resumable upload, in bytes.
+      schema: {type: integer, minimum: 0}
+    uploadMetadata:
+      name: Upload-Metadata
+      in: header
+      description: |-
+        Keys with Base64 values. If `filetype` is `multipart/form-data; boundary=...`, the bytes of the resumable upload are a
+        form. Otherwise they are one file, which is named by `filename`.
+      schema: {type: string, maxLength: 4096}
     webhook:
       name: id
       in: path
@@ -4258,6 +4468,18 @@ components:
               error:
                 $ref: "#/components/schemas/LineError"
   schemas:
+    UploadRoots:
+      type: array
+      items:
+        type: object
+        required: [cid, file, url]
+        properties:
+          cid:
+            $ref: "#/components/schemas/Cid"
+          file: {type: string, description: The name of the part. Empty for a wrapping directory.}
+          url:
+            type: [string, "null"]
+            description: A link to the content, or null without `ipfs.gateway-url`.
     ContentBackupStatus:
       type: object
       required: [to, encrypted, keep_seconds, ready, writable, pins, bytes, objects, damaged_packs, backlog, alerts]

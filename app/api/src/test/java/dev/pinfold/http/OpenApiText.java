@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 public final class OpenApiText {
 
   private static final Pattern PATH = Pattern.compile("^  (/\\S*):$");
-  private static final Pattern METHOD = Pattern.compile("^    (get|put|post|patch|delete):$");
+  private static final Pattern METHOD =
+      Pattern.compile("^    (get|put|post|patch|delete|options):$");
   private static final Pattern REFERENCE =
       Pattern.compile("\\$ref: [\"']?#/components/(\\S+?)[\"']?\\s*[,}]?$");
   private static final Pattern COMPONENT = Pattern.compile("^    (\\w+):$");

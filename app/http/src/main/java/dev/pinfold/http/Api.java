@@ -256,7 +256,8 @@ public final class Api {
       @Nullable Principal principal) {
     RequestPermit permit = new RequestPermit(sharer(principal, match.path()), inFlight, memory);
     Exchange exchange =
-        new Exchange(transport, progress.requestId, Query.parse(transport.rawQuery()), permit);
+        new Exchange(
+            name, transport, progress.requestId, Query.parse(transport.rawQuery()), permit);
     exchange.matched(match.path(), match.route().body());
     exchange.sharedFor(sharedFor);
     try (TimeLimit limit = TimeLimit.of(transport.header(TimeLimit.HEADER))) {

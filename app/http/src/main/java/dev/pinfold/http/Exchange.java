@@ -43,6 +43,7 @@ public final class Exchange {
   /// The memory used per parsed JSON value, in addition to its text.
   private static final int VALUE_BYTES = 256;
 
+  private final String api;
   private final Transport transport;
   private final RequestPermit permit;
   private final String requestId;
@@ -59,7 +60,8 @@ public final class Exchange {
   private @Nullable TimeLimit timeLimit;
   private volatile boolean readWhole;
 
-  Exchange(Transport transport, String requestId, Query query, RequestPermit permit) {
+  Exchange(String api, Transport transport, String requestId, Query query, RequestPermit permit) {
+    this.api = api;
     this.transport = transport;
     this.permit = permit;
     this.requestId = requestId;
@@ -111,6 +113,11 @@ public final class Exchange {
   /// is dropped.
   public String method() {
     return transport.method();
+  }
+
+  /// Returns the name of the API whose port received the request.
+  public String api() {
+    return api;
   }
 
   /// Returns the path as sent, without decoding.

@@ -17,6 +17,7 @@ import dev.pinfold.http.admin.LocalResource;
 import dev.pinfold.http.admin.parts.ClusterResource;
 import dev.pinfold.http.admin.parts.Membership;
 import dev.pinfold.http.transport.Transport;
+import dev.pinfold.http.uploads.PartDirectory;
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.ReplicatedConfig;
@@ -45,6 +46,7 @@ import dev.pinfold.node.role.ServerProcess;
 import dev.pinfold.node.shards.ShardMetrics;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.UnfinishedRestore;
+import dev.pinfold.node.uploads.UploadsPart;
 import dev.pinfold.node.volume.LocalVolume;
 import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.access.ServicesReader;
@@ -151,7 +153,7 @@ final class ClusterMember implements Deployment, Tenant {
                 last);
     this.membership =
         new MemberPort(member, alerts, replicated, documents == null ? null : documents.node());
-    this.relay = new Relay(replicated.name(), member);
+    this.relay = new Relay(replicated.name(), member, new PartDirectory(config.data()));
     this.fronts =
         new Apis(
             config,
@@ -184,6 +186,8 @@ final class ClusterMember implements Deployment, Tenant {
     node.serveDocuments(closing);
     closing.add("part checks", node.checks::close);
     node.checks.start();
+    UploadsPart.sweepFiles(
+        new PartDirectory(process.config().data()), node.replica, process.clock(), closing);
     if (volume != null) {
       closing.add(
           "volume metrics", process.metrics().offer(volume.start(process.clock(), closing)));
@@ -287,7 +291,7 @@ final class ClusterMember implements Deployment, Tenant {
         Leader leader =
             Leader.start(
                 process,
-                Parts.of(membership, index, volume, this::fleet),
+                Parts.of(membership, index, volume, relay.parts(), this::fleet),
                 backends,
                 _ -> documents,
                 scratch,

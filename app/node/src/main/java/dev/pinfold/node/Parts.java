@@ -3,6 +3,7 @@ package dev.pinfold.node;
 import dev.pinfold.gateway.Gateway;
 import dev.pinfold.gateway.Takedowns;
 import dev.pinfold.http.admin.parts.Membership;
+import dev.pinfold.http.uploads.RemoteParts;
 import dev.pinfold.node.backup.BackupPart;
 import dev.pinfold.node.backup.ContentBackupPart;
 import dev.pinfold.node.backup.ShardRestore;
@@ -16,6 +17,7 @@ import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.member.ReplicationPart;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.node.shards.ShardsPart;
+import dev.pinfold.node.uploads.UploadsPart;
 import dev.pinfold.node.volume.LocalVolume;
 import dev.pinfold.node.volume.VolumesPart;
 import dev.pinfold.node.webhooks.WebhooksPart;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class Parts {
 
   /// The parts of a process that is not a running cluster member.
-  public static final List<Part> ALL = of(null, null, null, () -> null);
+  public static final List<Part> ALL = of(null, null, null, null, () -> null);
 
   private Parts() {}
 
@@ -41,6 +43,7 @@ public final class Parts {
       @Nullable Membership membership,
       @Nullable SearchIndex index,
       @Nullable LocalVolume volume,
+      @Nullable RemoteParts members,
       Supplier<Gateway.@Nullable Fleet> fleet) {
     return List.of(
         new VolumesPart(volume),
@@ -51,6 +54,7 @@ public final class Parts {
         new FeedsPart(index),
         new DenylistPart(),
         new ContentBackupPart(),
+        new UploadsPart(members),
         new WebhooksPart(),
         new GatewayHostsPart(fleet),
         new ServerInfoPart());

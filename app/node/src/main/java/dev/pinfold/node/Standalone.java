@@ -41,7 +41,7 @@ record Standalone(
     Leader leader =
         Leader.start(
             process,
-            Parts.of(null, null, null, started::get),
+            Parts.of(null, null, null, null, started::get),
             backends,
             services ->
                 DocumentStore.open(

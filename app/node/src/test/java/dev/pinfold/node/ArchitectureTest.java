@@ -21,7 +21,15 @@ class ArchitectureTest {
   private static final String NODE = "dev.pinfold.node";
 
   private static final List<String> PARTS =
-      List.of(".backup", ".denylist", ".feeds", ".member", ".shards", ".volume", ".webhooks");
+      List.of(
+          ".backup",
+          ".denylist",
+          ".feeds",
+          ".member",
+          ".shards",
+          ".uploads",
+          ".volume",
+          ".webhooks");
 
   /// The packages from the bottom up. Those in one layer do not use each other.
   private static final List<List<String>> LAYERS =

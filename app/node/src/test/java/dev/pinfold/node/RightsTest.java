@@ -38,7 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RightsTest {
 
   private static final Pattern PATH = Pattern.compile("^  (/\\S*):$");
-  private static final Pattern METHOD = Pattern.compile("^    (get|put|post|patch|delete):$");
+  private static final Pattern METHOD =
+      Pattern.compile("^    (get|put|post|patch|delete|options):$");
   private static final Pattern NAME = Pattern.compile("\\{\\w+(?::([^|}]*)[^}]*|\\.\\.\\.)?}");
 
   private static final Pattern REFUSED =

@@ -46,8 +46,24 @@ class RouteRulesTest {
 
   @Test
   void onlyGreetingsHealthChecksDescriptionsAndPublishedPinsetsNeedNoCredentials() {
-    String harmless = "GET /(health(/live|/ready)?|metrics|openapi.yaml|console/.*|pinsets/.*)?";
+    String harmless =
+        "GET /(health(/live|/ready)?|metrics|openapi.yaml|console/.*|pinsets/.*)?"
+            + "|OPTIONS /v1/uploads";
     assertRoutes("", route -> (route.access() == Access.OPEN) != route.name().matches(harmless));
+  }
+
+  @Test
+  void theseRoutesAreAuthorizedByASecretInTheirPath() {
+    assertRoutes(
+        """
+        admin DELETE /v1/uploads/{secret}
+        admin GET /v1/uploads/{secret}
+        admin OPTIONS /v1/upload-urls/{secret}
+        admin PATCH /v1/uploads/{secret}
+        admin POST /v1/upload-urls/{secret}
+        admin POST /v1/uploads/{secret}
+        """,
+        route -> route.access() == Access.URL_SECRET);
   }
 
   @Test
@@ -106,6 +122,7 @@ class RouteRulesTest {
         admin POST /v1/pins/{cid}/recover
         admin POST /v1/requests
         admin POST /v1/session
+        admin POST /v1/upload-urls
         admin POST /v1/uploads
         """,
         route -> route.access().admitsOwners());
@@ -133,6 +150,7 @@ class RouteRulesTest {
         admin PATCH /v1/owners/{name}/gateway WHOLE 16384 0
         admin PATCH /v1/owners/{name}/webhooks/{id} WHOLE 16384 0
         admin PATCH /v1/requests/{id} WHOLE 262144 0
+        admin PATCH /v1/uploads/{secret} STREAMED 0 0
         admin POST /v1/denylist/removals WHOLE 131072 0
         admin POST /v1/import STREAMED 0 0
         admin POST /v1/jobs WHOLE 2097152 0
@@ -152,7 +170,10 @@ class RouteRulesTest {
         admin POST /v1/peers/{peer}/exports/{id} STREAMED 0 0
         admin POST /v1/requests WHOLE 262144 0
         admin POST /v1/tokens WHOLE 16384 0
+        admin POST /v1/upload-urls WHOLE 16384 0
+        admin POST /v1/upload-urls/{secret} STREAMED 0 0
         admin POST /v1/uploads STREAMED 0 0
+        admin POST /v1/uploads/{secret} STREAMED 0 0
         admin PUT /v1/cluster/members/{name} WHOLE 4096 0
         admin PUT /v1/owners/{owner}/pins/{cid} WHOLE 262144 0
         admin PUT /v1/peers/{peer} WHOLE 262144 0
@@ -223,6 +244,8 @@ class RouteRulesTest {
         admin DELETE /v1/cluster/members/{name}
         admin DELETE /v1/feeds/{name}/rebuild
         admin DELETE /v1/session
+        admin OPTIONS /v1/upload-urls/{secret}
+        admin OPTIONS /v1/uploads
         admin POST /v1/cluster/compare
         admin POST /v1/cluster/transfer
         admin POST /v1/feeds/{name}/check

@@ -41,7 +41,6 @@ import dev.pinfold.http.admin.pins.PinsResource;
 import dev.pinfold.http.admin.pins.PublicationsResource;
 import dev.pinfold.http.admin.pins.RequestsResource;
 import dev.pinfold.http.admin.pins.RetryingResource;
-import dev.pinfold.http.admin.pins.UploadsResource;
 import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.admin.transfer.ExportResource;
 import dev.pinfold.http.admin.transfer.ImportResource;
@@ -177,8 +176,6 @@ public final class AdminApi {
           .add("GET /v1/tiers", READ, RETRY, a -> a.tiers::list)
           .add("GET /v1/usage", OWNER_READ, RETRY, a -> a.usage::list)
           .add("POST /v1/usage/reopen", ADMINISTER, ONCE, NONE, a -> a.usage::reopen)
-          .add("GET /v1/uploads", OWNER_READ, RETRY, a -> a.uploads::describe)
-          .add("POST /v1/uploads", OWNER_PIN, ONCE, STREAM, a -> a.uploads::upload)
           .add("GET /v1/overview", READ, RETRY, a -> a.overview::counts)
           .add("GET /v1/history", READ, RETRY, a -> a.overview::history)
           .add("GET /v1/alerts", READ, RETRY, a -> a.alerts::list)
@@ -209,7 +206,6 @@ public final class AdminApi {
   private final UsageResource usage;
   private final ClassesResource classes;
   private final TiersResource tiers;
-  private final UploadsResource uploads;
   private final AlertsResource alerts;
   private final OwnersResource owners;
   private final OwnerGatewayResource ownerGateway;
@@ -234,6 +230,7 @@ public final class AdminApi {
   private final EventsResource events;
 
   /// Creates the API.
+  /// @param gateway the base URL of links to content; null for no links
   /// @param alerts supplies the firing alerts of the optional parts
   /// @param importOwner the default owner for imports, created if necessary; null if each import
   ///     must name an owner
@@ -243,7 +240,7 @@ public final class AdminApi {
       Services services,
       Jobs jobs,
       Mover mover,
-      UploadsResource uploads,
+      @Nullable URI gateway,
       LocalResource front,
       Supplier<List<Alert>> alerts,
       @Nullable String importOwner,
@@ -263,7 +260,6 @@ public final class AdminApi {
     this.classes = new ClassesResource(services);
     this.tiers = new TiersResource(services.peers());
     this.usage = new UsageResource(services);
-    this.uploads = uploads;
     this.alerts = new AlertsResource(services, front.readiness(), mover, alerts);
     this.owners =
         new OwnersResource(
@@ -273,7 +269,7 @@ public final class AdminApi {
             services.byteQuotas(),
             services.classes(),
             audit);
-    this.ownerGateway = new OwnerGatewayResource(services, uploads.gateway(), audit);
+    this.ownerGateway = new OwnerGatewayResource(services, gateway, audit);
     this.tokens = new TokensResource(services, audit);
     this.publications =
         new PublicationsResource(

@@ -15,6 +15,7 @@ public final class OwnerRoutes {
   public static boolean includes(Route route) {
     return route.access().admitsOwners()
         || route.access() == Access.URL_SECRET
+        || route.name().equals("OPTIONS /v1/uploads")
         || route.name().equals("GET /")
         || route.name().startsWith("GET /console/");
   }

@@ -44,12 +44,17 @@ public final class UploadAdmission implements AutoCloseable {
   /// @param wanted false cancels the calls to the daemon
   /// @throws ProblemException `quota_exceeded`, or another reason why the owner may not pin
   public UploadAdmission(Uploads uploads, Supplier<Owner> owner, BooleanSupplier wanted) {
+    this(uploads, owner, wanted, 0);
+  }
+
+  /// @param prepaid the bytes that a resumable upload has reserved
+  UploadAdmission(Uploads uploads, Supplier<Owner> owner, BooleanSupplier wanted, long prepaid) {
     Owner current = owner.get();
     uploads.service().checkMayAdd(current);
     this.uploads = uploads;
     this.owner = owner;
     this.wanted = wanted;
-    this.reservation = uploads.quotas().admit(current);
+    this.reservation = uploads.quotas().admit(current, prepaid);
     this.upload = uploads.begin();
     this.space = upload.space();
   }

@@ -19,7 +19,6 @@ import dev.pinfold.pins.service.Owner;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -45,7 +44,7 @@ public final class UploadHandler {
 
   /// Handles `POST /add` of the cluster API.
   void add(Exchange exchange, Supplier<Owner> owner) {
-    checkRequest(exchange);
+    UploadSource source = source(exchange);
     AddOptions options = AddOptions.read(exchange.query());
     // Like IPFS Cluster, ignore `mode`: a direct pin would lose all blocks but the root.
     PinSpec given =
@@ -53,8 +52,8 @@ public final class UploadHandler {
     List<String> local = options.local() ? uploads().localPeers() : List.of();
     exchange.setHeader("Cache-Control", "no-cache");
     try (UploadRun run =
-        new UploadRun(uploads(), exchange, owner, options.command(), Dialect.ENCODED)) {
-      run.run(0, existing -> preferring(local, merged(given, existing)));
+        new UploadRun(uploads(), source, owner, options.command(), Dialect.ENCODED)) {
+      run.run(existing -> preferring(local, merged(given, existing)));
       Stream<Consumer<JsonWriter>> items =
           Stream.concat(
               run.otherItems().map(item -> writer(item, List.of())),
@@ -84,6 +83,11 @@ public final class UploadHandler {
     return uploads != null;
   }
 
+  /// Fails with status 501 unless a daemon for uploads is configured.
+  public void checkEnabled() {
+    uploads();
+  }
+
   /// Returns whether an owner has a byte quota.
   public boolean isLimited(Owner owner) {
     return uploads().quotas().isLimited(owner);
@@ -93,9 +97,7 @@ public final class UploadHandler {
   ///
   /// @param car whether the body contains CAR files
   /// @param wrapped whether files are wrapped in a directory
-  /// @param length the length that the client announced for a chunked body; 0 if unknown
-  public record Content(
-      boolean car, boolean wrapped, int cidVersion, long length, Dialect dialect) {}
+  public record Content(boolean car, boolean wrapped, int cidVersion, Dialect dialect) {}
 
   /// A pinned root, and the name of the file or directory that it came from.
   public record Root(Cid cid, String file) {}
@@ -103,13 +105,12 @@ public final class UploadHandler {
   /// Runs an upload of the admin API, and returns its roots.
   ///
   /// @param name the name of the pins; may be empty
-  public List<Root> upload(Exchange exchange, Supplier<Owner> owner, Content content, String name) {
-    checkRequest(exchange);
+  public List<Root> upload(
+      UploadSource source, Supplier<Owner> owner, Content content, String name) {
     UploadCommand command =
         AddOptions.defaults(content.car(), content.wrapped(), content.cidVersion());
-    try (UploadRun run = new UploadRun(uploads(), exchange, owner, command, content.dialect())) {
+    try (UploadRun run = new UploadRun(uploads(), source, owner, command, content.dialect())) {
       run.run(
-          content.length(),
           existing -> {
             // The CLI and the console send the file name if the user has chosen no name.
             boolean keepName = name.equals(run.firstName()) && !existing.name().isEmpty();
@@ -121,9 +122,7 @@ public final class UploadHandler {
                     .build(),
                 existing);
           });
-      return run.roots().stream()
-          .map(root -> new Root(Objects.requireNonNull(root.cid()), root.name()))
-          .toList();
+      return run.pinnedRoots();
     }
   }
 
@@ -137,9 +136,8 @@ public final class UploadHandler {
       UploadCommand command,
       String name,
       boolean silent) {
-    checkRequest(exchange);
-    try (UploadRun run = new UploadRun(uploads(), exchange, owner, command, Dialect.KUBO)) {
-      run.run(0, existing -> merged(new PinSpec.Builder().name(name).build(), existing));
+    try (UploadRun run = new UploadRun(uploads(), source(exchange), owner, command, Dialect.KUBO)) {
+      run.run(existing -> merged(new PinSpec.Builder().name(name).build(), existing));
       Stream<Added> items = silent ? Stream.empty() : proxiedItems(run, command);
       exchange.stream(
           JSON,
@@ -170,15 +168,9 @@ public final class UploadHandler {
     return uploads;
   }
 
-  private void checkRequest(Exchange exchange) {
-    uploads();
-    if (!Objects.requireNonNullElse(exchange.header("Content-Type"), "").startsWith("multipart/")) {
-      throw Failure.of(
-              400,
-              ErrorCodes.NOT_MULTIPART,
-              "error creating multipart reader: request Content-Type isn't multipart/form-data")
-          .raise();
-    }
+  private UploadSource source(Exchange exchange) {
+    checkEnabled();
+    return new RequestSource(exchange, 0);
   }
 
   /// Fills the settings that an upload omits from the existing request. The expiry is not copied,

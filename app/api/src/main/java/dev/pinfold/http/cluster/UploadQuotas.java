@@ -30,9 +30,10 @@ final class UploadQuotas {
 
   /// Returns an empty reservation, which the caller must close.
   ///
+  /// @param prepaid the bytes of the upload's stored reservation, which other uploads already count
   /// @throws ProblemException `quota_exceeded` if the quota is used up
-  Reservation admit(Owner owner) {
-    Reservation reservation = new Reservation(owner);
+  Reservation admit(Owner owner, long prepaid) {
+    Reservation reservation = new Reservation(owner, prepaid);
     if (reservation.remaining == 0) {
       throw new ProblemException(byteQuotas.reject(owner, 0));
     }
@@ -42,11 +43,13 @@ final class UploadQuotas {
   /// The part of a quota that one upload uses. Not thread-safe.
   final class Reservation implements AutoCloseable {
     private final Owner owner;
+    private final long prepaid;
     private long remaining;
     private long refreshed;
     private long own;
 
-    private Reservation(Owner owner) {
+    private Reservation(Owner owner, long prepaid) {
+      this.prepaid = prepaid;
       this.owner = owner;
       this.remaining = byteQuotas.remaining(owner);
     }
@@ -59,13 +62,14 @@ final class UploadQuotas {
         refreshed = bytes;
         remaining = byteQuotas.remaining(owner);
       }
-      if (bytes <= own || remaining == ByteQuotas.UNLIMITED) {
+      long extra = bytes - prepaid;
+      if (extra <= own || remaining == ByteQuotas.UNLIMITED) {
         return;
       }
       synchronized (reserved) {
-        if (bytes - own <= remaining - reserved.getOrDefault(owner.number(), 0L)) {
-          reserved.merge(owner.number(), bytes - own, Long::sum);
-          own = bytes;
+        if (extra - own <= remaining - prepaid - reserved.getOrDefault(owner.number(), 0L)) {
+          reserved.merge(owner.number(), extra - own, Long::sum);
+          own = extra;
           return;
         }
         // Release at once, so that competing uploads do not all fail.

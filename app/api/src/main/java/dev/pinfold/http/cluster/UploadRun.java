@@ -8,13 +8,13 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.car.CarReader;
 import dev.pinfold.content.kubo.DaemonProblem;
-import dev.pinfold.http.Exchange;
 import dev.pinfold.http.cluster.UploadCommand.Format;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.form.CountingStream;
 import dev.pinfold.http.form.FormConverter;
 import dev.pinfold.http.form.FormConverter.Dialect;
+import dev.pinfold.http.form.FormPipe;
 import dev.pinfold.http.form.SpoolFile;
 import dev.pinfold.http.form.UploadLimit;
 import dev.pinfold.model.Cid;
@@ -38,10 +38,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One upload, from the request body to the pin requests.
+/// One upload, from its source to the pin requests.
 ///
 /// The form and the daemon's response are both spooled, so the daemon never waits for the client
-/// while it holds its pin lock. Only `add` pins as it stores, because its DAGs are always complete.
+/// while it holds its pin lock. A source that is already on disk is not copied again.
+/// Only `add` pins as it stores, because its DAGs are always complete.
 /// Other content is stored unpinned, and is stored again if a garbage collection removes it before
 /// it is pinned. Not thread-safe.
 final class UploadRun implements AutoCloseable {
@@ -59,10 +60,11 @@ final class UploadRun implements AutoCloseable {
   private static final long FILES_PER_SECOND_MIN = 10;
 
   private final Uploads uploads;
-  private final Exchange exchange;
+  private final UploadSource source;
   private final Supplier<Owner> owner;
   private final int ownerNumber;
   private final UploadCommand command;
+  private final Dialect dialect;
   private final FormConverter converter;
   private final SpoolFile form;
 
@@ -73,23 +75,26 @@ final class UploadRun implements AutoCloseable {
   private final Set<Cid> rootCids = new LinkedHashSet<>();
   private SpoolFile response;
   private Map<Cid, List<String>> allocations = Map.of();
-  private @Nullable String firstName;
+  private volatile @Nullable String firstName;
   private long contentBytes;
   private long rootNameChars;
 
   UploadRun(
       Uploads uploads,
-      Exchange exchange,
+      UploadSource source,
       Supplier<Owner> owner,
       UploadCommand command,
       Dialect dialect) {
-    exchange.hold(
-        BUFFER_BYTES + (command.format() == Format.CARS ? CarReader.HEADER_BYTES_MAX : 0L));
+    source.hold(
+        BUFFER_BYTES
+            + (source.isStored() ? FormPipe.MEMORY_BYTES : 0)
+            + (command.format() == Format.CARS ? CarReader.HEADER_BYTES_MAX : 0L));
     this.uploads = uploads;
-    this.exchange = exchange;
+    this.source = source;
     this.owner = owner;
     this.ownerNumber = owner.get().number();
     this.command = command;
+    this.dialect = dialect;
     this.converter = new FormConverter(dialect);
     this.form = uploads.spool().newFile(ownerNumber);
     this.blocks = uploads.spool().newFile(ownerNumber);
@@ -98,21 +103,23 @@ final class UploadRun implements AutoCloseable {
 
   /// Receives, stores and pins the content. On every route, the parameter `class` names its class.
   ///
-  /// @param announced the length of a body without `Content-Length`; 0 if unknown
   /// @param settings see [UploadAdmission#request]
-  void run(long announced, UnaryOperator<PinSpec> settings) {
-    String storageClass = exchange.query().first("class", "");
-    Tier tier = ExtensionFields.tier(exchange.query());
+  void run(UnaryOperator<PinSpec> settings) {
+    String storageClass = source.query().first("class", "");
+    Tier tier = ExtensionFields.tier(source.query());
     uploads.service().checkClass(owner.get(), storageClass);
     try (form;
         blocks;
-        UploadAdmission admission = new UploadAdmission(uploads, owner, this::isWanted)) {
-      receive(admission, announced);
+        UploadAdmission admission =
+            new UploadAdmission(
+                uploads, owner, source::isWanted, source.isStored() ? source.length() : 0)) {
+      receive(admission);
       owner.get().checkMayWrite();
       store(admission);
       readResponse(admission);
       if (command.pinned()) {
         protect(admission);
+        source.beforePinning(pinnedRoots());
         allocations =
             admission.request(
                 List.copyOf(rootCids),
@@ -132,6 +139,12 @@ final class UploadRun implements AutoCloseable {
     return roots;
   }
 
+  List<UploadHandler.Root> pinnedRoots() {
+    return roots.stream()
+        .map(root -> new UploadHandler.Root(Objects.requireNonNull(root.cid()), root.name()))
+        .toList();
+  }
+
   /// Returns the items of the daemon's response that are not roots.
   Stream<Added> otherItems() {
     return response.lines().map(command::read).filter(item -> !command.isRoot(item));
@@ -147,27 +160,25 @@ final class UploadRun implements AutoCloseable {
     return firstName;
   }
 
-  private boolean isWanted() {
-    return !exchange.clientGone();
-  }
-
   // ---- from the client to the spool
 
-  private void receive(UploadAdmission admission, long announced) {
-    String header = Objects.requireNonNullElse(exchange.header("Content-Length"), "");
-    long length = header.matches("\\d{1,18}") ? Long.parseLong(header) : announced;
-    if (command.format() != Format.CARS) {
-      admission.reserve(length - FormConverter.OVERHEAD_BYTES_MAX);
+  private void receive(UploadAdmission admission) {
+    if (!source.isStored()) {
+      if (command.format() != Format.CARS) {
+        admission.reserve(source.length() - FormConverter.OVERHEAD_BYTES_MAX);
+      }
+      uploads.spool().check(ownerNumber, source.length());
+    } else if (command.format() != Format.CARS) {
+      admission.receive(source.length());
+      return;
     }
-    uploads.spool().check(ownerNumber, length);
     try {
-      converter.convert(
-          exchange.body(),
-          Objects.requireNonNullElse(exchange.header("Content-Type"), ""),
+      source.convert(
+          converter,
           (name, content, out) -> copy(admission, name, content, out),
-          form);
+          source.isStored() ? OutputStream.nullOutputStream() : form);
     } catch (IOException e) {
-      throw Disk.failure(e, "write to the upload spool");
+      throw Disk.failure(e, "access the upload spool");
     }
     if (command.format() == Format.CARS && command.pinned() && roots.isEmpty()) {
       throw Failure.of(
@@ -214,7 +225,7 @@ final class UploadRun implements AutoCloseable {
     if (rootNameChars > ROOT_NAME_CHARS_MAX) {
       throw UploadLimit.exceeded("characters in the names of all roots", ROOT_NAME_CHARS_MAX);
     }
-    exchange.hold(ROOT_BYTES + 4L * (root.name().length() + root.line().length()));
+    source.hold(ROOT_BYTES + 4L * (root.name().length() + root.line().length()));
     roots.add(root);
     rootCids.add(Objects.requireNonNull(root.cid()));
   }
@@ -244,8 +255,8 @@ final class UploadRun implements AutoCloseable {
     String unpinned = command.format() == Format.CARS ? "pin-roots=false" : "pin=false";
     long seconds =
         TIMEOUT_SECONDS
-            + form.size() / BYTES_PER_SECOND_MIN
-            + converter.files() / FILES_PER_SECOND_MIN;
+            + (source.isStored() ? source.length() : form.size()) / BYTES_PER_SECOND_MIN
+            + (source.isStored() ? source.filesMax() : converter.files()) / FILES_PER_SECOND_MIN;
     String query =
         (command.query().isEmpty() ? "" : command.query() + "&")
             + (pinning ? "pin=true&pin-name=" + pins.pinName() : unpinned)
@@ -253,15 +264,17 @@ final class UploadRun implements AutoCloseable {
             + seconds
             + "s";
     int[] rootCount = {0};
-    try {
+    FormConverter sent = source.isStored() ? new FormConverter(dialect) : converter;
+    try (FormPipe pipe =
+        source.isStored() ? new FormPipe(out -> source.convert(sent, this::forward, out)) : null) {
       uploads
           .daemon()
-          .content(this::isWanted)
+          .content(source::isWanted)
           .store(
               command.format().command,
               query,
-              converter.contentType(),
-              form.read(),
+              sent.contentType(),
+              pipe == null ? form.read() : pipe,
               line -> {
                 Added item = command.read(new String(line, UTF_8));
                 if (command.isRoot(item)) {
@@ -290,6 +303,25 @@ final class UploadRun implements AutoCloseable {
     if (!command.reencoded()) {
       pins.allRootsKnown();
     }
+  }
+
+  /// Copies a file of a stored source, whose size and blocks have been checked.
+  private void forward(String name, InputStream content, OutputStream out) throws IOException {
+    firstName = Objects.requireNonNullElse(firstName, name);
+    if (command.format() != Format.CARS) {
+      content.transferTo(out);
+      return;
+    }
+    CarReader.copy(
+        content,
+        out,
+        new CarReader.Listener() {
+          @Override
+          public void root(Cid cid) {}
+
+          @Override
+          public void block(Cid cid, long bytes) {}
+        });
   }
 
   private void readResponse(UploadAdmission admission) {
@@ -328,7 +360,7 @@ final class UploadRun implements AutoCloseable {
               e);
         }
       }
-      uploads.daemon().content(this::isWanted).awaitCollection();
+      uploads.daemon().content(source::isWanted).awaitCollection();
       response.close();
       response = uploads.spool().newFile(ownerNumber);
       store(admission);

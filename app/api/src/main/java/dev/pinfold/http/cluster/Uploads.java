@@ -272,14 +272,6 @@ public final class Uploads implements AutoCloseable {
       }
     }
 
-    private static boolean isRejection(Problem problem) {
-      return switch (problem.kind()) {
-        case INVALID, NOT_FOUND, CONFLICT, LIMIT -> true;
-        case UNAVAILABLE -> problem.code().equals(ErrorCodes.NOT_ENOUGH_PEERS);
-        case BUSY, CORRUPT, CANCELLED, INTERNAL -> false;
-      };
-    }
-
     private void recordRoot(Cid root) {
       if (!recorded.contains(root)) {
         record(key(ROOT_KEY, daemonId, root));
@@ -308,6 +300,15 @@ public final class Uploads implements AutoCloseable {
         }
       }
     }
+  }
+
+  /// Returns whether a failure of an upload's pin requests proves that none of them exists.
+  public static boolean isRejection(Problem problem) {
+    return switch (problem.kind()) {
+      case INVALID, NOT_FOUND, CONFLICT, LIMIT -> true;
+      case UNAVAILABLE -> problem.code().equals(ErrorCodes.NOT_ENOUGH_PEERS);
+      case BUSY, CORRUPT, CANCELLED, INTERNAL -> false;
+    };
   }
 
   private static String key(String kind, String daemonId, Object subject) {

@@ -17,6 +17,9 @@ public final class FormConverter {
   /// and the indexes of CAR files.
   public static final long OVERHEAD_BYTES_MAX = 256 << 20;
 
+  /// A lower bound for the boundary and the headers of a part that has a file name.
+  public static final int PART_BYTES_MIN = 48;
+
   private static final int NAME_BYTES_MAX = 8 << 10;
 
   /// The interpretation of a form.
@@ -74,6 +77,21 @@ public final class FormConverter {
     out.write(("--" + boundary + "--\r\n").getBytes(ISO_8859_1));
   }
 
+  /// Writes a form that contains one file with a literal name.
+  public void wrap(String name, InputStream content, Copier copier, OutputStream out)
+      throws IOException {
+    writeHeaders(PartHeaders.ofFile(new String(name.getBytes(UTF_8), ISO_8859_1)), out);
+    copier.copy(name, content, out);
+    out.write(("\r\n--" + boundary + "--\r\n").getBytes(ISO_8859_1));
+  }
+
+  private void writeHeaders(PartHeaders headers, OutputStream out) throws IOException {
+    files++;
+    StringBuilder head = new StringBuilder("--" + boundary + "\r\n");
+    headers.lines().forEach(line -> head.append(line).append("\r\n"));
+    out.write(head.append("\r\n").toString().getBytes(ISO_8859_1));
+  }
+
   private void convertFile(
       PartHeaders part, MultipartReader reader, Copier copier, OutputStream out)
       throws IOException {
@@ -86,12 +104,7 @@ public final class FormConverter {
       // A browser sends such a part for a file input in which nothing is selected.
       return;
     }
-    files++;
-    StringBuilder head = new StringBuilder("--" + boundary + "\r\n");
-    (encoded ? part : PartHeaders.ofFile(name))
-        .lines()
-        .forEach(line -> head.append(line).append("\r\n"));
-    out.write(head.append("\r\n").toString().getBytes(ISO_8859_1));
+    writeHeaders(encoded ? part : PartHeaders.ofFile(name), out);
     InputStream content = new CountingStream(reader, count -> overhead -= count);
     copier.copy(
         new String(name.getBytes(ISO_8859_1), UTF_8),

@@ -17,14 +17,17 @@ import java.util.UUID;
 /// The disk budget for uploads in progress.
 ///
 /// The spool uses at most half of the disk space that would be free without it. An owner gets at
-/// most three quarters of what the other owners leave. Space is reserved as data arrives, so a
-/// stalled upload occupies only what it has sent. Thread-safe.
+/// most three quarters of what the other owners leave. A form reserves space as data arrives,
+/// so a stalled one occupies only what it has sent. A resumable upload has a [Claim]. Thread-safe.
 public final class Spool {
 
   private final Path directory;
   private final long bytesMax;
   private final Map<Integer, Long> usedByOwner = new HashMap<>();
   private long used;
+
+  /// The part of `used` that is claimed but not on disk.
+  private long unwritten;
 
   /// @param directory created when it is first needed; its parent must exist
   /// @param bytesMax the configured budget; 0 if only the free disk space limits it
@@ -40,14 +43,74 @@ public final class Spool {
 
   /// Returns the bytes that are on disk.
   public synchronized long usedBytes() {
-    return used;
+    return used - unwritten;
+  }
+
+  /// Returns the bytes that are claimed but have not arrived.
+  public synchronized long reservedBytes() {
+    return unwritten;
+  }
+
+  /// Returns the size above which an upload is rejected even if the spool is empty.
+  public long uploadBytesMax() {
+    return share(bytesMax);
+  }
+
+  /// Reserves the space for a whole upload. The caller must close the result.
+  ///
+  /// @throws ProblemException `upload_too_large`, `spool_full`
+  public synchronized Claim claim(int owner, long bytes) {
+    checkGrowth(owner, 0, bytes);
+    return reclaim(owner, bytes);
+  }
+
+  /// Restores the claim of an upload that was accepted earlier, even beyond the budget.
+  public synchronized Claim reclaim(int owner, long bytes) {
+    usedByOwner.merge(owner, bytes, Long::sum);
+    used += bytes;
+    unwritten += bytes;
+    return new Claim(owner, bytes);
+  }
+
+  /// Space for a file that the caller writes itself. Thread-safe.
+  public final class Claim implements AutoCloseable {
+    private final int owner;
+    private final long bytes;
+    private long written;
+    private boolean closed;
+
+    private Claim(int owner, long bytes) {
+      this.owner = owner;
+      this.bytes = bytes;
+    }
+
+    /// Sets the size of the file.
+    public void written(long size) {
+      synchronized (Spool.this) {
+        if (!closed) {
+          unwritten -= size - written;
+          written = size;
+        }
+      }
+    }
+
+    @Override
+    public void close() {
+      synchronized (Spool.this) {
+        if (!closed) {
+          written(bytes);
+          closed = true;
+          release(owner, bytes);
+        }
+      }
+    }
   }
 
   /// Returns the current budget in bytes.
   public synchronized long budgetBytes() {
     Path existing =
         Files.isDirectory(directory) ? directory : Objects.requireNonNull(directory.getParent());
-    return Math.min(bytesMax, (existing.toFile().getUsableSpace() + used) / 2);
+    return Math.min(bytesMax, (existing.toFile().getUsableSpace() + usedBytes()) / 2);
   }
 
   /// Checks that an upload of this length would fit now, without reserving space.

@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin;
 
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Sha256;
@@ -19,12 +20,16 @@ import dev.pinfold.http.admin.parts.ShardsResource;
 import dev.pinfold.http.admin.parts.VolumesResource;
 import dev.pinfold.http.admin.parts.WebhooksResource;
 import dev.pinfold.http.admin.peers.PeerGatewaysResource;
-import dev.pinfold.http.admin.pins.UploadsResource;
 import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.cluster.UploadHandler;
 import dev.pinfold.http.error.ErrorShape;
+import dev.pinfold.http.form.Spool;
+import dev.pinfold.http.uploads.PartDirectory;
+import dev.pinfold.http.uploads.ResumableUploads;
+import dev.pinfold.http.uploads.UploadLinks;
+import dev.pinfold.http.uploads.UploadsResource;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Priority;
@@ -113,15 +118,7 @@ final class TestServer implements AutoCloseable {
             exchange -> exchange.empty(204));
     this.admin =
         new AdminApi(
-            services,
-            jobs,
-            mover,
-            new UploadsResource(new UploadHandler(null, clock), owners, null, "cluster"),
-            front,
-            List::of,
-            "cluster",
-            Priority.NORMAL,
-            null);
+            services, jobs, mover, null, front, List::of, "cluster", Priority.NORMAL, null);
     askAs(new Principal("admin"));
   }
 
@@ -130,6 +127,7 @@ final class TestServer implements AutoCloseable {
     Audit audit = new Audit(services.audit());
     return AdminApi.ROUTES
         .bind(admin)
+        .and(UploadsResource.ROUTES.bind(uploads()))
         .and(VolumesResource.ROUTES.bind(new VolumesResource(null, checkpoints, audit)))
         .and(ClusterResource.ROUTES.bind(new ClusterResource(null, audit)))
         .and(ShardsResource.ROUTES.bind(new ShardsResource(null, audit)))
@@ -148,6 +146,20 @@ final class TestServer implements AutoCloseable {
             ServerResource.ROUTES.bind(
                 new ServerResource(null, () -> "embedded", Path.of(""), null)))
         .and(FeedsResource.ROUTES.bind(new FeedsResource(List::of, services, audit)));
+  }
+
+  private UploadsResource uploads() {
+    UploadHandler handler = new UploadHandler(null, clock);
+    ResumableUploads resumable =
+        new ResumableUploads(
+            services,
+            handler,
+            new Spool(directory.resolve("uploads"), 0),
+            new PartDirectory(directory),
+            null,
+            MemoryPool.ofProcess());
+    return new UploadsResource(
+        services, handler, resumable, new UploadLinks(null, Map.of()), "cluster");
   }
 
   void serve(Checkpoints given) {

@@ -40,6 +40,14 @@ public final class Multipart {
         .send(parts.toByteArray());
   }
 
+  /// Returns the complete body.
+  public byte[] bytes() {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    body.writeBytes(parts.toByteArray());
+    body.writeBytes(("--" + BOUNDARY + "--\r\n").getBytes(UTF_8));
+    return body.toByteArray();
+  }
+
   /// Returns a complete request.
   public MemoryTransport post(String target) {
     return unfinished(target).send("--" + BOUNDARY + "--\r\n").finish();

@@ -5,6 +5,7 @@ import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.cluster.Uploads;
+import dev.pinfold.http.form.Spool;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.doctor.PartCheck;
 import dev.pinfold.node.documents.DocumentStore;
@@ -60,6 +61,7 @@ public interface Part extends PartCheck {
       Store store,
       @Nullable DocumentStore documents,
       @Nullable Uploads uploads,
+      Spool spool,
       Readiness readiness,
       Function<String, Path> scratch,
       Components components,

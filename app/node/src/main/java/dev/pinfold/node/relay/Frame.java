@@ -27,6 +27,10 @@ record Frame(byte[] bytes) {
   /// batch is applied, or [#UNTOUCHED].
   static final byte EGRESS = 'M';
 
+  /// The name of an upload's file, which the leader sends to another member on a link of its own.
+  /// The response is [#DATA] frames and an empty [#END], or [#UNTOUCHED] if the file is absent.
+  static final byte UPLOAD_PART = 'P';
+
   // In both directions.
 
   /// A [dev.pinfold.http.error.Failure]: the body cannot be read or the request is rejected.

@@ -7,6 +7,7 @@ import dev.pinfold.http.ForwardingPolicy;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.error.FailureException;
 import dev.pinfold.http.transport.Transport;
+import dev.pinfold.http.uploads.PartDirectory;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.replication.Leadership;
 import dev.pinfold.replication.Member;
@@ -43,6 +44,7 @@ public final class Relay {
   private final Member member;
   private final Forwarder forwarder;
   private final EgressRelay egress;
+  private final PartRelay parts;
   private final String operationPrefix =
       Long.toUnsignedString(new SecureRandom().nextLong(), 36) + "-";
   private final AtomicLong operations = new AtomicLong();
@@ -50,15 +52,20 @@ public final class Relay {
   private volatile @Nullable Desk<Readership> reading;
 
   /// @param name this member's name
-  public Relay(String name, Member member) {
+  public Relay(String name, Member member, PartDirectory parts) {
     this.name = name;
     this.member = member;
     this.forwarder = new Forwarder(member);
     this.egress = new EgressRelay(name, member);
+    this.parts = new PartRelay(name, member, parts);
   }
 
   public EgressRelay egress() {
     return egress;
+  }
+
+  public PartRelay parts() {
+    return parts;
   }
 
   public void lead(Desk<Leadership> desk) {
@@ -211,6 +218,10 @@ public final class Relay {
       Frame first = new Frame(link.receive(Forwarder.IDLE));
       if (first.kind() == Frame.EGRESS) {
         egress.answer(link, first);
+        return;
+      }
+      if (first.kind() == Frame.UPLOAD_PART) {
+        parts.answer(link, first);
         return;
       }
       request = new ForwardedRequest(link, first);

@@ -17,7 +17,6 @@ import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.metrics.PeerPoolMetrics;
 import dev.pinfold.node.metrics.ReconcilerMetrics;
 import dev.pinfold.node.metrics.SpaceMetrics;
-import dev.pinfold.node.metrics.SpoolMetrics;
 import dev.pinfold.node.metrics.UsageMetrics;
 import dev.pinfold.node.part.Components;
 import dev.pinfold.node.part.Part;
@@ -95,7 +94,6 @@ public record Leader(
     ensureOwners(config, services);
     DocumentStore documents = openDocuments.apply(services);
     Spool spool = new Spool(scratch.apply("uploads"), config.ipfs().spoolBytes());
-    closing.add("metrics", metrics.offer(new SpoolMetrics(spool)));
     Uploads uploads = createUploads(config, services, spool, closing);
 
     // 3. The optional parts.
@@ -106,6 +104,7 @@ public record Leader(
             store,
             documents,
             uploads,
+            spool,
             readiness,
             scratch,
             components,

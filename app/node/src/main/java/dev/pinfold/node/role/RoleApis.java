@@ -6,7 +6,6 @@ import dev.pinfold.http.Router;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.AdminApi;
 import dev.pinfold.http.admin.OwnerRoutes;
-import dev.pinfold.http.admin.pins.UploadsResource;
 import dev.pinfold.http.cluster.ClusterApi;
 import dev.pinfold.http.cluster.Collecting;
 import dev.pinfold.http.cluster.ServerIdentity;
@@ -123,11 +122,7 @@ public record RoleApis(Apis policies, Map<String, Api> byName, @Nullable AdminAp
               services,
               jobs,
               store.mover(),
-              new UploadsResource(
-                  new UploadHandler(uploads, services.clock()),
-                  services.owners(),
-                  config.ipfs().gatewayUrl(),
-                  config.cluster().owner()),
+              config.ipfs().gatewayUrl(),
               process.front(readiness),
               () -> parts.stream().flatMap(part -> part.alerts().get().stream()).toList(),
               config.cluster().owner(),

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Quotas {
 
   private final PinStore store;
+  private final UploadReservations uploads;
   private final Map<Integer, Account> accounts = new ConcurrentHashMap<>();
 
   /// The reservations of one owner. It exists while a call waits for room or has some reserved.
@@ -24,7 +25,8 @@ public final class Quotas {
     long reserved;
   }
 
-  public Quotas(PinStore store) {
+  public Quotas(PinStore store, UploadReservations uploads) {
+    this.uploads = uploads;
     this.store = store;
   }
 
@@ -76,8 +78,9 @@ public final class Quotas {
     }
   }
 
+  /// Returns the number of an owner's requests, including those that uploads have reserved.
   public long used(int owner) {
-    long used = 0;
+    long used = uploads.pins(owner);
     for (long counted : store.requestCounts(owner).values()) {
       used += counted;
     }

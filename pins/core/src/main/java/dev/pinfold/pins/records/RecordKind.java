@@ -170,6 +170,18 @@ public enum RecordKind {
           "It has positions in the change feed and the index of this particular store."),
       "DueIndex",
       "TierSchedule"),
+  UPLOADS(
+      "uploads",
+      Transfer.omitted("The received bytes are not in the store, and clients upload them again."),
+      "UploadRecord"),
+  UPLOAD_RESERVATIONS(
+      "upload-reservations",
+      Transfer.omitted("The uploads that it belongs to are not copied."),
+      "UploadReservations"),
+  UPLOAD_URLS(
+      "upload-urls",
+      Transfer.omitted("A copy could revive a URL that has been used."),
+      "UploadUrls"),
   ROSTERS("rosters", Transfer.omitted("Running servers register again within seconds."), "Roster"),
   SELFTEST("selftest", Transfer.omitted("Only the CQL self-test reads it."), "Scenarios"),
   SESSIONS(

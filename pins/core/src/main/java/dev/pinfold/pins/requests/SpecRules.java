@@ -102,6 +102,13 @@ public final class SpecRules {
     checkLabels(spec);
   }
 
+  /// Checks a name that a client sends, before there is a request for it.
+  ///
+  /// @throws ProblemException `invalid_name`
+  public static void checkName(String name) {
+    bound("name", ErrorCodes.INVALID_NAME, bytes(name), Limits.NEW.nameBytes(), "bytes");
+  }
+
   private static void checkName(PinSpec spec, Limits limits) {
     bound("name", ErrorCodes.INVALID_NAME, bytes(spec.name()), limits.nameBytes(), "bytes");
   }

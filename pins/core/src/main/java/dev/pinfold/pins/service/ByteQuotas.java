@@ -20,6 +20,7 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.quotas.ByteLimits;
 import dev.pinfold.pins.quotas.SizeCheck;
+import dev.pinfold.pins.quotas.UploadReservations;
 import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.work.PinWriter;
@@ -51,6 +52,7 @@ public final class ByteQuotas {
   private final Registry registry;
   private final PinStore store;
   private final ByteLimits limits;
+  private final UploadReservations uploads;
   private final QuotaEvents events;
   private final PinWriter writer;
   private final Retentions retentions;
@@ -59,6 +61,7 @@ public final class ByteQuotas {
 
   ByteQuotas(
       ByteLimits limits,
+      UploadReservations uploads,
       Registry registry,
       PinStore store,
       QuotaEvents events,
@@ -70,6 +73,7 @@ public final class ByteQuotas {
     this.registry = registry;
     this.store = store;
     this.limits = limits;
+    this.uploads = uploads;
   }
 
   /// Returns an owner's limit in bytes, or 0 if it has none.
@@ -87,7 +91,7 @@ public final class ByteQuotas {
 
   /// Returns the bytes that an owner may still add, or [#UNLIMITED].
   public long remaining(Owner owner) {
-    return limits.remaining(owner.number());
+    return Math.max(0, available(owner));
   }
 
   /// Records that an owner has reached its limit, and returns the problem for the client.
@@ -98,14 +102,17 @@ public final class ByteQuotas {
   }
 
   Problem exceeded(Owner owner, long used, long more) {
-    return Problem.of(
-            Problem.Kind.LIMIT,
-            ErrorCodes.QUOTA_EXCEEDED,
-            "the content does not fit into the owner's byte quota; remove pins or raise the quota")
-        .with("owner", owner.name())
-        .with("used_bytes", used)
-        .with("more_bytes", more)
-        .with("allowed_bytes", max(owner));
+    long reserved = uploads.bytes(owner.number());
+    Problem problem =
+        Problem.of(
+                Problem.Kind.LIMIT,
+                ErrorCodes.QUOTA_EXCEEDED,
+                "the content does not fit into the owner's byte quota; remove pins or raise the quota")
+            .with("owner", owner.name())
+            .with("used_bytes", used)
+            .with("more_bytes", more)
+            .with("allowed_bytes", max(owner));
+    return reserved == 0 ? problem : problem.with("reserved_bytes", reserved);
   }
 
   /// Records that the owner with this number has reached its limit, if it has one.
@@ -237,7 +244,7 @@ public final class ByteQuotas {
       @Nullable PinRequest replaced,
       Map<Integer, Long> excess) {
     int number = owner.number();
-    long free = balance(owner);
+    long free = available(owner);
     List<Submission> fitting = new ArrayList<>(submissions.size());
     Map<Cid, Long> added = new HashMap<>();
     long pending = 0;
@@ -276,6 +283,12 @@ public final class ByteQuotas {
   private long balance(Owner owner) {
     long max = max(owner);
     return max == 0 ? UNLIMITED : max - store.usage().of(owner.number()).bytes();
+  }
+
+  /// Returns the [#balance] without the bytes that unfinished uploads have reserved.
+  private long available(Owner owner) {
+    long balance = balance(owner);
+    return balance == UNLIMITED ? UNLIMITED : balance - uploads.bytes(owner.number());
   }
 
   private boolean fitsAsReplacement(Cid cid, RequestId id, @Nullable Cid replacement, long bytes) {
@@ -323,7 +336,7 @@ public final class ByteQuotas {
       }
     }
     long more = added.values().stream().mapToLong(Long::longValue).sum();
-    if (!added.isEmpty() && more > balance(owner)) {
+    if (!added.isEmpty() && more > available(owner)) {
       throw new ProblemException(reject(owner, more));
     }
   }

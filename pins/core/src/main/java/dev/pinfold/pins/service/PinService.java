@@ -29,6 +29,7 @@ import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.quotas.ByteLimits;
 import dev.pinfold.pins.quotas.Quotas;
 import dev.pinfold.pins.quotas.RootMeasurements;
+import dev.pinfold.pins.quotas.UploadReservations;
 import dev.pinfold.pins.requests.RequestIds;
 import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.requests.SpecRules;
@@ -76,8 +77,9 @@ public final class PinService {
     this.clock = clock;
     this.ids = new RequestIds(clock, random);
     this.specs = new SpecRules(settings.replicationMin(), settings.replicationMax());
-    this.quotas = new Quotas(store);
     Registry registry = peers.registry();
+    UploadReservations uploads = new UploadReservations(registry);
+    this.quotas = new Quotas(store, uploads);
     ByteLimits limits = new ByteLimits(registry, store, clock);
     this.classes = new OwnerClasses(registry, peers::classes, specs, clock);
     Arrivals arrivals = new Arrivals();
@@ -94,7 +96,8 @@ public final class PinService {
             clock);
     this.retentions =
         new Retentions(writer, store, arrivals, peers::confirmations, roots::request, clock);
-    this.byteQuotas = new ByteQuotas(limits, registry, store, quotaEvents, writer, retentions);
+    this.byteQuotas =
+        new ByteQuotas(limits, uploads, registry, store, quotaEvents, writer, retentions);
     writer.listen(retentions::pinChanged);
     this.sharded = new ShardedContent(writer, store, this::releaseExactly);
     this.wiring =
@@ -105,6 +108,7 @@ public final class PinService {
             retentions,
             roots,
             limits,
+            uploads,
             byteQuotas,
             new QuotaFailures(registry, clock),
             quotaEvents,
@@ -122,6 +126,7 @@ public final class PinService {
       Retentions retentions,
       RootMeasurements roots,
       ByteLimits byteLimits,
+      UploadReservations uploadReservations,
       ByteQuotas byteQuotas,
       QuotaFailures quotaFailures,
       QuotaEvents quotaEvents,

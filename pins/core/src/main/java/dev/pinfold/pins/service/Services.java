@@ -8,6 +8,7 @@ import dev.pinfold.pins.classes.ClassChanges;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.classes.PolicyWatch;
 import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.quotas.UploadReservations;
 import dev.pinfold.pins.tiers.TierChanges;
 import dev.pinfold.pins.tiers.TierSchedule;
 import java.security.SecureRandom;
@@ -72,6 +73,11 @@ public record Services(
   /// Returns the owners' limits on stored bytes.
   public ByteQuotas byteQuotas() {
     return pins.wiring().byteQuotas();
+  }
+
+  /// Returns the quota that unfinished resumable uploads have reserved.
+  public UploadReservations uploadReservations() {
+    return pins.wiring().uploadReservations();
   }
 
   /// Returns the requests that were removed because of a byte quota.

@@ -55,6 +55,7 @@ final class CqlRegistry implements Registry {
           RecordKind.EGRESS.storedName(),
           RecordKind.PIN_ACCESS.storedName(),
           RecordKind.TIER_DUE.storedName(),
+          RecordKind.UPLOADS.storedName(),
           RecordKind.USAGE.storedName());
 
   /// Number of partitions for each of those kinds.

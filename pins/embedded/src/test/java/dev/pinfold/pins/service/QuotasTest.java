@@ -12,6 +12,7 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.quotas.Quotas;
+import dev.pinfold.pins.quotas.UploadReservations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,7 +123,8 @@ class QuotasTest {
 
               @Override
               public void close() {}
-            });
+            },
+            new UploadReservations(stage.registry));
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       Future<Integer> slow = threads.submit(() -> quotas.reserve(1, 5, 9));
       reading.join();

@@ -13,11 +13,9 @@ import dev.pinfold.http.admin.AdminApi;
 import dev.pinfold.http.admin.LocalResource;
 import dev.pinfold.http.admin.Metrics;
 import dev.pinfold.http.admin.parts.DenylistResource;
-import dev.pinfold.http.admin.pins.UploadsResource;
 import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
-import dev.pinfold.http.cluster.UploadHandler;
 import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.http.error.ErrorShape;
 import dev.pinfold.model.Cid;
@@ -161,7 +159,7 @@ final class Servers {
             services,
             new Jobs(services),
             mover,
-            new UploadsResource(new UploadHandler(null, clock), services.owners(), null, "cluster"),
+            null,
             new LocalResource(
                 List::of,
                 () -> null,

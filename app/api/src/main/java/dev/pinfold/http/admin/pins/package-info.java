@@ -1,4 +1,4 @@
-/// The admin API's resources for pins, requests, uploads and bulk jobs. The pin service applies the
+/// The admin API's resources for pins, requests and bulk jobs. The pin service applies the
 /// rules.
 @NullMarked
 package dev.pinfold.http.admin.pins;

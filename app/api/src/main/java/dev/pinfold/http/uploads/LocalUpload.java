@@ -1,0 +1,163 @@
+package dev.pinfold.http.uploads;
+
+import dev.pinfold.base.Disk;
+import dev.pinfold.http.form.Spool;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
+
+/// This server's state of an unfinished upload: its spool space, its file, and the one request or
+/// background task that may work on it.
+///
+/// No lock is held while a client is read. A new `PATCH` replaces the previous writer at once, so a
+/// stale connection blocks nothing. Thread-safe.
+final class LocalUpload {
+
+  private final PartDirectory parts;
+  private final Spool.Claim claim;
+  private String name;
+
+  /// Open only while there is a writer.
+  private @Nullable PartFile file;
+
+  private @Nullable Object writer;
+
+  /// The synced length while the file is closed; -1 if it must be read from the file.
+  private long offset = -1;
+
+  private @Nullable FutureTask<?> task;
+  private @Nullable Thread thread;
+  private volatile boolean closed;
+
+  LocalUpload(PartDirectory parts, String name, Spool.Claim claim) {
+    this.parts = parts;
+    this.name = name;
+    this.claim = claim;
+    claim.written(Math.max(0, parts.path(name).toFile().length() - PartFile.HEADER_BYTES));
+  }
+
+  synchronized String name() {
+    return name;
+  }
+
+  /// Continues with another file.
+  synchronized void switchTo(String other) {
+    if (!other.equals(name)) {
+      release(writer);
+      name = other;
+      offset = -1;
+    }
+  }
+
+  /// Syncs the bytes that have arrived, and returns their number.
+  synchronized long offset() {
+    if (closed) {
+      throw UploadErrors.pending("the upload has just ended or moved to another server");
+    }
+    try {
+      if (file != null) {
+        return file.sync();
+      }
+      if (offset < 0) {
+        try (PartFile opened = PartFile.open(parts.path(name))) {
+          offset = opened.length();
+        }
+        claim.written(offset);
+      }
+      return offset;
+    } catch (IOException e) {
+      throw Disk.failure(e, "sync the file of an upload");
+    }
+  }
+
+  /// Replaces the writer, and returns the new one. The caller must [#release] it.
+  ///
+  /// @throws FailureException 409 unless `at` is the current offset
+  synchronized Object acquire(long at) {
+    long current = offset();
+    if (at != current) {
+      throw UploadErrors.wrongOffset(current);
+    }
+    try {
+      file = file == null ? PartFile.open(parts.path(name)) : file;
+    } catch (IOException e) {
+      throw Disk.failure(e, "open the file of an upload");
+    }
+    writer = new Object();
+    return writer;
+  }
+
+  /// @throws FailureException 409 if the writer has been replaced
+  synchronized void append(Object caller, byte[] bytes, int count) {
+    if (file == null || !caller.equals(writer)) {
+      throw UploadErrors.wrongOffset(offset());
+    }
+    try {
+      file.append(bytes, count);
+      claim.written(file.length());
+    } catch (IOException e) {
+      throw Disk.failure(e, "write to the file of an upload");
+    }
+  }
+
+  /// Syncs and closes the file, unless the writer has been replaced.
+  synchronized void release(@Nullable Object caller) {
+    if (file == null || !Objects.equals(caller, writer)) {
+      return;
+    }
+    try (PartFile open = file) {
+      file = null;
+      writer = null;
+      offset = -1;
+      offset = open.sync();
+    } catch (IOException e) {
+      throw Disk.failure(e, "sync the file of an upload");
+    }
+  }
+
+  /// Starts a background task unless one is running, and returns the running task. The task
+  /// outlives its request, so a client with a short timeout does not restart it forever.
+  synchronized Future<?> inBackground(Runnable work) {
+    if (closed) {
+      throw UploadErrors.pending("the upload has just ended or moved to another server");
+    }
+    if (task == null || task.isDone()) {
+      task = new FutureTask<>(work, true);
+      thread = Thread.ofPlatform().name("resumable-upload").daemon().start(task);
+    }
+    return task;
+  }
+
+  synchronized boolean isBusy() {
+    return task != null && !task.isDone();
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /// Rejects further writes and frees the spool space. The file stays.
+  synchronized void close() {
+    closed = true;
+    claim.close();
+    release(writer);
+  }
+
+  /// Interrupts the background task, and waits for it.
+  void stopTask() {
+    Thread running;
+    synchronized (this) {
+      running = thread;
+    }
+    if (running != null) {
+      running.interrupt();
+      try {
+        running.join();
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

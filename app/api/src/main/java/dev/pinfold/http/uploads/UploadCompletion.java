@@ -1,0 +1,208 @@
+package dev.pinfold.http.uploads;
+
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.MemoryPool;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.Query;
+import dev.pinfold.http.cluster.UploadHandler;
+import dev.pinfold.http.cluster.UploadHandler.Root;
+import dev.pinfold.http.cluster.UploadSource;
+import dev.pinfold.http.cluster.Uploads;
+import dev.pinfold.http.error.ErrorShape;
+import dev.pinfold.http.error.Failure;
+import dev.pinfold.http.error.FailureException;
+import dev.pinfold.http.error.Failures;
+import dev.pinfold.http.form.FormConverter;
+import dev.pinfold.http.limit.RequestPermit;
+import dev.pinfold.http.limit.RequestsInFlight;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.service.Services;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/// One attempt to store and pin a resumable upload whose bytes have all arrived.
+///
+/// The roots are recorded before their pins are requested. An attempt that finds this record does
+/// not know whether the requests were committed, and decides from the pins and their history.
+final class UploadCompletion implements UploadSource {
+
+  private static final int EVENTS_MAX = 1_000;
+
+  /// The characters of a stored root without its name.
+  private static final int ROOT_CHARS = 100;
+
+  private final Services services;
+  private final UploadRecord record;
+  private final UploadSettings settings;
+  private final UploadMetadata metadata;
+  private final Path file;
+  private final BooleanSupplier wanted;
+  private final RequestPermit memory;
+  private boolean requested;
+
+  UploadCompletion(
+      Services services, UploadRecord record, Path file, BooleanSupplier wanted, MemoryPool pool) {
+    this.services = services;
+    this.record = record;
+    this.settings = record.grant().settings();
+    this.metadata = UploadMetadata.parse(record.metadata());
+    this.file = file;
+    this.wanted = wanted;
+    this.memory =
+        new RequestPermit("owner " + record.grant().caller(), new RequestsInFlight(1), pool);
+  }
+
+  /// Returns the final state of the upload.
+  ///
+  /// @throws RuntimeException if a later attempt may succeed
+  UploadRecord.State run(UploadHandler handler) {
+    try {
+      if (record.state() instanceof UploadRecord.Pinning earlier) {
+        if (earlier.roots().stream().allMatch(root -> isRequested(root.cid()))) {
+          return new UploadRecord.Complete(earlier.roots());
+        }
+        checkNotRemoved(earlier);
+      }
+      List<Root> roots = new ArrayList<>();
+      services
+          .uploadReservations()
+          .spend(
+              record.id(),
+              () ->
+                  roots.addAll(
+                      handler.upload(
+                          this,
+                          () -> record.grant().requireOwner(services.owners()),
+                          settings.content(),
+                          settings.name())));
+      return new UploadRecord.Complete(roots);
+    } catch (ProblemException | FailureException e) {
+      Failure failure = Failures.of(e, ErrorShape.problemDetails());
+      if (failure.status() == 400 || failure.code().equals(ErrorCodes.UPLOAD_UNPINNED)) {
+        return new UploadRecord.Failed(failure);
+      }
+      if (requested
+          && e instanceof ProblemException cause
+          && Uploads.isRejection(cause.problem())) {
+        change(record.state());
+      }
+      throw e;
+    } finally {
+      memory.end();
+    }
+  }
+
+  private boolean isRequested(Cid root) {
+    Pin pin = services.store().pin(root);
+    return pin != null
+        && pin.requests().stream()
+            .anyMatch(
+                ref -> ref.keyed() && ref.isActive() && ref.owner() == record.grant().owner());
+  }
+
+  private void checkNotRemoved(UploadRecord.Pinning earlier) {
+    for (Root root : earlier.roots()) {
+      if (services.store().events(root.cid(), EVENTS_MAX).stream()
+          .anyMatch(
+              event ->
+                  (event.kind() == PinEvent.Kind.RELEASED || event.kind() == PinEvent.Kind.EXPIRED)
+                      && event.owner() == record.grant().owner()
+                      && !event.at().isBefore(earlier.since()))) {
+        throw Failure.of(
+                410,
+                ErrorCodes.UPLOAD_UNPINNED,
+                "The pin of the upload was removed before the upload was confirmed. To pin the"
+                    + " content again, start a new upload.")
+            .with("cid", root.cid().toString())
+            .raise();
+      }
+    }
+  }
+
+  @Override
+  public void beforePinning(List<Root> roots) {
+    if (roots.stream().mapToLong(root -> ROOT_CHARS + root.file().length()).sum()
+        > UploadRecord.ROOTS_CHARS_MAX) {
+      throw Failure.of(
+              400,
+              ErrorCodes.TOO_MANY_ROOTS,
+              "A resumable upload can have about 1,000 roots. Split it, or wrap the files in a"
+                  + " directory (wrap=true).")
+          .raise();
+    }
+    Instant since = services.clock().instant();
+    if (record.state() instanceof UploadRecord.Pinning earlier) {
+      checkNotRemoved(earlier);
+      since = earlier.since();
+    }
+    if (!change(new UploadRecord.Pinning(since, roots))) {
+      throw UploadErrors.pending("the upload has just ended or moved to another server");
+    }
+    requested = true;
+  }
+
+  /// Stores a state, and returns false if the upload has ended or has another file by now.
+  private boolean change(UploadRecord.State state) {
+    UploadRecord changed =
+        UploadRecord.update(
+            services.registry(), record.id(), old -> isCurrent(old) ? old.with(state) : old);
+    return changed != null && isCurrent(changed);
+  }
+
+  private boolean isCurrent(UploadRecord stored) {
+    return stored.isOpen() && stored.part().equals(record.part());
+  }
+
+  @Override
+  public Query query() {
+    return settings.query();
+  }
+
+  @Override
+  public long length() {
+    return record.length();
+  }
+
+  @Override
+  public boolean isStored() {
+    return true;
+  }
+
+  @Override
+  public long filesMax() {
+    return metadata.formType() == null ? 1 : UploadSource.super.filesMax();
+  }
+
+  @Override
+  public void convert(FormConverter converter, FormConverter.Copier copier, OutputStream out)
+      throws IOException {
+    String formType = metadata.formType();
+    try (InputStream in =
+        new BufferedInputStream(PartFile.read(file, record.length()), PartFile.BUFFER_BYTES)) {
+      if (formType == null) {
+        converter.wrap(metadata.fileName(), in, copier, out);
+      } else {
+        converter.convert(in, formType, copier, out);
+      }
+    }
+  }
+
+  @Override
+  public void hold(long bytes) {
+    memory.hold(bytes);
+  }
+
+  @Override
+  public boolean isWanted() {
+    return wanted.getAsBoolean();
+  }
+}

@@ -1,0 +1,68 @@
+package dev.pinfold.http.uploads;
+
+import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.auth.Right;
+import dev.pinfold.http.json.JsonValue.JsonObject;
+import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Owners;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The permission that a signed URL or a resumable upload has received from its creator.
+///
+/// @param owner the number of the owner of the pins
+/// @param caller the creator's name, for rate limits and logs
+/// @param confined whether the creator is the owner, and not an operator
+/// @param token the hash of the creator's token; empty for credentials that are not stored
+/// @param query see [UploadSettings#parse]
+record UploadGrant(int owner, String caller, boolean confined, String token, String query) {
+
+  static UploadGrant of(Principal creator, Owner owner, String query) {
+    String token = Objects.requireNonNullElse(creator.tokenHash(), "");
+    return new UploadGrant(owner.number(), creator.owner(), creator.confined(), token, query);
+  }
+
+  Principal principal() {
+    return new Principal(caller, Right.PIN, confined);
+  }
+
+  UploadSettings settings() {
+    return UploadSettings.parse(query);
+  }
+
+  /// Returns the owner, or null once the token is invalid or the owner is being removed.
+  @Nullable Owner findOwner(Owners owners) {
+    if (!token.isEmpty() && owners.tokens().holding(token) == null) {
+      return null;
+    }
+    Owner found = owners.find(owners.nameOf(owner));
+    return found == null || found.number() != owner || found.leaving() ? null : found;
+  }
+
+  /// @throws FailureException 410 if [#findOwner] finds none
+  Owner requireOwner(Owners owners) {
+    Owner found = findOwner(owners);
+    if (found == null) {
+      throw UploadErrors.revoked();
+    }
+    return found;
+  }
+
+  void write(JsonWriter json) {
+    json.number("owner", owner)
+        .text("caller", caller)
+        .bool("confined", confined)
+        .text("token", token)
+        .text("query", query);
+  }
+
+  static UploadGrant read(JsonObject json) {
+    return new UploadGrant(
+        (int) json.required("owner").asLong(),
+        json.required("caller").asText(),
+        json.required("confined").asBool(),
+        json.required("token").asText(),
+        json.required("query").asText());
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.http.uploads;
+
+import org.jspecify.annotations.NullMarked;
