@@ -198,6 +198,7 @@ public final class ErrorCodes {
   public static final String INVALID_TIMEOUT = "invalid_timeout";
   public static final String INVALID_TOKEN = "invalid_token";
   public static final String INVALID_TOKEN_FILE = "invalid_token_file";
+  public static final String INVALID_TRACKING_INTERVAL = "invalid_tracking_interval";
   public static final String INVALID_TYPE = "invalid_type";
   public static final String INVALID_VALUE = "invalid_value";
   public static final String INVALID_VOLUMES = "invalid_volumes";
@@ -261,7 +262,10 @@ public final class ErrorCodes {
   public static final String MOVE_NOT_READY = "move_not_ready";
   public static final String MOVE_UNDER_WAY = "move_under_way";
   public static final String MOVING = "moving";
+  public static final String NAME_CHAIN_TOO_LONG = "name_chain_too_long";
   public static final String NAME_TOO_LONG = "name_too_long";
+  public static final String NAME_TRACKED_ALREADY = "name_tracked_already";
+  public static final String NAME_UNRESOLVED = "name_unresolved";
   public static final String NO_BACKUP = "no_backup";
   public static final String NO_COLUMNS = "no_columns";
   public static final String NO_CREDENTIALS = "no_credentials";
@@ -412,6 +416,7 @@ public final class ErrorCodes {
   public static final String SSTABLE_WRITER_FAILED = "sstable_writer_failed";
   public static final String SSTABLES_EXIST = "sstables_exist";
   public static final String STALE_ACKNOWLEDGEMENT = "stale_acknowledgement";
+  public static final String STALE_NAME_RECORD = "stale_name_record";
   public static final String STALE_PAGE_TOKEN = "stale_page_token";
   public static final String STATE_CUT_OFF = "state_cut_off";
   public static final String STATE_IN_USE = "state_in_use";
@@ -475,9 +480,11 @@ public final class ErrorCodes {
   public static final String TOO_MANY_SILENCES = "too_many_silences";
   public static final String TOO_MANY_STREAMS = "too_many_streams";
   public static final String TOO_MANY_TOKENS = "too_many_tokens";
+  public static final String TOO_MANY_TRACKED_NAMES = "too_many_tracked_names";
   public static final String TOO_MANY_UPLOADS = "too_many_uploads";
   public static final String TOO_MANY_VIEWS = "too_many_views";
   public static final String TOO_MANY_WEBHOOKS = "too_many_webhooks";
+  public static final String TRACKED_NAME_NOT_FOUND = "tracked_name_not_found";
   public static final String TRANSACTION_BROKEN = "transaction_broken";
   public static final String TRANSACTION_ENDED = "transaction_ended";
   public static final String TRANSACTION_GAVE_WAY = "transaction_gave_way";
@@ -517,6 +524,7 @@ public final class ErrorCodes {
   public static final String USAGE = "usage";
   public static final String VERIFICATION_FAILED = "verification_failed";
   public static final String VERSION_CONFLICT = "version_conflict";
+  public static final String VERSION_FAILED = "version_failed";
   public static final String VIEW_LOST = "view_lost";
   public static final String VOLUME_ELSEWHERE = "volume_elsewhere";
   public static final String VOLUME_MISSING = "volume_missing";

@@ -56,6 +56,8 @@ tags:
     description: Change feeds that deliver pins to other systems.
   - name: webhooks
     description: Signed notifications of an owner's pin and quota events. An owner's token is accepted.
+  - name: tracked-names
+    description: Pins that track an IPNS or DNSLink name. An owner's token is accepted.
   - name: denylist
     description: Content that cannot be pinned, and the removal of its pins.
   - name: backup
@@ -468,6 +470,165 @@ paths:
       responses:
         "201":
           $ref: "#/components/responses/NewToken"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tracked-names:
+    get:
+      operationId: listTrackedNames
+      tags: [tracked-names]
+      summary: List the tracked names that the caller may access
+      parameters:
+        - name: owner
+          in: query
+          description: Selects the names of one owner.
+          schema: {type: string}
+        - name: after
+          in: query
+          description: The `next` of the previous page.
+          schema: {type: string}
+        - name: max
+          in: query
+          description: The maximum number of names on the page.
+          schema: {type: integer, minimum: 1, maximum: 100, default: 100}
+      responses:
+        "200":
+          description: A page of names, in the order of their IDs.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TrackedNameList"
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: trackName
+      tags: [tracked-names]
+      summary: Track an IPNS or DNSLink name
+      description: |-
+        The first resolution runs in the background. The server needs `ipfs.add-api`, and otherwise returns 501.
+        If the owner already tracks the path, the response is 409 `name_tracked_already` with its `id`.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [path]
+              properties:
+                path:
+                  type: string
+                  maxLength: 1024
+                  description: "`/ipns/NAME`, `ipns://NAME` or `NAME`, optionally followed by a path. NAME is a key or a domain."
+                owner:
+                  type: string
+                  description: The default is the owner of the token, and for an operator the owner of the cluster API.
+                interval:
+                  type: string
+                  description: |-
+                    The time between resolutions, such as `90s` or `1h`, from `tracking.interval-min` to 30 days.
+                    A new name has `5m`, or the minimum if that is longer.
+                keep:
+                  type: integer
+                  minimum: 1
+                  maximum: 100
+                  description: The number of complete versions to keep, including the current one. A new name has 1.
+                pin:
+                  $ref: "#/components/schemas/TrackedPinOptions"
+      responses:
+        "201":
+          description: The tracked name.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TrackedName"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tracked-names/{id}:
+    parameters:
+      - $ref: "#/components/parameters/trackedName"
+    get:
+      operationId: getTrackedName
+      tags: [tracked-names]
+      summary: Get a tracked name
+      responses:
+        "200":
+          description: The tracked name.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TrackedName"
+        default:
+          $ref: "#/components/responses/Problem"
+    patch:
+      operationId: changeTrackedName
+      tags: [tracked-names]
+      summary: Change a tracked name
+      description: |-
+        Omitted fields keep their values. `pin` replaces all pin options, and applies to later versions.
+        A lower `keep` unpins the oldest versions.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                interval:
+                  type: string
+                  description: |-
+                    The time between resolutions, such as `90s` or `1h`, from `tracking.interval-min` to 30 days.
+                    A new name has `5m`, or the minimum if that is longer.
+                keep:
+                  type: integer
+                  minimum: 1
+                  maximum: 100
+                  description: The number of complete versions to keep, including the current one. A new name has 1.
+                pin:
+                  $ref: "#/components/schemas/TrackedPinOptions"
+      responses:
+        "200":
+          description: The changed name.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TrackedName"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: untrackName
+      tags: [tracked-names]
+      summary: Stop tracking a name
+      parameters:
+        - name: unpin
+          in: query
+          description: Removes the requests of all versions. By default they stay as ordinary requests.
+          schema: {type: boolean, default: false}
+      responses:
+        "204":
+          description: The name is no longer tracked.
+        "202":
+          description: A version that is to stay cannot get a request yet. The name is `removing` until it has one.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TrackedName"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tracked-names/{id}/refresh:
+    parameters:
+      - $ref: "#/components/parameters/trackedName"
+    post:
+      operationId: refreshTrackedName
+      tags: [tracked-names]
+      summary: Resolve a tracked name now, and retry a failed version
+      responses:
+        "202":
+          description: The name, with `refreshing` set until the resolution has finished.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TrackedName"
         default:
           $ref: "#/components/responses/Problem"
   /v1/webhooks:
@@ -4071,6 +4232,12 @@ components:
         gives access to that owner's data at `/v1/session`, `/v1/search`, `/v1/pins`, `/v1/requests`,
         `/v1/jobs` and `GET /v1/owners/{name}`.
   parameters:
+    trackedName:
+      name: id
+      in: path
+      required: true
+      description: The ID of the tracked name.
+      schema: {type: string}
     uploadSecret:
       name: secret
       in: path
@@ -5430,11 +5597,88 @@ components:
         - webhook_changed
         - webhook_removed
         - webhook_replayed
+        - tracked_name_created
+        - tracked_name_changed
+        - tracked_name_removed
         - denied_pin_removed
     WebhookEvents:
       type: array
       minItems: 1
       items: {enum: [pin.pinned, pin.failed, pin.expired, pin.removed, pin.unavailable, pin.available, quota.exceeded]}
+    TrackedPinOptions:
+      type: object
+      description: |-
+        The options of each version's request. Only an operator can change the replication factors and the preferred peers.
+      additionalProperties: false
+      properties:
+        name: {type: string, description: "The name of the requests. If it is empty, they have the tracked path."}
+        replication_min: {type: integer, minimum: -1, maximum: 10000, description: 0 selects the default.}
+        replication_max: {type: integer, minimum: -1, maximum: 10000, description: 0 selects the default.}
+        metadata: {type: object, additionalProperties: {type: string}}
+        origins: {type: array, maxItems: 100, items: {type: string}}
+        user_allocations: {type: array, items: {type: string}}
+        tags: {type: array, maxItems: 100, items: {type: string}}
+        priority: {enum: [critical, high, normal, low], default: normal}
+        class: {type: string}
+        tier: {type: string, enum: [hot, warm, cold]}
+    TrackedVersion:
+      type: [object, "null"]
+      required: [cid, request_id, since]
+      properties:
+        cid:
+          $ref: "#/components/schemas/Cid"
+        request_id:
+          type: [string, "null"]
+          description: The version's request. It is null while the version is retained for the pending one.
+        since: {type: string, format: date-time, description: The time at which the version was first requested.}
+        status:
+          $ref: "#/components/schemas/PinStatus"
+    TrackedName:
+      type: object
+      required: [id, owner, path, status, interval, keep, pin, created, current, pending, versions, last_error]
+      properties:
+        id: {type: string}
+        owner: {type: string}
+        path: {type: string, description: "The path in canonical form, such as `/ipns/example.org`."}
+        status:
+          enum: [resolving, pinning, current, error, paused, removing]
+          description: A name is `paused` while its owner is suspended, and in a restored copy.
+        interval: {type: string}
+        keep: {type: integer}
+        pin:
+          $ref: "#/components/schemas/TrackedPinOptions"
+        created: {type: string, format: date-time}
+        resolved_cid: {type: [string, "null"], description: The result of the last successful resolution.}
+        current:
+          $ref: "#/components/schemas/TrackedVersion"
+          description: The newest complete version.
+        pending:
+          $ref: "#/components/schemas/TrackedVersion"
+          description: A version that is not complete yet. Only this version has a `status`.
+        versions:
+          type: array
+          description: The complete versions, starting with the current one.
+          items:
+            $ref: "#/components/schemas/TrackedVersion"
+        refreshing: {type: boolean, description: Whether a requested refresh has yet to finish.}
+        last_attempt: {type: [string, "null"], format: date-time}
+        last_success: {type: [string, "null"], format: date-time}
+        last_error:
+          type: [object, "null"]
+          description: The error of the last resolution, or else of the newest version. It is null once that succeeds.
+          properties:
+            code: {type: string}
+            message: {type: string}
+            at: {type: string, format: date-time}
+            cid: {type: [string, "null"], description: The affected version. It is null for a failed resolution.}
+    TrackedNameList:
+      type: object
+      properties:
+        tracked_names:
+          type: array
+          items:
+            $ref: "#/components/schemas/TrackedName"
+        next: {type: [string, "null"]}
     Webhook:
       type: object
       properties:

@@ -17,6 +17,7 @@ import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.member.ReplicationPart;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.node.shards.ShardsPart;
+import dev.pinfold.node.tracking.TrackingPart;
 import dev.pinfold.node.uploads.UploadsPart;
 import dev.pinfold.node.volume.LocalVolume;
 import dev.pinfold.node.volume.VolumesPart;
@@ -56,6 +57,7 @@ public final class Parts {
         new ContentBackupPart(),
         new UploadsPart(members),
         new WebhooksPart(),
+        new TrackingPart(),
         new GatewayHostsPart(fleet),
         new ServerInfoPart());
   }

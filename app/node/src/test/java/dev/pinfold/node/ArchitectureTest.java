@@ -27,6 +27,7 @@ class ArchitectureTest {
           ".feeds",
           ".member",
           ".shards",
+          ".tracking",
           ".uploads",
           ".volume",
           ".webhooks");

@@ -89,6 +89,7 @@ class RouteRulesTest {
         admin DELETE /v1/requests/{id}
         admin DELETE /v1/session
         admin DELETE /v1/tokens/{id}
+        admin DELETE /v1/tracked-names/{id}
         admin GET /v1/jobs
         admin GET /v1/jobs/{id}
         admin GET /v1/owners/{name}
@@ -105,12 +106,15 @@ class RouteRulesTest {
         admin GET /v1/pins/{cid}/events
         admin GET /v1/search
         admin GET /v1/session
+        admin GET /v1/tracked-names
+        admin GET /v1/tracked-names/{id}
         admin GET /v1/uploads
         admin GET /v1/usage
         admin GET /v1/webhooks
         admin PATCH /v1/owners/{name}/gateway
         admin PATCH /v1/owners/{name}/webhooks/{id}
         admin PATCH /v1/requests/{id}
+        admin PATCH /v1/tracked-names/{id}
         admin POST /v1/jobs
         admin POST /v1/jobs/{id}/stop
         admin POST /v1/owners/{name}/links
@@ -122,6 +126,8 @@ class RouteRulesTest {
         admin POST /v1/pins/{cid}/recover
         admin POST /v1/requests
         admin POST /v1/session
+        admin POST /v1/tracked-names
+        admin POST /v1/tracked-names/{id}/refresh
         admin POST /v1/upload-urls
         admin POST /v1/uploads
         """,
@@ -150,6 +156,7 @@ class RouteRulesTest {
         admin PATCH /v1/owners/{name}/gateway WHOLE 16384 0
         admin PATCH /v1/owners/{name}/webhooks/{id} WHOLE 16384 0
         admin PATCH /v1/requests/{id} WHOLE 262144 0
+        admin PATCH /v1/tracked-names/{id} WHOLE 16384 0
         admin PATCH /v1/uploads/{secret} STREAMED 0 0
         admin POST /v1/denylist/removals WHOLE 131072 0
         admin POST /v1/import STREAMED 0 0
@@ -170,6 +177,7 @@ class RouteRulesTest {
         admin POST /v1/peers/{peer}/exports/{id} STREAMED 0 0
         admin POST /v1/requests WHOLE 262144 0
         admin POST /v1/tokens WHOLE 16384 0
+        admin POST /v1/tracked-names WHOLE 16384 0
         admin POST /v1/upload-urls WHOLE 16384 0
         admin POST /v1/upload-urls/{secret} STREAMED 0 0
         admin POST /v1/uploads STREAMED 0 0
@@ -259,6 +267,7 @@ class RouteRulesTest {
         admin POST /v1/peers/{peer}/enrollment
         admin POST /v1/peers/{peer}/scrub
         admin POST /v1/session
+        admin POST /v1/tracked-names/{id}/refresh
         admin PUT /v1/cluster/members/{name}
         admin PUT /v1/peers/{peer}
         admin PUT /v1/peers/{peer}/gateway

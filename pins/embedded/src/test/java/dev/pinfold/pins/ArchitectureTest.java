@@ -116,6 +116,7 @@ class ArchitectureTest {
     List<String> order =
         List.of(
             "records",
+            "names",
             "hosts",
             "allocation",
             "work",
@@ -127,6 +128,7 @@ class ArchitectureTest {
             "egress",
             "tiers",
             "service",
+            "tracking",
             "access",
             "move",
             "state",

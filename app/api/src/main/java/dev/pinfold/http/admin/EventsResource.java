@@ -2,6 +2,7 @@ package dev.pinfold.http.admin;
 
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.parts.DenylistResource;
+import dev.pinfold.http.admin.parts.TrackedNamesResource;
 import dev.pinfold.http.admin.parts.WebhooksResource;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.json.Json;
@@ -27,6 +28,9 @@ final class EventsResource {
                   WebhooksResource.CHANGED,
                   WebhooksResource.REMOVED,
                   WebhooksResource.REPLAYED,
+                  TrackedNamesResource.CREATED,
+                  TrackedNamesResource.CHANGED,
+                  TrackedNamesResource.REMOVED,
                   DenylistResource.PIN_REMOVED))
           .toList();
   private static final Pattern CURSOR = Pattern.compile("[0-9a-f]{24}");

@@ -17,6 +17,7 @@ import dev.pinfold.http.admin.parts.ContentBackupResource;
 import dev.pinfold.http.admin.parts.DenylistResource;
 import dev.pinfold.http.admin.parts.FeedsResource;
 import dev.pinfold.http.admin.parts.ShardsResource;
+import dev.pinfold.http.admin.parts.TrackedNamesResource;
 import dev.pinfold.http.admin.parts.VolumesResource;
 import dev.pinfold.http.admin.parts.WebhooksResource;
 import dev.pinfold.http.admin.peers.PeerGatewaysResource;
@@ -138,6 +139,9 @@ final class TestServer implements AutoCloseable {
         // The tests of app/node call these routes. Here they are only declared.
         .and(ContentBackupResource.ROUTES.bind(new ContentBackupResource(null, audit)))
         .and(WebhooksResource.ROUTES.bind(new WebhooksResource(null, owners, audit)))
+        .and(
+            TrackedNamesResource.ROUTES.bind(
+                new TrackedNamesResource(null, services, false, Priority.NORMAL, "cluster", audit)))
         .and(PeerGatewaysResource.ROUTES.bind(new PeerGatewaysResource(null, services, audit)))
         .and(
             DenylistResource.ROUTES.bind(

@@ -57,6 +57,7 @@ final class MetricsPage {
     sections.put("Store migration", "pinfold_move_.*");
     sections.put("Change feeds", "pinfold_feed_.*");
     sections.put("Webhooks and denylist", "pinfold_(webhooks?|denylist)(_.*)?");
+    sections.put("Tracked names", "pinfold_tracked_name.*");
     sections.put("Caches", "pinfold_cache_.*");
     sections.put("ZFS", "pinfold_(zfs|volumes|checkpoints?|snapshot|replication)_.*");
     return sections;

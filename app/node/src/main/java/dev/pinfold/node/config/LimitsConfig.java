@@ -1,5 +1,6 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.pins.tracking.TrackingLimits;
 import java.time.Duration;
 
 /// The request limits and timeouts of each API.
@@ -32,5 +33,15 @@ public record LimitsConfig(
         reader.get(Settings.LIMITS_WRITE_TIMEOUT),
         reader.get(Settings.LIMITS_IDLE_TIMEOUT),
         reader.get(Settings.LIMITS_QUEUE_TIMEOUT));
+  }
+
+  /// Reads the limits on tracked names.
+  static TrackingLimits readTracking(ConfigReader reader) {
+    return new TrackingLimits(
+        reader.get(Settings.TRACKING_NAMES_PER_OWNER).intValue(),
+        reader.get(Settings.TRACKING_NAMES_MAX).intValue(),
+        reader.get(Settings.TRACKING_INTERVAL_MIN),
+        reader.get(Settings.TRACKING_CONCURRENCY).intValue(),
+        reader.get(Settings.TRACKING_TIMEOUT));
   }
 }

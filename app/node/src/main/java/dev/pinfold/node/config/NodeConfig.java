@@ -17,6 +17,7 @@ import dev.pinfold.node.config.value.YamlText;
 import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.ServiceSettings;
+import dev.pinfold.pins.tracking.TrackingLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,6 +84,7 @@ public record NodeConfig(
     FeedsConfig feeds,
     CachesConfig caches,
     WebhooksConfig webhooks,
+    TrackingLimits tracking,
     List<Path> denylistFiles,
     List<Path> privateFiles,
     Map<String, String> given,
@@ -218,6 +220,7 @@ public record NodeConfig(
             FeedsConfig.read(reader, layers.feeds()),
             CachesConfig.read(reader, store),
             WebhooksConfig.read(reader),
+            LimitsConfig.readTracking(reader),
             reader.get(Settings.DENYLIST_FILES),
             reader.privateFiles(),
             reader.given(),

@@ -514,6 +514,37 @@ final class Settings {
           "Count pins by health, which takes one scan of all pins after each start. Without the"
               + " counts, this server has no health lists, alerts or webhook events.");
 
+  static final Setting<Long> TRACKING_NAMES_PER_OWNER =
+      KEYS.define(
+          "tracking.names-per-owner",
+          ValueTypes.number(0, 10_000),
+          "100",
+          "Maximum number of tracked names of one owner. With 0, no name can be added.");
+  static final Setting<Long> TRACKING_NAMES_MAX =
+      KEYS.define(
+          "tracking.names-max",
+          ValueTypes.number(0, 100_000),
+          "10000",
+          "Maximum number of tracked names of all owners.");
+  static final Setting<Duration> TRACKING_INTERVAL_MIN =
+      KEYS.define(
+          "tracking.interval-min",
+          ValueTypes.duration(Duration.ofSeconds(1), Duration.ofDays(1)),
+          "1m",
+          "Shortest interval between resolutions that an owner may choose.");
+  static final Setting<Long> TRACKING_CONCURRENCY =
+      KEYS.define(
+          "tracking.concurrency",
+          ValueTypes.number(2, 1_000),
+          "16",
+          "Number of concurrent resolutions. New, healthy and failing names each have this many.");
+  static final Setting<Duration> TRACKING_TIMEOUT =
+      KEYS.define(
+          "tracking.timeout",
+          ValueTypes.duration(Duration.ofSeconds(1), Duration.ofMinutes(10)),
+          "1m",
+          "Time limit for one resolution, including all names that it leads through.");
+
   static final Setting<LogLevel> LOG_LEVEL =
       KEYS.define("log.level", ValueTypes.choice(LogLevel.class), "info", "Log level.");
   static final Setting<LogFormat> LOG_FORMAT =
@@ -631,6 +662,7 @@ final class Settings {
     sections.put("gateway", "The IPFS HTTP gateway, which serves pinned content.");
     sections.put("gateway.tls", "");
     sections.put("webhooks", "Delivery of the webhooks that owners register.");
+    sections.put("tracking", "Pins that track an IPNS or DNSLink name.");
     sections.put(
         "redis", "Redis, for rate limits and a cache shared by all servers on a keyspace.");
     sections.put("http-cache", "A caching proxy or CDN in front of the APIs.");

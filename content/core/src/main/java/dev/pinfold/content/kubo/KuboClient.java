@@ -313,6 +313,11 @@ public final class KuboClient implements AutoCloseable {
     return new KuboContent(rpc, timeouts, wanted);
   }
 
+  /// Returns the commands that resolve IPNS and DNSLink names.
+  public KuboNames names() {
+    return new KuboNames(rpc);
+  }
+
   /// Returns the commands for the pins with one name. They share this client's connections.
   public NamedPins named(String name) {
     return new NamedPins(this, rpc, name);

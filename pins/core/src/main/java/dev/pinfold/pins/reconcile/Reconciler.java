@@ -107,7 +107,8 @@ public final class Reconciler {
             new Throttle(pacer::isLoaded),
             new FailedMoves());
     this.rebalancer = new Rebalancer(context, registry, this::wake);
-    this.lease = new ReconcilerLease(registry, this::discardMemory);
+    this.lease =
+        new ReconcilerLease(registry, "holder", Duration.ofSeconds(6), this::discardMemory);
   }
 
   public SweepTriggers triggers() {

@@ -10,17 +10,17 @@ import java.util.Arrays;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Selects the one server that moves replicas, so that the limits hold for the whole cluster. No
-/// replica's safety depends on it. A server may take the lease that it found at its start, so a
-/// failover does not wait for it.
+/// Selects the one server that moves replicas or resolves tracked names, so that the limits hold
+/// for
+/// the whole cluster. No replica's safety depends on it. After [#start], a server may take the
+/// lease that it found then, so a failover does not wait for it.
 ///
 /// Not thread-safe.
-final class ReconcilerLease {
-
-  private static final String ID = "holder";
-  private static final Duration TERM = Duration.ofSeconds(6);
+public final class ReconcilerLease {
 
   private final Registry registry;
+  private final String id;
+  private final Duration term;
   private final Runnable onTakeover;
   private final String self = UUID.randomUUID().toString();
   private boolean started;
@@ -28,7 +28,9 @@ final class ReconcilerLease {
   private boolean held;
 
   /// @param onTakeover runs when this server succeeds another one
-  ReconcilerLease(Registry registry, Runnable onTakeover) {
+  public ReconcilerLease(Registry registry, String id, Duration term, Runnable onTakeover) {
+    this.id = id;
+    this.term = term;
     this.registry = registry;
     this.onTakeover = onTakeover;
   }
@@ -36,19 +38,19 @@ final class ReconcilerLease {
   /// Reads the lease of the predecessor on the first call.
   void start() {
     if (!started) {
-      inherited = RecordKind.RECONCILER_LEASE.get(registry, ID);
+      inherited = RecordKind.RECONCILER_LEASE.get(registry, id);
       started = true;
     }
   }
 
   /// Acquires or renews the lease, and returns whether this server has it.
-  boolean acquire(Instant now) {
-    byte[] stored = RecordKind.RECONCILER_LEASE.get(registry, ID);
+  public boolean acquire(Instant now) {
+    byte[] stored = RecordKind.RECONCILER_LEASE.get(registry, id);
     held &= isOwn(stored);
     if (isDue(stored, now)) {
       stored =
           RecordKind.RECONCILER_LEASE.update(
-              registry, ID, old -> isDue(old, now) ? encode(now) : old);
+              registry, id, old -> isDue(old, now) ? encode(now) : old);
     }
     if (isOwn(stored) && !held) {
       onTakeover.run();
@@ -65,7 +67,7 @@ final class ReconcilerLease {
     return stored == null
         || Arrays.equals(stored, inherited)
         || Reconciler.hasElapsed(
-            isOwn(stored) ? TERM.dividedBy(3) : TERM,
+            isOwn(stored) ? term.dividedBy(3) : term,
             Instant.ofEpochMilli(RecordJson.read(stored).path("renewed").asLong()),
             now);
   }

@@ -29,6 +29,7 @@ public enum RecordKind {
   TOKEN_CREATORS("token-creators", Transfer.EXPORTED, "DerivedTokens"),
   ENROLLMENTS("enrollments", Transfer.EXPORTED, "Enrollments"),
   PUBLICATIONS("publications", Transfer.EXPORTED, "Publications"),
+  TRACKED_NAMES("tracked-names", Transfer.EXPORTED, "NameJson"),
   DEPARTURES("departures", Transfer.EXPORTED, "Departures"),
   FEED_ORDERS("feed-orders", Transfer.EXPORTED, "FeedCommands"),
   FEED_REFUSALS("feed-refusals", Transfer.EXPORTED, "DeadLetters"),
@@ -170,6 +171,14 @@ public enum RecordKind {
           "It has positions in the change feed and the index of this particular store."),
       "DueIndex",
       "TierSchedule"),
+  TRACKED_NAME_COUNT(
+      "tracked-name-count",
+      Transfer.omitted("The next scan of the tracked names counts them again."),
+      "NameRecords"),
+  TRACKED_NAME_WAKEUPS(
+      "tracked-name-wakeups",
+      Transfer.omitted("A server of the new store reads all tracked names."),
+      "NameScheduler"),
   UPLOADS(
       "uploads",
       Transfer.omitted("The received bytes are not in the store, and clients upload them again."),

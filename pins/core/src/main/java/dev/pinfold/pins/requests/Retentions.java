@@ -19,6 +19,7 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.names.NameRecords;
 import dev.pinfold.pins.rules.SurplusRule;
 import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.PinWriter;
@@ -43,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 /// Keeps a replaced root pinned until its successor is pinned or removed, and then releases it.
 ///
 /// A retained root counts for the owner of its successor.
+///
+/// A retention also stays while a tracked name lists its root as a complete version.
 ///
 /// The stored [Retention]s are the only durable state. A change to a successor's pin on this server
 /// triggers a check in the next housekeeping round. A slow scan of all retentions covers
@@ -69,6 +72,7 @@ public final class Retentions {
   private final Arrivals arrivals;
   private final Supplier<Confirmations> confirmed;
   private final Consumer<Cid> measureRoot;
+  private final NameRecords names;
   private final Clock clock;
 
   /// Retention ids by their successor's CID. An evicted entry only delays a release until the pass.
@@ -90,7 +94,9 @@ public final class Retentions {
       Arrivals arrivals,
       Supplier<Confirmations> confirmed,
       Consumer<Cid> measureRoot,
+      NameRecords names,
       Clock clock) {
+    this.names = names;
     this.measureRoot = measureRoot;
     this.writer = writer;
     this.arrivals = arrivals;
@@ -119,6 +125,18 @@ public final class Retentions {
             .map(root -> want(root.request(), link, successor.owner()))
             .toList();
     return write(wants);
+  }
+
+  /// Retains the root of `holder` for a successor that need not exist yet. It is idempotent.
+  ///
+  /// @return the outcome of a write that failed, or null on success
+  public @Nullable Outcome retainInAdvance(PinRequest holder, Cid cid, RequestId successor) {
+    return write(List.of(want(holder, Retention.until(cid, successor), successor.owner())));
+  }
+
+  /// Returns the ID of the retention of `root` for `successor`.
+  public static RequestId idOf(Cid root, RequestId successor) {
+    return Retention.until(root, successor).id(root, successor.owner());
   }
 
   /// Tries to create a successor, retain the roots for it and remove `replaced` in one commit.
@@ -421,7 +439,8 @@ public final class Retentions {
       RequestId id = retentions.get(i).id();
       if (root != null
           && (root.hasRejected(id)
-              || !links.get(i).isNeeded(root, successor, confirmations, now)
+              || !(links.get(i).isNeeded(root, successor, confirmations, now)
+                  || names.needsRetention(root.cid(), links.get(i).successor().of(id.payer())))
               || transfer(retentions.get(i), root, successor))) {
         watched.computeIfPresent(links.get(i).successorCid(), (_, ids) -> without(ids, id));
         releases.add(

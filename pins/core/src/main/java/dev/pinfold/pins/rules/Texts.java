@@ -6,12 +6,14 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.PinSpec;
 
 /// Ensures that strings are valid Unicode, because stores encode them as UTF-8.
-final class Texts {
+public final class Texts {
 
   private Texts() {}
 
+  /// Checks the strings of a request.
+  ///
   /// @throws ProblemException `invalid_text` if a string is not valid Unicode
-  static void check(PinSpec spec) {
+  public static void check(PinSpec spec) {
     check("name", spec.name());
     spec.metadata()
         .forEach(

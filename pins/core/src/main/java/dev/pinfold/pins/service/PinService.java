@@ -3,6 +3,7 @@ package dev.pinfold.pins.service;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Sha256;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
@@ -26,15 +27,18 @@ import dev.pinfold.pins.allocation.Allocators;
 import dev.pinfold.pins.classes.ClassAlerts;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.names.NameRecords;
 import dev.pinfold.pins.quotas.ByteLimits;
 import dev.pinfold.pins.quotas.Quotas;
 import dev.pinfold.pins.quotas.RootMeasurements;
 import dev.pinfold.pins.quotas.UploadReservations;
+import dev.pinfold.pins.requests.PresetRequests;
 import dev.pinfold.pins.requests.RequestIds;
 import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.requests.SpecRules;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SizeRules;
+import dev.pinfold.pins.rules.Texts;
 import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.PinWriter;
 import java.security.SecureRandom;
@@ -95,7 +99,14 @@ public final class PinService {
             },
             clock);
     this.retentions =
-        new Retentions(writer, store, arrivals, peers::confirmations, roots::request, clock);
+        new Retentions(
+            writer,
+            store,
+            arrivals,
+            peers::confirmations,
+            roots::request,
+            new NameRecords(registry),
+            clock);
     this.byteQuotas =
         new ByteQuotas(limits, uploads, registry, store, quotaEvents, writer, retentions);
     writer.listen(retentions::pinChanged);
@@ -106,6 +117,7 @@ public final class PinService {
             writer,
             arrivals,
             retentions,
+            new Presets(),
             roots,
             limits,
             uploads,
@@ -124,6 +136,7 @@ public final class PinService {
       PinWriter writer,
       Arrivals arrivals,
       Retentions retentions,
+      PresetRequests presets,
       RootMeasurements roots,
       ByteLimits byteLimits,
       UploadReservations uploadReservations,
@@ -647,6 +660,106 @@ public final class PinService {
     return operation == null
         ? null
         : new Operation(operation.owner(), operation.id() + "\0end", operation.hash());
+  }
+
+  private final class Presets implements PresetRequests {
+
+    @Override
+    public long nextMillis(int owner) {
+      return ids.next(owner).millis();
+    }
+
+    @Override
+    public void check(int owner, PinSpec spec) {
+      Texts.check(complete(owner, spec));
+    }
+
+    private PinSpec complete(int owner, PinSpec spec) {
+      return specs.complete(
+          classes.label(owner, spec, PinSpec.DEFAULT), PinSpec.DEFAULT, clock.instant());
+    }
+
+    @Override
+    public void retain(PinRequest holder, Cid cid, RequestId successor) {
+      Outcome failure = retentions.retainInAdvance(holder, cid, successor);
+      if (failure != null) {
+        failure.orThrow();
+      }
+    }
+
+    @Override
+    public Outcome create(
+        RequestId id, Cid cid, PinSpec spec, @Nullable RequestId replaced, @Nullable Cid near) {
+      Owner owner = Owners.stored(peers.registry(), id.owner());
+      if (owner == null) {
+        throw notPinned();
+      }
+      owner.checkMayWrite();
+      PinRequest old = replaced == null ? null : request(owner, replaced);
+      PinRequest made = store.request(id);
+      Outcome outcome =
+          made != null
+              ? new Outcome.Done(null, made, true)
+              : PinWriter.submit(
+                      List.of(id),
+                      _ -> creation(owner, id, cid, spec, old, near),
+                      valid -> admit(owner, valid, old))
+                  .getFirst();
+      return outcome instanceof Outcome.Done done && done.repeated()
+          ? finish(owner, old, done)
+          : outcome;
+    }
+
+    /// The operation keeps a slow server from creating the request again after its removal.
+    private Submission creation(
+        Owner owner,
+        RequestId id,
+        Cid cid,
+        PinSpec spec,
+        @Nullable PinRequest old,
+        @Nullable Cid near) {
+      if (old != null) {
+        byteQuotas.checkOverlapIsFree(owner, old, cid, spec.mode());
+      }
+      Pin pin = near == null ? null : store.pin(near);
+      return new Submission(
+          new Command.Want(
+              cid,
+              id,
+              false,
+              complete(owner.number(), spec),
+              clock.instant(),
+              Allocators.preferring(peers.allocator(), pin == null ? List.of() : pin.allocations()),
+              0L),
+          new Operation(owner.number(), "preset " + id, Sha256.of(cid.bytes())),
+          true);
+    }
+
+    private List<Outcome> admit(Owner owner, List<Submission> creation, @Nullable PinRequest old) {
+      if (old == null) {
+        return applyWithinQuota(owner, creation);
+      }
+      return byteQuotas.admit(
+          owner,
+          creation,
+          old,
+          fitting ->
+              writer.apply(fitting).stream()
+                  .map(
+                      outcome ->
+                          outcome instanceof Outcome.Done done && !done.repeated()
+                              ? finish(owner, old, done)
+                              : outcome)
+                  .toList());
+    }
+
+    /// The new request counts as repeated, so that it stays if another call removes the old one.
+    private Outcome finish(Owner owner, @Nullable PinRequest old, Outcome.Done done) {
+      if (old != null) {
+        supersede(owner, old, new Outcome.Done(done.pin(), done.request(), true), null);
+      }
+      return done;
+    }
   }
 
   /// Changes requests independently. They keep their ids and times.

@@ -9,6 +9,7 @@ import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.classes.PolicyWatch;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.quotas.UploadReservations;
+import dev.pinfold.pins.requests.PresetRequests;
 import dev.pinfold.pins.tiers.TierChanges;
 import dev.pinfold.pins.tiers.TierSchedule;
 import java.security.SecureRandom;
@@ -93,6 +94,11 @@ public record Services(
   /// Returns the owners' storage classes.
   public OwnerClasses classes() {
     return pins.wiring().classes();
+  }
+
+  /// Returns the internal service that creates the requests of tracked names.
+  public PresetRequests presetRequests() {
+    return pins.wiring().presets();
   }
 
   /// Returns the service that moves requests between tiers.

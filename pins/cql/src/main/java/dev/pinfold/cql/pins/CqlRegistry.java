@@ -56,6 +56,7 @@ final class CqlRegistry implements Registry {
           RecordKind.PIN_ACCESS.storedName(),
           RecordKind.TIER_DUE.storedName(),
           RecordKind.UPLOADS.storedName(),
+          RecordKind.TRACKED_NAMES.storedName(),
           RecordKind.USAGE.storedName());
 
   /// Number of partitions for each of those kinds.
