@@ -4,8 +4,11 @@ import dev.pinfold.base.Disk;
 import dev.pinfold.http.form.Spool;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// This server's state of an unfinished upload: its spool space, its file, and the one request or
@@ -27,7 +30,7 @@ final class LocalUpload {
   /// The synced length while the file is closed; -1 if it must be read from the file.
   private long offset = -1;
 
-  private @Nullable FutureTask<?> task;
+  private @Nullable Task task;
   private @Nullable Thread thread;
   private volatile boolean closed;
 
@@ -117,14 +120,35 @@ final class LocalUpload {
     }
   }
 
+  /// A background task that knows whether a request has received its failure.
+  private static final class Task extends FutureTask<Boolean> {
+    private volatile boolean reported;
+
+    Task(Runnable work) {
+      super(work, true);
+    }
+
+    @Override
+    public Boolean get(long timeout, TimeUnit unit)
+        throws InterruptedException, ExecutionException, TimeoutException {
+      try {
+        return super.get(timeout, unit);
+      } catch (ExecutionException e) {
+        reported = true;
+        throw e;
+      }
+    }
+  }
+
   /// Starts a background task unless one is running, and returns the running task. The task
-  /// outlives its request, so a client with a short timeout does not restart it forever.
+  /// outlives its request, so a client with a short timeout does not restart it forever. If it
+  /// fails between two requests, the second one receives the failure.
   synchronized Future<?> inBackground(Runnable work) {
     if (closed) {
       throw UploadErrors.pending("the upload has just ended or moved to another server");
     }
-    if (task == null || task.isDone()) {
-      task = new FutureTask<>(work, true);
+    if (task == null || task.state() == Future.State.SUCCESS || task.reported) {
+      task = new Task(work);
       thread = Thread.ofPlatform().name("resumable-upload").daemon().start(task);
     }
     return task;

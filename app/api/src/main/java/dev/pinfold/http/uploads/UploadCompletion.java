@@ -87,6 +87,10 @@ final class UploadCompletion implements UploadSource {
       return new UploadRecord.Complete(roots);
     } catch (ProblemException | FailureException e) {
       Failure failure = Failures.of(e, ErrorShape.problemDetails());
+      if (!isWanted() || failure.code().equals(ErrorCodes.UPLOAD_INCOMPLETE)) {
+        // An interrupted read of the file says nothing about its content.
+        throw UploadErrors.pending("storing the content was interrupted");
+      }
       if (failure.status() == 400 || failure.code().equals(ErrorCodes.UPLOAD_UNPINNED)) {
         return new UploadRecord.Failed(failure);
       }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.http.cluster.Multipart;
@@ -27,11 +28,16 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The tus routes against Kubo.
+@Tag("daemons")
 class ResumableUploadsTest extends UploadFixture {
 
   private static final Poll POLL = Poll.every(5, Duration.ofSeconds(60));
@@ -199,6 +205,62 @@ class ResumableUploadsTest extends UploadFixture {
   }
 
   @Test
+  void head_serverStoppedWhileTheDaemonStores_storesTheBytesAgain() throws Exception {
+    byte[] content = random(5 << 20);
+    String root = kubo.add(content);
+    byte[] car = kubo.pipe(new byte[0], "dag", "export", root);
+    String upload = create(creation("/v1/uploads?format=car", car.length));
+    // The denylist is asked about the blocks just before they are sent to the daemon.
+    CompletableFuture<Thread> checking = new CompletableFuture<>();
+    CompletableFuture<Boolean> frozen = new CompletableFuture<>();
+    deny(_ -> checking.complete(Thread.currentThread()) && !frozen.join());
+    MemoryTransport last = patch(upload, car, 0, car.length).finish();
+    Thread waiting = sendInBackground(last);
+    Thread pinning = checking.get();
+    kubo.freeze(true);
+    try {
+      frozen.complete(true);
+      POLL.until(
+          "the call to the daemon",
+          () ->
+              Stream.of(pinning.getStackTrace())
+                  .anyMatch(frame -> frame.getClassName().endsWith("KuboContent")));
+      restart("a", null);
+      waiting.join();
+    } finally {
+      kubo.freeze(false);
+    }
+
+    expect(503, "upload_pending", last);
+    assertEquals(root, header(expect(200, head(upload)), "Pinfold-Cid"));
+    assertTrue(kubo.isPinned(root));
+  }
+
+  @Test
+  void head_pinningFailedAfterTheClientLeft_reportsThatFailureOnce() throws Exception {
+    String upload = halfSent();
+    Semaphore proceed = new Semaphore(0);
+    CompletableFuture<Thread> task = new CompletableFuture<>();
+    deny(
+        _ -> {
+          if (task.complete(Thread.currentThread())) {
+            proceed.acquireUninterruptibly();
+            throw new ProblemException(Problem.of(Problem.Kind.UNAVAILABLE, "outage", "outage"));
+          }
+          return false;
+        });
+    Thread client = sendInBackground(patch(upload, CONTENT, 300_000, CONTENT.length).finish());
+    Thread pinning = task.get();
+    client.interrupt();
+    client.join();
+    proceed.release();
+    pinning.join();
+
+    expect(503, "outage", head(upload));
+    finishAndCheck(upload, CONTENT, CONTENT.length);
+  }
+
+  @Test
   void requests_afterTheOwnerUnpinned_pinNothing() throws IOException {
     String upload = halfSent();
     finishAndCheck(upload, CONTENT, 300_000);
@@ -255,6 +317,24 @@ class ResumableUploadsTest extends UploadFixture {
     create(290_000);
 
     finishAndCheck(upload, CONTENT, 300_000);
+  }
+
+  @Test
+  void create_reservesBytesAgainstPinRequestsOfKnownSize() throws IOException {
+    finishAndCheck(create(CONTENT.length), CONTENT, 0);
+    Wish same = Wish.of(Cid.parse(cluster.pinned().getFirst()), PinSpec.DEFAULT, true);
+    Owner bob = services.owners().create("bob", Quota.UNLIMITED);
+    services.byteQuotas().set(bob, 1_000_000);
+    UploadGrant grant = new UploadGrant(bob.number(), "bob", true, "", "");
+    UploadRecord reserving =
+        uploads.create(bob.number() + "-" + UploadSecrets.random(), grant, "secret", 400_000, "");
+
+    Problem problem =
+        assertThrows(ProblemException.class, () -> cluster.service.want(bob, same)).problem();
+    assertEquals(400_000L, problem.details().get("reserved_bytes"));
+
+    uploads.terminate(reserving);
+    cluster.service.want(bob, same);
   }
 
   @Test

@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Signed upload URLs against Kubo.
+@Tag("daemons")
 class SignedUrlsTest extends UploadFixture {
 
   private static final byte[] CONTENT = random(1_000);
