@@ -261,6 +261,10 @@ final class ContentBackupPart {
   }
 
   private Process ipfs(String... arguments) throws IOException {
+    return ipfs(kubo, arguments);
+  }
+
+  static Process ipfs(Kubo kubo, String... arguments) throws IOException {
     ProcessBuilder command = new ProcessBuilder(Kubo.program().toString());
     command.command().addAll(List.of(arguments));
     command.environment().put("IPFS_PATH", kubo.repository().toString());
@@ -268,7 +272,7 @@ final class ContentBackupPart {
     return ServerProcess.track(command.redirectError(ProcessBuilder.Redirect.INHERIT).start());
   }
 
-  private static String finish(Process command) throws Exception {
+  static String finish(Process command) throws Exception {
     String output = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (command.waitFor() != 0) {
       throw new IOException("ipfs failed: " + output);

@@ -97,6 +97,7 @@ public final class ServedBenchmark {
       case HEALTH -> new HealthPart(plan, sets, report).run();
       case FLEET -> FleetPart.run(plan, sets, report);
       case DRAIN -> DrainPart.run(plan, sets, report);
+      case UPLOAD -> UploadPart.run(plan, sets, report);
       case CONTENT_BACKUP, CONTENT_HUGE -> ContentBackupPart.run(part, plan, sets, report);
       case GATEWAY -> GatewayPart.run(plan, sets, report);
       case WAKING -> {

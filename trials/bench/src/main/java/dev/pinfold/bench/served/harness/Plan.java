@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param parts the parts, in execution order
 /// @param sizes the data set sizes, ascending
 /// @param peerPins the maximum number of pins that PostgreSQL imports; 0 to skip the comparison
+/// @param uploadMebibytes the size of the file in the part `upload`
 /// @param directory where the data sets are stored
 /// @param keep whether to keep the directory afterwards
 /// @param loaded whether settled data sets, and those of the part `load`, are built with `pinfold
@@ -32,6 +33,7 @@ public record Plan(
     Set<Part> parts,
     List<Integer> sizes,
     int peerPins,
+    int uploadMebibytes,
     Path directory,
     boolean keep,
     boolean quick,
@@ -52,6 +54,7 @@ public record Plan(
              growth lists export start disk memory backup cluster (needs etcd)
       shards console (needs chromedriver) search feeds sinks caches drivers queries pinning drain (the last six need micromamba)
       gateway (needs Kubo and nginx) content-backup content-huge (need Kubo, MinIO and 15 GB of disk)
+      upload (needs Kubo, and free disk space of five times the file)
       ipfs-cluster ipfs-cluster-writes ipfs-cluster-large (need IPFS Cluster and a network namespace).
       The default is all parts.
         --pins N       pins in the large data set (10,000,000; with --quick 50,000)
@@ -62,6 +65,7 @@ public record Plan(
         --plain        omit names and metadata in the parts import and load
         --peer-pins N  maximum pins for PostgreSQL, and documents for the part queries (1,000,000; with --quick 20,000);
                        0 skips PostgreSQL
+        --upload-mib N file size for the part upload, in MiB (2,048; with --quick 64)
         --rate N       POST rate for the latency measurement (default: half the maximum)
         --quick        a short smoke test with small data sets
         --json         print results as JSON lines on stdout, and everything else on stderr
@@ -100,6 +104,7 @@ public record Plan(
     GATEWAY,
     CONTENT_BACKUP,
     CONTENT_HUGE,
+    UPLOAD,
     GROWTH,
     PINNING,
     IPFS_CLUSTER,
@@ -129,6 +134,7 @@ public record Plan(
     int pins = quick ? 50_000 : 10_000_000;
     int small = quick ? 10_000 : 100_000;
     int peerPins = quick ? 20_000 : 1_000_000;
+    int uploadMebibytes = quick ? 64 : 2_048;
     Path data = null;
     Path jfr = null;
     Path jar = null;
@@ -141,6 +147,7 @@ public record Plan(
         case "--pins" -> pins = number(words);
         case "--small" -> small = number(words);
         case "--peer-pins" -> peerPins = number(words);
+        case "--upload-mib" -> uploadMebibytes = number(words);
         case "--rate" -> rate = (double) number(words);
         case "--data" -> data = Path.of(value(words)).toAbsolutePath();
         case "--jfr" -> jfr = Path.of(value(words)).toAbsolutePath();
@@ -155,6 +162,7 @@ public record Plan(
         parts.isEmpty() ? known : parts,
         small < pins ? List.of(small, pins) : List.of(pins),
         peerPins,
+        uploadMebibytes,
         directory,
         data != null,
         quick,
@@ -229,6 +237,7 @@ public record Plan(
         parts,
         sizes,
         peerPins,
+        uploadMebibytes,
         directory.resolve("baseline"),
         keep,
         quick,
@@ -246,7 +255,19 @@ public record Plan(
     List<String> options = new ArrayList<>(jvm);
     options.addFirst(option);
     return new Plan(
-        parts, sizes, peerPins, directory, keep, quick, json, loaded, plain, options, jfr, rate,
+        parts,
+        sizes,
+        peerPins,
+        uploadMebibytes,
+        directory,
+        keep,
+        quick,
+        json,
+        loaded,
+        plain,
+        options,
+        jfr,
+        rate,
         jar);
   }
 }
