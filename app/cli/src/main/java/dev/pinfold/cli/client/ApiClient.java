@@ -54,6 +54,10 @@ public final class ApiClient {
     access = ServerChoice.of(servers);
   }
 
+  Access access() {
+    return access;
+  }
+
   /// Percent-encodes a URL component.
   public static String encode(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
@@ -133,7 +137,7 @@ public final class ApiClient {
     }
   }
 
-  private Response checked(Response response) throws IOException {
+  Response checked(Response response) throws IOException {
     if (response.status() >= 400) {
       throw new ErrorResponses(access).of(response.status(), response);
     }
@@ -142,7 +146,7 @@ public final class ApiClient {
 
   /// A request body that ends where reading it fails, so that the server reports on the part that
   /// was read.
-  private static final class PartialBody extends FilterInputStream {
+  static final class PartialBody extends FilterInputStream {
     private volatile @Nullable Exception failure;
 
     PartialBody(InputStream in) {
@@ -203,10 +207,10 @@ public final class ApiClient {
       throws IOException {
     PartialBody partial = new PartialBody(body);
     Request request = new Request("POST", path).with("Content-Type", contentType).body(partial, -1);
-    List<JsonNode> response = new ArrayList<>();
+    JsonNode response;
     try (HttpEndpoint endpoint = access.endpoint();
         Watch _ = Watch.of(interruption, endpoint)) {
-      read(call(endpoint, request), 1, response::add);
+      response = readOne(call(endpoint, request));
     } catch (ProblemException e) {
       // The server rejects a body that ends early, but the local failure is the cause.
       partial.requireWhole();
@@ -217,15 +221,12 @@ public final class ApiClient {
           : ConnectionErrors.of(access, e);
     }
     partial.requireWhole();
-    if (response.isEmpty()) {
-      throw new ProblemException(new ErrorResponses(access).otherApi());
-    }
-    return response.getFirst();
+    return response;
   }
 
   /// Closes the connection on a shutdown request, because a busy server may send nothing for longer
   /// than the shutdown timeout.
-  private record Watch(Thread thread) implements AutoCloseable {
+  record Watch(Thread thread) implements AutoCloseable {
 
     static Watch of(Interruption interruption, HttpEndpoint endpoint) {
       return new Watch(
@@ -247,6 +248,16 @@ public final class ApiClient {
     public void close() {
       thread.interrupt();
     }
+  }
+
+  /// Reads a response that must have one JSON document.
+  JsonNode readOne(InputStream in) throws IOException {
+    List<JsonNode> documents = new ArrayList<>();
+    read(in, 1, documents::add);
+    if (documents.isEmpty()) {
+      throw new ProblemException(new ErrorResponses(access).otherApi());
+    }
+    return documents.getFirst();
   }
 
   private void read(InputStream in, long max, Consumer<JsonNode> each) throws IOException {

@@ -46,6 +46,11 @@ final class ErrorResponses {
     if (json == null ? UNKNOWN_ROUTE.contains(status) : isStranger(status, json)) {
       return new ProblemException(otherApi());
     }
+    return of(status, json);
+  }
+
+  /// Converts an error document, which is null if the body is not JSON.
+  ProblemException of(int status, @Nullable JsonNode json) {
     String message = "the server returned HTTP " + status;
     if (json == null) {
       return refused(status, ErrorCodes.REFUSED, message);

@@ -8,11 +8,13 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.PinPaths;
 import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.TusClient;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Interruption;
 import dev.pinfold.cli.command.Progress;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -40,6 +42,9 @@ import picocli.CommandLine.Parameters;
 public final class AddCommand implements Callable<Integer> {
 
   private static final Duration POLL = Duration.ofMillis(500);
+
+  /// A smaller form is sent in one request, which needs fewer round trips and syncs.
+  private static final long RESUMABLE_BYTES_MIN = 8 << 20;
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ServerOptions server = new ServerOptions();
@@ -98,17 +103,29 @@ public final class AddCommand implements Callable<Integer> {
       description = "Timeout for --wait per path, such as 5m (default: no timeout).")
   @Nullable String timeout;
 
+  @Option(
+      names = "--resume-timeout",
+      paramLabel = "TIME",
+      description =
+          "How long to keep resuming an interrupted upload of 8 MiB or more. 0s sends each path"
+              + " in one request (default: 5m).")
+  String resumeTimeout = "5m";
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     Duration longest = timeout == null ? Duration.ZERO : DurationText.parse(timeout);
     if (longest == null) {
       throw common.usage("--wait-timeout must be a duration such as 30s or 5m");
     }
+    Duration resuming = DurationText.parse(resumeTimeout);
+    if (resuming == null) {
+      throw common.usage("--resume-timeout must be a duration such as 30s or 5m");
+    }
     ApiClient admin = server.admin();
     common.interruption().watch();
     ExitCode code = ExitCode.DONE;
     for (Path path : paths) {
-      for (JsonNode root : upload(admin, path).path("roots")) {
+      for (JsonNode root : upload(admin, path, resuming).path("roots")) {
         String cid = root.path("cid").asText();
         String url = root.path("url").textValue();
         String failure = wait ? await(admin, cid, longest) : null;
@@ -134,10 +151,10 @@ public final class AddCommand implements Callable<Integer> {
     return code.number();
   }
 
-  private JsonNode upload(ApiClient admin, Path path) throws IOException {
+  private JsonNode upload(ApiClient admin, Path path, Duration resuming) throws IOException {
     String file = Objects.toString(path.toAbsolutePath().normalize().getFileName(), "root");
-    try (UploadForm form = new UploadForm(path, file, hidden);
-        Progress progress = common.output().progress("bytes", form.length())) {
+    UploadForm form = new UploadForm(path, file, hidden);
+    try (Progress progress = common.output().progress("bytes", form.length())) {
       form.onProgress(progress::at);
       Map<String, @Nullable Object> query = new LinkedHashMap<>();
       query.put("owner", owner);
@@ -147,9 +164,19 @@ public final class AddCommand implements Callable<Integer> {
       query.put("format", car ? "car" : "unixfs");
       query.put("wrap", wrap);
       query.put("cid-version", cidVersion);
+      if (form.length() >= RESUMABLE_BYTES_MIN && !resuming.isZero()) {
+        JsonNode result =
+            new TusClient(admin, common.interruption(), resuming, common.output()::note)
+                .upload(PinPaths.query(query) + "&file-names=encoded", form);
+        if (result != null) {
+          return result;
+        }
+      }
       query.put("length", form.length());
-      return admin.upload(
-          "/v1/uploads" + PinPaths.query(query), form.contentType(), form, common.interruption());
+      try (InputStream body = form.read()) {
+        return admin.upload(
+            "/v1/uploads" + PinPaths.query(query), form.contentType(), body, common.interruption());
+      }
     }
   }
 

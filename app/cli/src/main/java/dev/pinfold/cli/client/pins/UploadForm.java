@@ -3,6 +3,7 @@ package dev.pinfold.cli.client.pins;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.TusClient;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,9 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -23,27 +26,46 @@ import org.jspecify.annotations.Nullable;
 /// while the body is read.
 ///
 /// Not thread-safe.
-final class UploadForm extends InputStream {
+final class UploadForm implements TusClient.Form {
 
   /// @param head the boundary and the headers of the part, and the target of a symbolic link
   /// @param file the file whose content follows, or null
-  private record Part(byte[] head, @Nullable Path file, long length) {}
+  private record Part(byte[] head, @Nullable ListedFile file) {
+    long length() {
+      return head.length + (file == null ? 0 : file.size());
+    }
+  }
+
+  /// A regular file as it was when it was listed.
+  private record ListedFile(Path path, long size, FileTime modified, @Nullable Object inode) {
+
+    ListedFile(Path path, BasicFileAttributes attributes) {
+      this(path, attributes.size(), attributes.lastModifiedTime(), attributes.fileKey());
+    }
+
+    void checkUnchanged() throws IOException {
+      if (!equals(new ListedFile(path, Files.readAttributes(path, BasicFileAttributes.class)))) {
+        throw changed();
+      }
+    }
+
+    IOException changed() {
+      return new FileSystemException(path.toString(), null, "the file changed during the upload");
+    }
+  }
 
   private final String boundary = UUID.randomUUID().toString();
-  private final Deque<Part> parts = new ArrayDeque<>();
+  private final List<Part> parts = new ArrayList<>();
   private final long length;
-  private InputStream current = InputStream.nullInputStream();
-  private @Nullable Path nextFile;
   private LongConsumer progress = _ -> {};
-  private long sent;
 
   /// Lists the content of `root`. Symbolic links inside a directory are uploaded as links.
   ///
   /// @param hidden whether to include entries whose names start with a dot
   UploadForm(Path root, String name, boolean hidden) throws IOException {
     add(root.toRealPath(), name, hidden);
-    parts.add(new Part(("\r\n--" + boundary + "--\r\n").getBytes(UTF_8), null, 0));
-    this.length = parts.stream().mapToLong(part -> part.head().length + part.length()).sum();
+    parts.add(new Part(("\r\n--" + boundary + "--\r\n").getBytes(UTF_8), null));
+    this.length = parts.stream().mapToLong(Part::length).sum();
   }
 
   private void add(Path path, String name, boolean hidden) throws IOException {
@@ -51,11 +73,12 @@ final class UploadForm extends InputStream {
         Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     if (attributes.isSymbolicLink()) {
       String target = Files.readSymbolicLink(path).toString();
-      parts.add(new Part(head(name, "application/symlink", target), null, 0));
+      parts.add(new Part(head(name, "application/symlink", target), null));
     } else if (attributes.isRegularFile()) {
-      parts.add(new Part(head(name, "application/octet-stream", ""), path, attributes.size()));
+      parts.add(
+          new Part(head(name, "application/octet-stream", ""), new ListedFile(path, attributes)));
     } else if (attributes.isDirectory()) {
-      parts.add(new Part(head(name, "application/x-directory", ""), null, 0));
+      parts.add(new Part(head(name, "application/x-directory", ""), null));
       List<Path> children;
       try (Stream<Path> listed = Files.list(path)) {
         children = listed.sorted().toList();
@@ -83,12 +106,14 @@ final class UploadForm extends InputStream {
         .getBytes(UTF_8);
   }
 
-  String contentType() {
+  @Override
+  public String contentType() {
     return "multipart/form-data; boundary=" + boundary;
   }
 
   /// Returns the length of the body, if no file changes.
-  long length() {
+  @Override
+  public long length() {
     return length;
   }
 
@@ -97,45 +122,95 @@ final class UploadForm extends InputStream {
     progress = listener;
   }
 
-  @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return readNBytes(one, 0, 1) == 0 ? -1 : one[0] & 0xFF;
+  /// Reads the whole body, with the current content of each file.
+  InputStream read() {
+    return new Body(0, false);
   }
 
+  /// Reads the rest of the body. If a file has changed, the stream fails before the final boundary,
+  /// so the server never pins a mixture of two versions.
   @Override
-  public int read(byte[] bytes, int offset, int count) throws IOException {
-    int read = current.read(bytes, offset, count);
-    while (read < 0 && advance()) {
-      read = current.read(bytes, offset, count);
+  public InputStream readFrom(long offset) throws IOException {
+    for (Part part : parts) {
+      if (part.file() != null) {
+        part.file().checkUnchanged();
+      }
     }
-    if (read > 0) {
-      sent += read;
-      progress.accept(sent);
-    }
-    return read;
+    return new Body(offset, true);
   }
 
-  private boolean advance() throws IOException {
-    current.close();
-    current = InputStream.nullInputStream();
-    Path file = nextFile;
-    if (file != null) {
-      nextFile = null;
-      current = Files.newInputStream(file);
+  private final class Body extends InputStream {
+    private final Iterator<Part> remaining = parts.iterator();
+    private final boolean exact;
+    private InputStream current = InputStream.nullInputStream();
+    private @Nullable Part part;
+    private boolean inFile;
+    private long partEnd;
+    private long position;
+
+    /// @param exact whether each file must be as it was listed
+    Body(long offset, boolean exact) {
+      this.position = offset;
+      this.exact = exact;
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return readNBytes(one, 0, 1) == 0 ? -1 : one[0] & 0xFF;
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int count) throws IOException {
+      int read = current.read(bytes, offset, count);
+      while (read < 0 && advance()) {
+        read = current.read(bytes, offset, count);
+      }
+      if (read > 0) {
+        position += read;
+        if (exact && position > partEnd) {
+          throw Objects.requireNonNull(Objects.requireNonNull(part).file()).changed();
+        }
+        progress.accept(position);
+      }
+      return read;
+    }
+
+    private boolean advance() throws IOException {
+      current.close();
+      current = InputStream.nullInputStream();
+      ListedFile file = part == null ? null : part.file();
+      if (file != null && !inFile) {
+        inFile = true;
+        current = Files.newInputStream(file.path());
+        if (exact) {
+          current.skipNBytes(file.size() - (partEnd - position));
+        }
+        return true;
+      }
+      if (file != null && exact) {
+        file.checkUnchanged();
+        if (position != partEnd) {
+          throw file.changed();
+        }
+      }
+      do {
+        part = remaining.hasNext() ? remaining.next() : null;
+        if (part == null) {
+          return false;
+        }
+        partEnd += part.length();
+      } while (exact && partEnd <= position);
+      inFile = false;
+      byte[] head = part.head();
+      int sent = exact ? (int) Math.min(head.length, part.length() - (partEnd - position)) : 0;
+      current = new ByteArrayInputStream(head, sent, head.length - sent);
       return true;
     }
-    Part part = parts.poll();
-    if (part == null) {
-      return false;
-    }
-    current = new ByteArrayInputStream(part.head());
-    nextFile = part.file();
-    return true;
-  }
 
-  @Override
-  public void close() throws IOException {
-    current.close();
+    @Override
+    public void close() throws IOException {
+      current.close();
+    }
   }
 }

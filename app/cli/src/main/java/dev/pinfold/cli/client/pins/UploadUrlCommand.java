@@ -1,0 +1,98 @@
+package dev.pinfold.cli.client.pins;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.SizeText;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Json;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `pinfold upload-url`.
+@Command(
+    name = "upload-url",
+    description = "Creates a signed URL that accepts one upload without a token.",
+    footer = {
+      "",
+      "Examples:",
+      "  pinfold upload-url --owner alice --bytes-max 100MiB --expire-in 1h",
+      "  curl -F file=@photo.jpg \"$(pinfold upload-url --bytes-max 10MiB)\""
+    })
+public final class UploadUrlCommand implements Callable<Integer> {
+
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin ServerOptions server = new ServerOptions();
+
+  @Option(
+      names = "--bytes-max",
+      paramLabel = "SIZE",
+      required = true,
+      description = "The size limit of the upload, such as 100MiB.")
+  String bytesMax = "";
+
+  @Option(
+      names = "--expire-in",
+      paramLabel = "DURATION",
+      description = "The time in which the upload must begin, at most 24h (default: 10m).")
+  String lifetime = "10m";
+
+  @Option(
+      names = "--owner",
+      paramLabel = "OWNER",
+      description = "The owner of the pins (default: the token's owner, or cluster.owner).")
+  @Nullable String owner;
+
+  @Option(
+      names = {"-n", "--name"},
+      paramLabel = "NAME",
+      description = "A name for the pins.")
+  @Nullable String name;
+
+  @Option(
+      names = "--class",
+      paramLabel = "CLASS",
+      description = "The storage class (default: the owner's class).")
+  @Nullable String storageClass;
+
+  @Option(
+      names = "--tier",
+      paramLabel = "TIER",
+      description = "A fixed tier: hot, warm or cold (default: follow the owner's policy).")
+  @Nullable String tier;
+
+  @Option(names = "--car", description = "Expect CAR files, and pin their roots.")
+  boolean car;
+
+  @Option(names = "--wrap", description = "Wrap the uploaded files in one directory.")
+  boolean wrap;
+
+  @Override
+  public Integer call() {
+    long bytes = SizeText.parse(bytesMax);
+    if (bytes < 1) {
+      throw common.usage("--bytes-max must be a size such as 100MiB");
+    }
+    Map<String, @Nullable Object> body = new LinkedHashMap<>();
+    body.put("bytes_max", bytes);
+    body.put("expires_in", lifetime);
+    body.put("owner", owner);
+    body.put("name", name);
+    body.put("class", storageClass);
+    body.put("tier", tier);
+    body.put("format", car ? "car" : "unixfs");
+    body.put("wrap", wrap);
+    body.values().removeIf(Objects::isNull);
+    JsonNode created =
+        Objects.requireNonNull(server.admin().ask("POST", "/v1/upload-urls", Json.text(body)));
+    String url = created.path("url").asText();
+    common.output().thing(created, url, url);
+    return ExitCode.DONE.number();
+  }
+}
