@@ -28,7 +28,7 @@ record UploadMetrics(Spool spool, ResumableUploads resumable) implements MultiCo
     scrape.gauge(
         "pinfold_resumable_uploads", "Unfinished resumable uploads.", resumable.openCount());
     scrape.counters(
-        "pinfold_resumable_upload_events_total",
+        "pinfold_resumable_upload_events",
         "Resumable uploads that were created, completed, failed, terminated, expired, transferred"
             + " from another member, or restarted because their bytes were unavailable.",
         "event",
