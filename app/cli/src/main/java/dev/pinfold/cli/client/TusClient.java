@@ -43,6 +43,8 @@ public final class TusClient {
 
     long length();
 
+    /// Reads the body from an offset.
+    ///
     /// @throws IOException also from the stream, if the content has changed
     InputStream readFrom(long offset) throws IOException;
   }
