@@ -109,6 +109,10 @@ final class ClusterMember implements Deployment, Tenant {
   private final List<Listener> listeners;
   private volatile NodeConfig admitted;
   private volatile boolean stopping;
+
+  /// The result of the last readiness probe that included the shards.
+  private volatile boolean shardsReady;
+
   private volatile @Nullable DocumentsListener documentsListener;
   private volatile @Nullable Running<Leader> leading;
   private volatile @Nullable Running<Follower> reading;
@@ -134,7 +138,10 @@ final class ClusterMember implements Deployment, Tenant {
     closing.add("member", member::close);
     this.alerts =
         new MemberAlerts(
-            member, process.certificates(), SharedSettings.of(config, config, Server.TAKEN));
+            member,
+            process.certificates(),
+            SharedSettings.of(config, config, Server.TAKEN),
+            () -> shardsReady);
     closing.add("member alerts", alerts::close);
     closing.add("bootstrap", () -> stopping = true);
     ShardsConfig shards = config.shards();
@@ -205,13 +212,15 @@ final class ClusterMember implements Deployment, Tenant {
         : List.of();
   }
 
-  /// Returns why a rolling restart must wait for the shard replicas, or null. The leader is exempt,
-  /// so
-  /// that the pin APIs stay reachable if all members restart while a shard is broken.
+  /// Returns why a rolling restart must wait for the shard replicas, or null. If all members
+  /// restart while a shard is broken, the leader is exempt, so that the pin APIs stay reachable.
   private @Nullable String shardsCatchingUp() {
     String reason =
         documents == null ? null : Objects.requireNonNull(documents.node()).catchingUp();
-    return member.status().self().state() == Report.State.LEADER ? null : reason;
+    shardsReady = reason == null;
+    return member.status().self().state() == Report.State.LEADER && !alerts.othersHaveShards()
+        ? null
+        : reason;
   }
 
   private void serveDocuments(Closing closing) {

@@ -6,6 +6,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Pin;
+import dev.pinfold.node.config.CertificateFiles;
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.PrivateFiles;
@@ -60,6 +61,8 @@ public final class Server implements AutoCloseable {
           "pinning.credentials-file",
           "admin.token-file",
           "admin.join-token-file",
+          "mongodb.tls.certificate-file",
+          "mongodb.tls.key-file",
           "log.level",
           "log.format",
           "cql.driver-log");
@@ -221,7 +224,7 @@ public final class Server implements AutoCloseable {
   void take(NodeConfig changed) {
     node.take(changed);
     Optional.ofNullable(node.documents()).ifPresent(documents -> documents.take(changed));
-    certificates.check();
+    certificates.watch(CertificateFiles.of(config, changed));
     if (!Objects.equals(adminToken, changed.admin().token())) {
       adminToken = changed.admin().token();
       agents.forEach(EmbeddedAgent::reconnect);

@@ -139,6 +139,16 @@ class CertificateAlertsTest {
       for (String address : addresses) {
         assertEquals(renewed, presented(address, files));
       }
+
+      MutualTls moved = certify("single/moved", authority, 200);
+      server.take(
+          config(
+              "single",
+              "mongodb: {enabled: true, %s}\ngateway: {%s}"
+                  .formatted(listener.replace("tls.", "moved/tls."), listener)));
+      Certificate third = PemContext.certificates(moved.certificate()).getFirst();
+      assertEquals(third, presented(addresses.getFirst(), files));
+      assertExpiry(server, moved.certificate(), third);
     }
   }
 

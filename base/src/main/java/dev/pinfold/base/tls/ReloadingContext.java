@@ -1,7 +1,6 @@
 package dev.pinfold.base.tls;
 
 import java.security.GeneralSecurityException;
-import java.security.KeyManagementException;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -26,6 +25,9 @@ final class ReloadingContext extends SSLContextSpi {
   private List<List<X509Certificate>> certificates = List.of();
   private @Nullable SSLContext delegate;
 
+  /// The context that a caller of [SSLContext#init] has configured instead of the files.
+  private @Nullable SSLContext replacement;
+
   private ReloadingContext(
       @Nullable ReloadingKeyManager keys, @Nullable ReloadingTrustManager trust) {
     this.keys = keys;
@@ -38,31 +40,41 @@ final class ReloadingContext extends SSLContextSpi {
   }
 
   private synchronized SSLContext current() {
+    if (replacement != null) {
+      return replacement;
+    }
     List<List<X509Certificate>> found =
         List.of(
             keys == null ? List.of() : keys.chain(),
             trust == null ? List.of() : trust.authorities());
     if (delegate == null || !found.equals(certificates)) {
-      try {
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(
-            keys == null ? null : new KeyManager[] {keys},
-            trust == null ? null : new TrustManager[] {trust},
-            null);
-        delegate = context;
-        certificates = found;
-      } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("this Java runtime does not support TLS", e);
-      }
+      delegate =
+          create(
+              keys == null ? null : new KeyManager[] {keys},
+              trust == null ? null : new TrustManager[] {trust},
+              null);
+      certificates = found;
     }
     return delegate;
   }
 
+  private static SSLContext create(
+      KeyManager @Nullable [] keys,
+      TrustManager @Nullable [] trust,
+      @Nullable SecureRandom random) {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(keys, trust, random);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this Java runtime does not support TLS", e);
+    }
+  }
+
   @Override
-  protected void engineInit(
-      KeyManager[] keyManagers, TrustManager[] trustManagers, SecureRandom random)
-      throws KeyManagementException {
-    throw new KeyManagementException("this context is initialized from its PEM files");
+  protected synchronized void engineInit(
+      KeyManager[] keyManagers, TrustManager[] trustManagers, SecureRandom random) {
+    replacement = create(keyManagers, trustManagers, random);
   }
 
   @Override

@@ -88,6 +88,16 @@ class ReloadingTest {
   }
 
   @Test
+  void init_withOtherManagers_replacesTheFiles() throws Exception {
+    SSLContext server = PemContext.of(null, null, null);
+    server.init(PemContext.shown(certificate, key), PemContext.trusted(ca), null);
+
+    assertEquals(
+        PemContext.certificates(certificate).getFirst(),
+        connect(server, PemContext.of(certificate, key, ca)));
+  }
+
+  @Test
   void handshake_afterSymlinkSwaps_usesNewFilesInsteadOfResuming() throws IOException {
     SSLContext server = PemContext.of(certificate, key, null);
     SSLContext client = PemContext.of(null, null, ca);

@@ -84,7 +84,7 @@ public final class MongoServer implements AutoCloseable {
           Thread.ofPlatform().name("mongodb-expiry").daemon(),
           this::sweep,
           e -> failed("cannot expire MongoDB cursors and sessions", e, SWEEP));
-  private final @Nullable SSLContext tls;
+  private volatile @Nullable SSLContext tls;
 
   private MongoServer(Database database, Options options) throws IOException {
     this.options = options;
@@ -145,6 +145,11 @@ public final class MongoServer implements AutoCloseable {
         + ":"
         + listener.getLocalPort()
         + (tls == null ? "" : "/?tls=true");
+  }
+
+  /// Replaces the TLS context for new connections.
+  public void renew(SSLContext renewed) {
+    tls = renewed;
   }
 
   /// Sets the password of `root`. Connections that used another password lose their authentication.

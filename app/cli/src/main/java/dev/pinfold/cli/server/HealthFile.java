@@ -9,11 +9,16 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A file that exists while an agent reaches its daemon and its server. A health check should also
 /// test its age, because a killed agent leaves it behind.
 final class HealthFile {
+  private static final Logger LOG = LoggerFactory.getLogger(HealthFile.class);
+
   private final Path file;
+  private boolean failing;
   private @Nullable Instant heartbeat;
   private long failuresAtHeartbeat;
 
@@ -31,7 +36,16 @@ final class HealthFile {
       heartbeat = agent.lastHeartbeat();
       failuresAtHeartbeat = failures;
     }
-    set(agent.daemonUp() && heartbeat != null && failures == failuresAtHeartbeat);
+    try {
+      set(agent.daemonUp() && heartbeat != null && failures == failuresAtHeartbeat);
+      failing = false;
+    } catch (ProblemException e) {
+      // On a full disk the agent must keep running, because its unpins free the space.
+      if (!failing) {
+        LOG.warn("cannot update the health file: {}", e.getMessage());
+      }
+      failing = true;
+    }
   }
 
   private void set(boolean healthy) {

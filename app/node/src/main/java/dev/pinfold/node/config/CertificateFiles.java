@@ -13,15 +13,25 @@ import org.jspecify.annotations.Nullable;
 /// @param identities the certificates with their keys
 /// @param authorities the CA files
 /// @param cluster the files of this member or shard node, which the two sets include; null if it
-/// has none
+///     has none
 public record CertificateFiles(
     Set<TlsConfig> identities, Set<Path> authorities, @Nullable MutualTls cluster) {
 
   /// Collects the files of the listeners, the cluster port and the outgoing connections.
   public static CertificateFiles of(NodeConfig config) {
+    return of(config, config);
+  }
+
+  /// Collects the files in use after a reload, which can change only the MongoDB listener's paths.
+  public static CertificateFiles of(NodeConfig config, NodeConfig reloaded) {
     Set<TlsConfig> identities = new LinkedHashSet<>();
     Set<Path> authorities = new LinkedHashSet<>();
     config.listeners().stream()
+        .map(
+            each ->
+                each.equals(config.mongodb()) && reloaded.mongodb().tls() != null
+                    ? reloaded.mongodb()
+                    : each)
         .flatMap(each -> Stream.ofNullable(each.tls()))
         .forEach(identities::add);
     MutualTls cluster = clusterFiles(config);

@@ -91,9 +91,10 @@ public final class DocumentsListener implements AutoCloseable {
     return server.uri();
   }
 
-  /// Applies the admin token of a reloaded configuration.
+  /// Applies the certificate files and the admin token of a reloaded configuration.
   public void take(NodeConfig changed) {
     Optional.ofNullable(password(changed)).ifPresent(server::setPassword);
+    Optional.ofNullable(tls(changed)).ifPresent(server::renew);
   }
 
   /// Returns why the database cannot write until a restart, or null if it can write.

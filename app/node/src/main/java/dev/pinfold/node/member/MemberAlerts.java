@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,11 +40,16 @@ public final class MemberAlerts implements AutoCloseable {
   ///
   /// @param settings the digests of the shared settings by key
   /// @param chain the member's certificate and its issuers, in DER
+  /// @param shardsReady whether the member's shard replicas have caught up since its start
   private record Metadata(
-      Map<String, String> settings, List<String> certificateAlerts, List<byte[]> chain) {}
+      Map<String, String> settings,
+      List<String> certificateAlerts,
+      List<byte[]> chain,
+      boolean shardsReady) {}
 
   private final Member member;
   private final CertificateMonitor certificates;
+  private final BooleanSupplier shardsReady;
   private final PeriodicTask task =
       new PeriodicTask(
           Thread.ofPlatform().daemon().name("member-alerts"),
@@ -57,9 +63,14 @@ public final class MemberAlerts implements AutoCloseable {
   private List<String> logged = List.of();
 
   /// @param settings the result of [SharedSettings#of]
+  /// @param shardsReady returns whether this member's shard replicas have caught up; must not block
   public MemberAlerts(
-      Member member, CertificateMonitor certificates, Map<String, Object> settings) {
+      Member member,
+      CertificateMonitor certificates,
+      Map<String, Object> settings,
+      BooleanSupplier shardsReady) {
     this.member = member;
+    this.shardsReady = shardsReady;
     this.certificates = certificates;
     this.digests = new SettingDigests(settings);
   }
@@ -77,6 +88,14 @@ public final class MemberAlerts implements AutoCloseable {
   /// Returns the state for the other members. It contains digests of secrets.
   public String metadata() {
     return metadata;
+  }
+
+  /// Returns whether another member reports that its shard replicas have caught up.
+  public boolean othersHaveShards() {
+    ClusterStatus status = member.status();
+    SortedMap<String, Metadata> others = published(status);
+    others.remove(status.self().name());
+    return others.values().stream().anyMatch(Metadata::shardsReady);
   }
 
   private Duration publish() throws CertificateException {
@@ -101,7 +120,8 @@ public final class MemberAlerts implements AutoCloseable {
     }
     metadata =
         new String(
-            Wire.encode(new Metadata(digests.compute(), alerts, chain)), StandardCharsets.UTF_8);
+            Wire.encode(new Metadata(digests.compute(), alerts, chain, shardsReady.getAsBoolean())),
+            StandardCharsets.UTF_8);
     List<String> differences = differences(members);
     if (!differences.isEmpty() && !differences.equals(logged)) {
       LOG.warn("{}", describe(differences));

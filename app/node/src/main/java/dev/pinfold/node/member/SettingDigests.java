@@ -36,8 +36,8 @@ import java.util.stream.Collectors;
 /// Computes and compares digests of [SharedSettings]. A file counts by its content.
 ///
 /// The digest of a weak password can be guessed, so digests must reach only other members, and
-/// never
-/// an API or a log. Members of different versions compare them, so the encoding must not change.
+/// never an API or a log. Members of different versions compare them, so the encoding must not
+/// change.
 ///
 /// Not thread-safe.
 final class SettingDigests {

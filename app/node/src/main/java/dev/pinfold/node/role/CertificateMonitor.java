@@ -41,7 +41,7 @@ public final class CertificateMonitor implements MultiCollector {
   /// @param expiries epoch seconds, by file and type
   private record Result(Map<List<String>, Long> expiries, Set<Alert> alerts) {}
 
-  private final CertificateFiles files;
+  private volatile CertificateFiles files;
   private final Clock clock;
 
   // These references keep the last usable certificates loaded while no connection uses them.
@@ -77,8 +77,14 @@ public final class CertificateMonitor implements MultiCollector {
     return monitor;
   }
 
+  /// Replaces the monitored files after a configuration reload, and checks them.
+  public void watch(CertificateFiles inUse) {
+    files = inUse;
+    check();
+  }
+
   /// Reloads the files that have changed, and updates the metrics and alerts.
-  public synchronized void check() {
+  private synchronized void check() {
     Result found = new Result(new HashMap<>(), new LinkedHashSet<>());
     for (TlsConfig identity : files.identities()) {
       examine(identity.certificateFile(), "certificate", () -> load(identity), found);
@@ -161,7 +167,6 @@ public final class CertificateMonitor implements MultiCollector {
 
   @Override
   public MetricSnapshots collect() {
-
     ScrapeBuilder scrape = new ScrapeBuilder();
     scrape.gauges(
         "pinfold_certificate_expiry_timestamp_seconds",
