@@ -17,7 +17,7 @@ final class RoleOptions {
 
   void printNextSteps(Output output) {
     output.note(
-        "Start the server. Unpinning is paused until you run: pinfold backup release-unpins");
+        "After the start, unpinning is paused until you run: pinfold backup release-unpins");
     output.note(
         testCopy
             ? "This test copy writes no backup, sends no webhooks and runs no feeds."

@@ -33,7 +33,7 @@ final class ProfileConfiguration {
         ClientProfile.read(ClientProfile.file(environment)).get(name.isEmpty() ? "default" : name);
     Path token = profile == null ? null : profile.tokenFile();
     Path found = token == null ? null : referringTo(token);
-    if (found != null || name.isEmpty()) {
+    if (found != null || (name.isEmpty() && !isOfCluster(token))) {
       return found;
     }
     throw new ProblemException(
@@ -46,6 +46,11 @@ final class ProfileConfiguration {
                 "cannot find the configuration of profile "
                     + name
                     + " on this machine: name it with --config"));
+  }
+
+  /// Returns whether a token file is in a directory from `cluster init`, beside those of members.
+  private static boolean isOfCluster(@Nullable Path token) {
+    return token != null && Files.isRegularFile(token.resolveSibling("agent/join.token"));
   }
 
   /// Returns the YAML file beside a token file that mentions it: `pinfold.yaml`, or the only one.

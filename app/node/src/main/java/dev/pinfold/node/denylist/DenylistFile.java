@@ -20,7 +20,10 @@ final class DenylistFile {
 
   /// @param loaded when the rules were read; null if the file was never readable
   /// @param error why the rules differ from the file; null if they do not
-  record State(RuleSet rules, @Nullable Instant loaded, @Nullable String error) {}
+  /// @param earlier the last valid list of an earlier process, for the paths that `rules` does not
+  ///     match; null once the file has been valid
+  record State(
+      RuleSet rules, @Nullable Instant loaded, @Nullable String error, @Nullable RuleSet earlier) {}
 
   /// The attributes that reveal a change.
   private record Stamp(@Nullable Object inode, FileTime modified, long size, boolean readable) {
@@ -28,6 +31,7 @@ final class DenylistFile {
   }
 
   private final Path path;
+  private final LastValidCopies copies;
   private final Clock clock;
   private volatile State state;
   private boolean everValid;
@@ -37,13 +41,15 @@ final class DenylistFile {
 
   /// Reads the file.
   /// @param baseline the last complete version that an earlier process or leader loaded
-  DenylistFile(Path path, Baseline baseline, Clock clock) {
-    this.baseline = baseline;
+  DenylistFile(Path path, Baseline baseline, LastValidCopies copies, Clock clock) {
+    DenylistParser.Parsed earlier = copies.earlierVersion(path);
+    this.baseline = earlier != null && baseline.equals(Baseline.NONE) ? earlier.baseline() : baseline;
+    this.copies = copies;
     this.path = path;
     this.clock = clock;
     this.read = stamp();
     this.seen = read;
-    this.state = load(new State(new RuleSet(String.valueOf(path.getFileName()), ""), null, null));
+    this.state = load(new State(new RuleSet(String.valueOf(path.getFileName()), ""), null, null, earlier == null ? null : earlier.rules()));
   }
 
   Path path() {
@@ -81,8 +87,8 @@ final class DenylistFile {
     }
   }
 
-  /// An invalid or truncated file keeps the last valid list. Without one, its valid lines are
-  /// better than none.
+  /// An invalid or truncated file keeps the last valid list. An earlier process's list can be
+  /// outdated, so the file's valid lines override it.
   private State load(State before) {
     try {
       DenylistParser.Parsed parsed = DenylistParser.parse(path);
@@ -96,16 +102,20 @@ final class DenylistFile {
         return everValid
             ? failed(before, error + "; the previous list stays in use")
             : failed(
-                new State(parsed.rules(), clock.instant(), null),
-                error + "; only the valid lines are in use");
+                new State(parsed.rules(), clock.instant(), null, before.earlier()),
+                error
+                    + (before.earlier() == null
+                        ? "; only the valid lines are in use"
+                        : "; the valid lines and the previous list are in use"));
       }
       everValid = true;
       baseline = parsed.baseline();
+      copies.save(path, () -> stamp().equals(read));
       if (!parsed.ignored().isEmpty()) {
         LOG.warn("the denylist {} has entries without effect: {}", path, parsed.ignored());
       }
       LOG.info("loaded {} rules from the denylist {}", parsed.rules().size(), path);
-      return new State(parsed.rules(), clock.instant(), null);
+      return new State(parsed.rules(), clock.instant(), null, null);
     } catch (IOException | OutOfMemoryError e) {
       String cause =
           switch (e) {
@@ -117,7 +127,7 @@ final class DenylistFile {
       return failed(
           before,
           cause
-              + (before.loaded() == null
+              + (before.loaded() == null && before.earlier() == null
                   ? "; no rule is in use"
                   : "; the previous list stays in use"));
     }
@@ -125,6 +135,6 @@ final class DenylistFile {
 
   private State failed(State kept, String error) {
     LOG.warn("cannot load the denylist {}: {}", path, error);
-    return new State(kept.rules(), kept.loaded(), error);
+    return new State(kept.rules(), kept.loaded(), error, kept.earlier());
   }
 }

@@ -23,15 +23,15 @@ final class DenylistFiles implements Denylist, ContentFilter {
   private final List<DenylistFile> files;
   private final LongAdder rejected = new LongAdder();
 
-  /// Reads the files, without knowledge of their earlier versions.
-  DenylistFiles(List<Path> paths, Clock clock) {
-    this(paths, _ -> Baseline.NONE, clock);
+  /// Reads the files, and checks each against its last valid copy.
+  DenylistFiles(List<Path> paths, LastValidCopies copies, Clock clock) {
+    this(paths, _ -> Baseline.NONE, copies, clock);
   }
 
   /// Reads the files, and checks each against its baseline.
-  DenylistFiles(List<Path> paths, Function<Path, Baseline> baselines, Clock clock) {
+  DenylistFiles(List<Path> paths, Function<Path, Baseline> baselines, LastValidCopies copies, Clock clock) {
     this.files =
-        paths.stream().map(path -> new DenylistFile(path, baselines.apply(path), clock)).toList();
+        paths.stream().map(path -> new DenylistFile(path, baselines.apply(path), copies, clock)).toList();
   }
 
   /// Returns the last complete version of each file. Only the polling thread may call this.
@@ -83,8 +83,13 @@ final class DenylistFiles implements Denylist, ContentFilter {
       return null;
     }
     for (DenylistFile file : files.reversed()) {
-      RuleSet rules = file.state().rules();
+      DenylistFile.State state = file.state();
+      RuleSet rules = state.rules();
       RuleSet.Match match = rules.match(path);
+      if (match == null && state.earlier() != null) {
+        rules = state.earlier();
+        match = rules.match(path);
+      }
       if (match != null) {
         return match.denies() ? new Denial(rules.name(), match.line(), match.reason()) : null;
       }

@@ -12,6 +12,7 @@ import dev.pinfold.node.doctor.RunningServer;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.pins.service.Services;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,7 +39,7 @@ public final class DenylistPart implements Part {
       Services services = context.store().services();
       StoredBaselines baselines = new StoredBaselines(services.registry(), config.denylistFiles());
       DenylistFiles denylist =
-          new DenylistFiles(config.denylistFiles(), baselines::get, services.clock());
+          new DenylistFiles(config.denylistFiles(), baselines::get, copies(config, true), services.clock());
       Runnable onTakedown = () -> context.takedownListeners().forEach(Runnable::run);
       if (!config.denylistFiles().isEmpty()) {
         services.pins().filter(denylist);
@@ -56,6 +57,21 @@ public final class DenylistPart implements Part {
     };
   }
 
+  /// Keeps the copies current on a follower, which loads the files only if it has a gateway.
+  @Override
+  public void check(NodeConfig config) {
+    LastValidCopies copies = copies(config, true);
+    for (Path file : config.denylistFiles()) {
+      if (!copies.isCurrent(file)) {
+        var _ = new DenylistFile(file, Baseline.NONE, copies, Clock.systemUTC());
+      }
+    }
+  }
+
+  private static LastValidCopies copies(NodeConfig config, boolean writable) {
+    return new LastValidCopies(config.data().resolve("denylists"), writable);
+  }
+
   /// Loads the denylist for the gateway, which also runs on followers, and keeps it current.
   /// @param onReload runs after a file has been read again
   public static Takedowns takedowns(
@@ -63,7 +79,7 @@ public final class DenylistPart implements Part {
     if (config.denylistFiles().isEmpty()) {
       return (_, _) -> false;
     }
-    DenylistFiles denylist = new DenylistFiles(config.denylistFiles(), clock);
+    DenylistFiles denylist = new DenylistFiles(config.denylistFiles(), copies(config, true), clock);
     PeriodicTask reload = reloading(denylist, onReload, () -> {});
     closing.add("gateway denylist", reload::close);
     reload.startAfter(POLL);
@@ -73,7 +89,7 @@ public final class DenylistPart implements Part {
   /// Applies the denylist to the services of an offline command.
   public static void enforce(NodeConfig config, Services services) {
     if (!config.denylistFiles().isEmpty()) {
-      services.pins().filter(new DenylistFiles(config.denylistFiles(), services.clock()));
+      services.pins().filter(new DenylistFiles(config.denylistFiles(), copies(config, false), services.clock()));
     }
   }
 
@@ -108,7 +124,7 @@ public final class DenylistPart implements Part {
 
   @Override
   public List<Finding> examine(NodeConfig config, RunningServer server, Instant now) {
-    return new DenylistFiles(config.denylistFiles(), Clock.systemUTC())
+    return new DenylistFiles(config.denylistFiles(), copies(config, false), Clock.systemUTC())
         .files().stream()
             .map(
                 file ->

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Never run this inside a server, see [DataCheck].
 public final class Doctor {
 
-  private static final int TIMEOUT_MILLIS = 2_000;
+  private static final int TIMEOUT_MILLIS = 10_000;
 
   private final HttpProbe probe = new HttpProbe(TIMEOUT_MILLIS);
   private final Clock clock;

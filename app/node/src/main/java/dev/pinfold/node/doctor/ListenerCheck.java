@@ -114,7 +114,7 @@ final class ListenerCheck {
         ? Finding.ok(subject(listener), "Pinfold is listening on " + listener.listen())
         : Finding.failed(
             subject(listener),
-            "another program is listening on " + listener.listen(),
-            "stop that program (find it with `ss -ltnp`), or change " + listener.api() + ".listen");
+            "another program is listening on " + listener.listen() + ", or Pinfold does not respond there",
+            "find the program with `ss -ltnp`; stop it, or change " + listener.api() + ".listen");
   }
 }

@@ -56,7 +56,11 @@ class DenylistFilesTest {
     for (String text : texts) {
       files.add(write(files.size() + ".deny", text));
     }
-    return new DenylistFiles(files, Clock.systemUTC());
+    return new DenylistFiles(files, copies("process-" + writes), Clock.systemUTC());
+  }
+
+  private LastValidCopies copies(String server) {
+    return new LastValidCopies(directory.resolve("copies").resolve(server), true);
   }
 
   private static void assertDenied(DenylistFiles list, String denied, String allowed) {
@@ -373,11 +377,36 @@ class DenylistFilesTest {
     }
   }
 
+  private DenylistFiles restart(String text) throws IOException {
+    return new DenylistFiles(List.of(write("0.deny", text)), copies("one"), Clock.systemUTC());
+  }
+
+  private static List<Integer> denied(DenylistFiles list) {
+    return IntStream.rangeClosed(1, 5).filter(n -> list.denies(cid(n))).boxed().toList();
+  }
+
+  @Test
+  void restart_withADamagedFile_keepsTheLastValidRules() throws IOException {
+    replace(restart(rules(1, 2)), rules(1, 2, 3, 4));
+
+    for (String damaged : List.of("", rules(1), rules(1, 2, 3, 4) + "/ipfs/nonsense\n")) {
+      DenylistFiles list = restart(damaged);
+      assertEquals(List.of(1, 2, 3, 4), denied(list));
+      assertTrue(error(list).endsWith("the previous list are in use"), error(list));
+    }
+    DenylistFiles list = restart(rules(5));
+    assertEquals(List.of(1, 2, 3, 4, 5), denied(list));
+
+    replace(list, rules(5) + "# end\n");
+    assertEquals(List.of(5), denied(list));
+    assertEquals(List.of(5), denied(restart("")));
+  }
+
   private DenylistFiles lead(Registry registry, String member, String text) throws IOException {
     Files.createDirectory(directory.resolve(member));
     List<Path> paths = List.of(write(member + "/0.deny", text), write("0.deny", ""));
     StoredBaselines baselines = new StoredBaselines(registry, paths);
-    DenylistFiles list = new DenylistFiles(paths, baselines::get, Clock.systemUTC());
+    DenylistFiles list = new DenylistFiles(paths, baselines::get, copies(member), Clock.systemUTC());
     baselines.save(list.baselines());
     assertNull(list.files().getLast().error());
     return list;

@@ -56,6 +56,7 @@ public final class CommandException extends RuntimeException {
       case ErrorCodes.INVALID_CHANGE_POSITION -> Code.CHANGE_STREAM_FATAL_ERROR;
       case ErrorCodes.SHARD_UNAVAILABLE,
           ErrorCodes.OUTCOME_UNKNOWN,
+          ErrorCodes.RESTORE_UNFINISHED,
           ErrorCodes.VIEW_LOST,
           ErrorCodes.UPGRADE_INCOMPLETE ->
           Code.HOST_UNREACHABLE;

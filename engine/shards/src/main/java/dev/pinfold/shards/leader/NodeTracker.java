@@ -209,7 +209,7 @@ final class NodeTracker {
     alert(
         alerts,
         "copies",
-        "under-replicated shards: ",
+        "IDs of under-replicated shards: ",
         ready.stream()
             .filter(
                 shard ->
