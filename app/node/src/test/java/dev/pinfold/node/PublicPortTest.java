@@ -110,6 +110,7 @@ class PublicPortTest {
       if (!route.access().admitsOwners()
           && route.access() != Access.URL_SECRET
           && !ofBothApis.contains(request)
+          && !request.equals("OPTIONS /v1/uploads")
           && !request.startsWith("GET /console/")) {
         int status = as(alice.text(), request, "").statusCode();
         assertTrue(status == 404 || status == 405, request + ": " + status);

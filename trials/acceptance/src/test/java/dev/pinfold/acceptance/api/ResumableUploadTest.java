@@ -133,10 +133,10 @@ class ResumableUploadTest {
     assertEquals(server.pinning().base().getAuthority(), url.getAuthority());
     Http page = IpfsHost.formTo(server.pinning()).with("Origin", "https://app.example");
 
-    Http.Answer first = page.post(url.getPath(), IpfsHost.form("signed")).expect(201);
+    Http.Answer first = page.send("POST", url.getPath(), IpfsHost.form("signed")).expect(201);
 
     assertEquals("*", first.header("Access-Control-Allow-Origin"));
     assertTrue(host.holds(Cids.of("signed")));
-    page.post(url.getPath(), IpfsHost.form("again")).expect(410);
+    page.send("POST", url.getPath(), IpfsHost.form("again")).expect(410);
   }
 }
