@@ -17,6 +17,7 @@ import java.net.URLConnection;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,10 +28,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PinRollbackTest {
   private static final String LOG = "pin-rollback";
 
+  /// Enables the search index and the usage counters per class.
+  private static final String[] DERIVED = {
+    "--set", "search.index=always", "--set", "classes={any: {}}"
+  };
+
   @TempDir Path data;
 
   /// The sizes of the pins that the servers have acknowledged.
   private final SequencedMap<String, Long> ledger = new LinkedHashMap<>();
+
   private int created;
 
   @ParameterizedTest
@@ -40,7 +47,8 @@ class PinRollbackTest {
       pin(first);
       pin(first);
     }
-    try (ServerProcess upgraded = ServerProcess.start(LOG, data)) {
+    try (ServerProcess upgraded = ServerProcess.start(LOG, data, DERIVED)) {
+      upgraded.admin().send("PATCH", "/v1/owners/cluster", "{\"class\":\"any\"}").expect(200);
       pin(upgraded);
       check(upgraded);
     }
@@ -58,7 +66,7 @@ class PinRollbackTest {
         acknowledge(rolledBack, oldest, "unpinned", 0);
       }
     }
-    try (ServerProcess upgraded = ServerProcess.start(LOG, data)) {
+    try (ServerProcess upgraded = ServerProcess.start(LOG, data, DERIVED)) {
       check(upgraded);
     }
     PinfoldCommand.run("db", "check", "--db=" + data.resolve("pins")).orFail();
@@ -107,6 +115,14 @@ class PinRollbackTest {
             all -> all.path("complete").asBoolean());
     long bytes = ledger.values().stream().mapToLong(Long::longValue).sum();
     assertEquals(bytes, usage.at("/owners/0/bytes").asLong(), usage::toString);
+    Await.until(
+        "the search index has exactly the ledger's pins",
+        () -> server.admin().get("/v1/search?q=file").json(),
+        found -> Set.copyOf(found.findValuesAsText("cid")).equals(ledger.keySet()));
+    Await.until(
+        "the class has " + bytes + " bytes",
+        () -> server.admin().get("/v1/usage").json().at("/owners/0/classes/0"),
+        row -> row.path("class").asText().equals("any") && row.path("bytes").asLong() == bytes);
     Await.until(
         "the peer has " + bytes + " bytes",
         () -> server.admin().get("/v1/peers").json(),

@@ -18,6 +18,7 @@ import dev.pinfold.acceptance.fixtures.Cids;
 import dev.pinfold.acceptance.fixtures.Http;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
 import dev.pinfold.acceptance.fixtures.Programs;
+import dev.pinfold.acceptance.fixtures.ReleasedBuild;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
 import dev.pinfold.base.Disk;
 import dev.pinfold.node.config.MemberAddress;
@@ -99,6 +100,42 @@ class OneClusterTest {
     serveReleased(2, replicated(2, 0, 1, 2));
     Await.until("the release rejects the format", () -> running.get(2).log().contains("format 5"));
     pin(0);
+  }
+
+  @Test
+  void rollback_ofEveryMemberToTheLastRelease_keepsPinsAndUniqueIndexes() throws Exception {
+    for (int node = 0; node < 3; node++) {
+      serveReleased(ReleasedBuild.R_A89AA045, node, member(node, 0, 1, 2));
+    }
+    awaitHealthy();
+    token = running.get(0).newOwner("alice");
+    writeAndCheck();
+
+    upgradeEveryMember();
+    for (int node = 0; node < 3; node++) {
+      stop(node);
+      serveReleased(ReleasedBuild.R_A89AA045, node, member(node, 0, 1, 2));
+      awaitHealthy();
+      pin(node);
+    }
+    writeAndCheck();
+    upgradeEveryMember();
+
+    JsonNode counts = running.get(0).admin().get("/v1/statistics?owner=alice").json();
+    assertEquals(pins.size(), counts.at("/requests/queued").asInt(), counts::toString);
+  }
+
+  private void upgradeEveryMember() throws Exception {
+    for (int node = 0; node < 3; node++) {
+      stop(node);
+      serve(node, member(node, 0, 1, 2));
+      Http admin = running.get(node).admin();
+      Await.until("the shards are ready", () -> admin.get("/health/ready?shards").status() == 200);
+      pin(node);
+      insert(node);
+    }
+    awaitHealthy();
+    writeAndCheck();
   }
 
   @Test
@@ -291,11 +328,15 @@ class OneClusterTest {
   }
 
   private void serveReleased(int node, String yaml) throws Exception {
+    serveReleased(ReleasedBuild.R_E2DF7B64, node, yaml);
+  }
+
+  private void serveReleased(ReleasedBuild release, int node, String yaml) throws Exception {
     Files.writeString(config(node), yaml);
     running.put(
         node,
-        ServerProcess.startReleased(
-            log + "-released-n" + node, data(node), "--config", config(node).toString()));
+        ServerProcess.start(
+            release, log + "-released-n" + node, data(node), "--config", config(node).toString()));
   }
 
   /// Counts the open ports in the range that the last release reserves for a node.
