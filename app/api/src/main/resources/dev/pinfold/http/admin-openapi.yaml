@@ -324,6 +324,43 @@ paths:
           $ref: "#/components/responses/CannotLeave"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/owners/{name}/health:
+    parameters:
+      - $ref: "#/components/parameters/name"
+    get:
+      operationId: getOwnerHealth
+      tags: [owners]
+      summary: Count and list an owner's pins that are unavailable or under-replicated
+      description: |-
+        The server examines up to 1,000 unavailable and 1,000 under-replicated pins of all owners.
+      responses:
+        "200":
+          description: The counts, and up to 25 of the pins.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [counted, exact, unavailable, under_replicated, pins]
+                properties:
+                  counted:
+                    type: boolean
+                    description: False if this server does not count pins by health. The counts are then 0.
+                  exact:
+                    type: boolean
+                    description: False if the owner may have more such pins.
+                  unavailable: {type: integer}
+                  under_replicated: {type: integer}
+                  pins:
+                    type: array
+                    items:
+                      type: object
+                      required: [cid, name, health]
+                      properties:
+                        cid: {type: string}
+                        name: {type: string}
+                        health: {type: string, enum: [unavailable, under_replicated]}
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/owners/{name}/gateway:
     parameters:
       - $ref: "#/components/parameters/name"

@@ -94,6 +94,7 @@ class RouteRulesTest {
         admin GET /v1/jobs/{id}
         admin GET /v1/owners/{name}
         admin GET /v1/owners/{name}/gateway
+        admin GET /v1/owners/{name}/health
         admin GET /v1/owners/{name}/tokens
         admin GET /v1/owners/{name}/webhooks
         admin GET /v1/owners/{name}/webhooks/{id}

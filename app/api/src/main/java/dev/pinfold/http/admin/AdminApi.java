@@ -21,6 +21,7 @@ import static dev.pinfold.http.limit.BodyLimit.lines;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.owners.ClassesResource;
 import dev.pinfold.http.admin.owners.OwnerGatewayResource;
+import dev.pinfold.http.admin.owners.OwnerHealthResource;
 import dev.pinfold.http.admin.owners.OwnersResource;
 import dev.pinfold.http.admin.owners.TiersResource;
 import dev.pinfold.http.admin.owners.TokensResource;
@@ -86,6 +87,7 @@ public final class AdminApi {
               ONCE,
               kib(16),
               a -> a.owners::handOver)
+          .add("GET /v1/owners/{name}/health", OWNER_READ, RETRY, a -> a.ownerHealth::get)
           .add("GET /v1/owners/{name}/gateway", OWNER_READ, RETRY, a -> a.ownerGateway::get)
           .add(
               "PATCH /v1/owners/{name}/gateway",
@@ -208,6 +210,7 @@ public final class AdminApi {
   private final TiersResource tiers;
   private final AlertsResource alerts;
   private final OwnersResource owners;
+  private final OwnerHealthResource ownerHealth;
   private final OwnerGatewayResource ownerGateway;
   private final TokensResource tokens;
   private final PublicationsResource publications;
@@ -258,6 +261,7 @@ public final class AdminApi {
     this.jobs = new JobsResource(jobs, ownerList, edits, audit);
     this.overview = new OverviewResource(services);
     this.classes = new ClassesResource(services);
+    this.ownerHealth = new OwnerHealthResource(services);
     this.tiers = new TiersResource(services.peers());
     this.usage = new UsageResource(services);
     this.alerts = new AlertsResource(services, front.readiness(), mover, alerts);

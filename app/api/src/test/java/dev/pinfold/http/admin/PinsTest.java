@@ -15,6 +15,7 @@ import dev.pinfold.pins.Command;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +90,26 @@ class PinsTest {
     assertEquals(List.of("first"), page.findValuesAsText("name"));
     assertTrue(page.path("next").isNull());
     assertNotEquals(200, server.get("/v1/pins/retrying?owner=bob").status());
+  }
+
+  @Test
+  void ownerHealth_peerWithTheOnlyReplicaIsDown_listsOnlyThatOwnersPins() {
+    pin("stored", "{}");
+    pin("waiting", "{}");
+    String other = TestServer.cid("other");
+    server.put("/v1/owners/bob/pins/" + other, "{}");
+    acknowledge(TestServer.cid("stored"), "\"state\":\"pinned\"");
+    acknowledge(other, "\"state\":\"pinned\"");
+    server.askAs(new Principal("alice", Right.READ, true));
+    assertEquals(
+        "{\"counted\":true,\"exact\":true,\"unavailable\":0,\"under_replicated\":0,\"pins\":[]}",
+        server.get("/v1/owners/alice/health").json().toString());
+
+    server.pass(Duration.ofHours(1));
+    JsonNode health = server.get("/v1/owners/alice/health").json();
+    assertEquals(1, health.path("unavailable").asInt(), health::toString);
+    assertEquals(List.of("stored"), health.findValuesAsText("name"));
+    assertEquals(List.of("unavailable"), health.findValuesAsText("health"));
   }
 
   @Test

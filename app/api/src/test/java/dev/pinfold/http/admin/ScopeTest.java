@@ -85,6 +85,7 @@ class ScopeTest {
             "/v1/pins?health=healthy",
             "/v1/pins/count?owner=bob",
             "/v1/owners/bob",
+            "/v1/owners/bob/health",
             "/v1/owners/nobody")) {
       assertEquals("not_for_owners", server.get(target).code(), target);
     }
