@@ -10,28 +10,29 @@ const browser = await chromium.launch({ executablePath: execSync('command -v chr
 const faults = []
 
 export class Tab {
-  /** Opens the console in a profile of its own, and signs in if there is a token. */
-  static async open (url, token, options) {
-    const tab = await Tab.of(await browser.newContext({ locale: 'en-US', timezoneId: 'Asia/Kolkata', ...options }), url)
+  /** Opens the console in a profile of its own, and signs in if there is a token. `mayRequest` allows further URLs. */
+  static async open (url, token, { mayRequest, ...options } = {}) {
+    const tab = await Tab.of(await browser.newContext({ locale: 'en-US', timezoneId: 'Asia/Kolkata', ...options }), url, mayRequest)
     if (token) await tab.signIn(token)
     return tab
   }
 
-  static async of (context, url) {
+  static async of (context, url, mayRequest = () => false) {
     const page = await context.newPage()
     page.setDefaultTimeout(Number(process.env.PATIENCE_MS ?? 120_000))
     page.on('pageerror', error => faults.push(error.stack))
-    page.on('dialog', dialog => faults.push(dialog.message()))
+    const tab = Object.assign(new Tab(), { page, context, url, acceptsLeaving: false })
+    page.on('dialog', dialog => tab.acceptsLeaving && dialog.type() === 'beforeunload' ? dialog.accept() : faults.push(dialog.message()))
     page.on('console', said => said.type() === 'error' && !said.text().startsWith('Failed to load') && faults.push(said.text()))
-    page.on('request', request => request.url().startsWith(url) || faults.push(request.url()))
+    page.on('request', request => request.url().startsWith(url) || mayRequest(request.url()) || faults.push(request.url()))
     await page.goto(url)
-    return Object.assign(new Tab(), { page, context, url })
+    return tab
   }
 
   async signIn (token) {
     await this.page.locator('[type=password]').fill(token)
     await this.page.keyboard.press('Enter')
-    await this.page.locator('header nav a').first().waitFor()
+    await this.page.locator('header nav a').first().waitFor({ state: 'attached' })
   }
 
   /** The dialog on top, or the page. */

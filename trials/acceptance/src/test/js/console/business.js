@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { check, cidOf, equal, eventually, match, ok, same } from '../shared/checks.mjs'
 import { end, Tab } from './browser.js'
-import { judge } from './judge.js'
+import { judge, judgeWidths } from './judge.js'
 import { directory, NAMES, REASON, Server, TOKEN } from './server.js'
 
 const GATEWAY = 'https://gateway.invalid'
@@ -30,14 +30,7 @@ const tab = await Tab.open(server.url, TOKEN, { permissions: ['clipboard-read'] 
 const { page } = tab
 const clipboard = () => page.evaluate(() => navigator.clipboard.readText())
 const tile = name => page.getByRole('link', { name, exact: true }).waitFor()
-
-/** Judges the current page at desktop and phone width. */
-async function looks (name) {
-  for (const width of [360, 1280]) {
-    await page.setViewportSize({ width, height: 800 })
-    await judge(tab, `${width}-${name}`)
-  }
-}
+const looks = name => judgeWidths(tab, name)
 
 await check('the overview leads with storage, in total and by owner', async () => {
   await tab.sees('1.6 GiB', tab.card('Storage used').locator('.total'))
@@ -110,7 +103,7 @@ await check('a new token comes with the command that uses it', async () => {
 await check('an owner uploads files under a quota, and gets links', async () => {
   const owner = await Tab.open(server.url, await server.token('bob'))
   const upload = async (...names) => {
-    await owner.field('Drop or choose').setInputFiles(names.map(name => ({ name, mimeType: 'text/plain', buffer: Buffer.from(name) })))
+    await owner.field('Choose files').setInputFiles(names.map(name => ({ name, mimeType: 'text/plain', buffer: Buffer.from(name) })))
     await owner.press('Upload and pin')
   }
   await owner.follow('Upload')

@@ -11,3 +11,11 @@ export const judge = ({ page }, name) => check(name, async () => {
   same(await page.locator('html, .card, dialog').evaluateAll(all => all.filter(one => one.scrollWidth > one.clientWidth).map(one => one.innerText)), [])
   equal((await page.locator('body').innerText()).match(/undefined|NaN|\bnull\b|\bfalse\b|\[object/), null)
 })
+
+/** Judges the current page at phone width and then at desktop width. */
+export async function judgeWidths (tab, name) {
+  for (const width of [360, 1280]) {
+    await tab.page.setViewportSize({ width, height: 800 })
+    await judge(tab, `${width}-${name}`)
+  }
+}

@@ -17,6 +17,7 @@ const PLACES = {
   filters: 'pins?tags=odd&status=failed',
   pin: `pin?cid=${cidOf('archive.tar')}`,
   'long-name': `pin?cid=${cidOf(NAMES[3])}`,
+  'no-gateway': `files?cid=${cidOf('site')}`,
   peer: 'peer?id=b',
   gateway: 'gateway?owner=alice',
   owner: 'owner?name=alice'
@@ -39,6 +40,7 @@ for (const [width, colorScheme, locale] of [[1280, 'light', 'en-US'], [768, 'dar
   await tab.signIn(TOKEN)
   for (const [name, place] of Object.entries(PLACES)) {
     await tab.visit(place)
+    equal(await tab.page.locator('main > .notice[role=alert]').count(), 0, `the module of ${name} must load`)
     await judge(tab, `${width}-${name}`)
   }
   await tab.visit(PLACES.pin)

@@ -1,5 +1,7 @@
 package dev.pinfold.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,24 +29,32 @@ record Asset(String type, byte[] bytes, byte[] packed, String tag) {
   /// Loads the named file, or returns null if it does not exist.
   static @Nullable Asset read(String name) {
     try (InputStream in = Asset.class.getResourceAsStream(resource(name))) {
-      if (in == null) {
-        return null;
-      }
-      byte[] bytes = in.readAllBytes();
-      ByteArrayOutputStream packed = new ByteArrayOutputStream();
-      try (OutputStream out = new GZIPOutputStream(packed)) {
-        out.write(bytes);
-      }
-      CRC32C sum = new CRC32C();
-      sum.update(bytes);
-      return new Asset(
-          TYPES.get(name.substring(name.indexOf('.') + 1)) + "; charset=utf-8",
-          bytes,
-          packed.toByteArray(),
-          "W/\"%x-%x\"".formatted(bytes.length, sum.getValue()));
+      return in == null
+          ? null
+          : of(
+              TYPES.get(name.substring(name.indexOf('.') + 1)) + "; charset=utf-8",
+              in.readAllBytes());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// Returns a copy in which a string is replaced.
+  Asset replace(String target, String replacement) {
+    return of(type, new String(bytes, UTF_8).replace(target, replacement).getBytes(UTF_8));
+  }
+
+  private static Asset of(String type, byte[] bytes) {
+    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    try (OutputStream out = new GZIPOutputStream(packed)) {
+      out.write(bytes);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    CRC32C sum = new CRC32C();
+    sum.update(bytes);
+    return new Asset(
+        type, bytes, packed.toByteArray(), "W/\"%x-%x\"".formatted(bytes.length, sum.getValue()));
   }
 
   private static String resource(String name) throws IOException {

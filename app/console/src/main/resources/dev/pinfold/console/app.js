@@ -1,6 +1,6 @@
 // The application frame: session, navigation and routing.
 
-import { html, render } from './lit-html/lit-html.js'
+import { html, nothing, render } from './lit-html/lit-html.js'
 import { identify, isOperator, kept, session, signOut } from './core/api.js'
 import { here, link } from './core/place.js'
 import { language, LANGUAGES, t, word } from './core/text.js'
@@ -8,34 +8,41 @@ import { button, heading, trouble } from './parts/bits.js'
 import { choice } from './parts/form.js'
 import signInPage from './pages/sign-in.js'
 
-/** Each page is a module in pages/. A page that is `under` another has no menu entry. */
+/**
+ * Each page is a module in pages/. `operator` and `owner` name its menu group for those who may open it. A page that is
+ * `under` another has no entry in the menu where its group is empty.
+ */
 const PAGES = new Map(Object.entries({
-  overview: { ofOwners: true },
-  pins: { ofOwners: true },
-  pin: { ofOwners: true, under: 'pins' },
-  health: { under: 'pins' },
-  upload: { ofOwners: true },
-  import: {},
-  work: {},
-  jobs: { ofOwners: true },
-  owners: {},
-  owner: { under: 'owners' },
-  gateway: { ofOwners: true, under: 'owners' },
-  usage: { ofOwners: true },
-  webhooks: { ofOwners: true },
-  webhook: { ofOwners: true, under: 'webhooks' },
-  denylist: {},
-  peers: {},
-  peer: { under: 'peers' },
-  fleet: {},
-  tokens: {},
-  system: {},
-  events: {}
+  overview: { operator: '', owner: '' },
+  pins: { operator: 'content', owner: 'content' },
+  pin: { operator: '', owner: '', under: 'pins' },
+  files: { operator: '', owner: '', under: 'pins' },
+  health: { operator: '', under: 'pins' },
+  upload: { operator: 'content', owner: 'content' },
+  import: { operator: 'content' },
+  jobs: { operator: 'content', owner: 'content' },
+  owners: { operator: 'customers' },
+  owner: { operator: '', under: 'owners' },
+  usage: { operator: 'customers', owner: 'account' },
+  gateway: { operator: '', owner: 'account', under: 'owners' },
+  peers: { operator: 'storage' },
+  peer: { operator: '', under: 'peers' },
+  fleet: { operator: 'storage' },
+  work: { operator: 'storage' },
+  system: { operator: 'server' },
+  connect: { owner: 'developers' },
+  tokens: { operator: 'server', owner: 'developers' },
+  webhooks: { operator: 'customers', owner: 'developers' },
+  webhook: { operator: '', owner: '', under: 'webhooks' },
+  denylist: { operator: 'server' },
+  events: { operator: 'server' }
 }))
 
 const AGAIN_MS = 3_000
 
-const isOffered = name => session() && PAGES.has(name) && (isOperator() || PAGES.get(name).ofOwners)
+const groupOf = name => PAGES.get(name)?.[isOperator() ? 'operator' : 'owner']
+
+const isOffered = name => session() && groupOf(name) !== undefined
 
 function prefer ({ target: { name, value } }) {
   kept.set(name, value)
@@ -45,14 +52,26 @@ function prefer ({ target: { name, value } }) {
 
 const toHeading = () => document.querySelector('h1').focus()
 
-const menu = page => [...PAGES].filter(([name, { under }]) => !under && isOffered(name)).map(([name]) =>
-  html`<a href=${link(name)} aria-current=${[page, PAGES.get(page)?.under].includes(name) && 'page'}>${t(name)}</a>`)
+function menu (page) {
+  const entries = [...PAGES].filter(([name, { under }]) => isOffered(name) && (groupOf(name) || !under)).map(([name]) => name)
+  const current = entries.includes(page) ? page : PAGES.get(page)?.under
+  return [...Map.groupBy(entries, groupOf)].map(([group, names]) => html`
+    <div role=${group ? 'group' : nothing} aria-label=${word('menu', group, nothing)}>
+      ${group && html`<small aria-hidden="true">${word('menu', group)}</small>`}
+      ${names.map(name => html`<a href=${link(name)} aria-current=${name === current && 'page'}>${t(name)}</a>`)}
+    </div>`)
+}
+
+/** On a narrow screen, the menu is hidden behind a button. */
+const expand = isOpen => document.querySelector('.toggle')?.setAttribute('aria-expanded', isOpen)
 
 const frame = (page, main) => html`
   <header>
     <button class="skip" @click=${toHeading}>${t('skip')}</button>
     <a class="brand" href="#/"><img src="console/icon.svg" alt="" width="28" height="28">Pinfold</a>
-    <nav aria-label=${t('menu')}>${menu(page)}</nav>
+    ${session() && html`
+      <button class="toggle" aria-expanded="false" @click=${({ target }) => expand(target.ariaExpanded === 'false')}>${t('menu')}</button>
+      <nav aria-label=${t('menu')} @click=${() => expand(false)}>${menu(page)}</nav>`}
     ${session()?.key && html`<div class="bar"><span class="quiet">${session().caller}</span>${button(t('sign.out'), signOut)}</div>`}
   </header>
   ${main}
@@ -69,9 +88,6 @@ function draw (page, title, content) {
   const main = document.createElement('main')
   render(content, main)
   render(frame(page, main), document.body)
-  // On narrow screens the menu scrolls sideways.
-  const current = document.querySelector('header [aria-current=page]')
-  current?.parentElement.scrollTo(current.offsetLeft - (innerWidth - current.offsetWidth) / 2, 0)
   document.title = `${title} · Pinfold`
 }
 
@@ -93,7 +109,9 @@ async function show () {
   } else {
     const view = await import(`./pages/${page}.js`).then(module => module.default, () => () => away({ code: 'no_answer' }))
     if (mine !== turn) return
-    draw(page, t(page), view(values))
+    const content = await view(values)
+    if (mine !== turn) return
+    draw(page, t(page), content)
     if (mine > 1) toHeading()
   }
 }

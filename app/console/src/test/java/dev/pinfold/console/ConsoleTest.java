@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 class ConsoleTest {
 
   private static final Path FILES = Path.of("src/main/resources/dev/pinfold/console");
-  private static final Console CONSOLE = new Console();
+  private static final Console CONSOLE =
+      new Console(URI.create("https://gateway.example:8443/base/"));
   private static final Api API =
       Api.named("admin")
           .router(
@@ -96,6 +97,16 @@ class ConsoleTest {
     assertTrue(keys.removeAll(texts("en").keySet()));
     assertEquals(Set.of(), keys);
     assertEquals(texts("en"), texts("ru"));
+  }
+
+  @Test
+  void policy_withGateway_allowsItOnlyForDataAndMedia() {
+    String policy = Objects.requireNonNull(get("/").headers().get("Content-Security-Policy"));
+    assertEquals(
+        Set.of("connect-src", "img-src", "media-src"), all("([a-z-]+) [^;]*gateway", policy));
+    assertEquals(
+        Set.of("https://gateway.example:8443", "https://*.ipfs.gateway.example:8443"),
+        all("(http[^ ;]*)", policy));
   }
 
   @Test

@@ -22,6 +22,9 @@ export const session = () => kept.get('session')
 
 export const isOperator = () => session()?.owner === null
 
+/** Whether the Pinning Service API's port serves this page. That port accepts owners only. */
+export const isPublicPort = () => document.documentElement.dataset.api === 'pinning'
+
 const RIGHTS = ['read', 'pin', 'administer']
 export const may = right => RIGHTS.indexOf(session()?.right) >= RIGHTS.indexOf(right)
 
@@ -50,6 +53,8 @@ export async function signIn (token) {
 
 export async function signOut () {
   await ask('DELETE', 'session')
+  // The URLs of unfinished uploads work without a session.
+  kept.set('uploads', [])
   remember(null)
 }
 
@@ -81,30 +86,42 @@ function exchange (method, target, { body, headers, signal, progress }) {
   })
 }
 
-/** Returns the JSON response, an array for an NDJSON stream, or undefined for 204. Throws a Problem on failure. */
-export async function ask (method, target, options = {}) {
+const typeOf = answer => answer.getResponseHeader('Content-Type') ?? ''
+
+/** Describes a response that is missing, or that comes from a proxy. */
+function unexplained (method, { status }) {
+  const code = status === 413 ? 'proxy_limit' : method === 'GET' ? 'no_answer' : 'outcome_unknown'
+  return new Problem(status, { code, details: status ? { HTTP: status } : {} })
+}
+
+/** Returns the completed XMLHttpRequest. Throws a Problem on failure. */
+export async function send (method, target, options = {}) {
   const answer = await exchange(method, target, options)
-  const { status, responseText: text } = answer
-  const type = answer.getResponseHeader('Content-Type') ?? ''
-  if (status === 204) return undefined
-  if (type.includes('problem+json')) {
-    const problem = new Problem(status, JSON.parse(text))
+  const { status } = answer
+  if (typeOf(answer).includes('problem+json')) {
+    const problem = new Problem(status, JSON.parse(answer.responseText))
     if (problem.code === 'too_many_requests' || problem.code === 'overloaded') {
       // The request had no effect. Retry with jitter, so that the parts of a page do not collide again.
       await new Promise(resolve => setTimeout(resolve, 1000 + 1000 * Math.random()))
       const tries = (options.tries ?? 0) + 1
-      if (tries < 5 && !options.signal?.aborted) return ask(method, target, { ...options, tries })
+      if (tries < 5 && !options.signal?.aborted) return send(method, target, { ...options, tries })
     }
     // A follower may not have replicated a new session yet. Confirm with the leader before signing
     // out.
     if (status === 401 && (target !== 'session' || method === 'DELETE')) await identify()
     throw problem
   }
-  if (status >= 300 || !type.includes('json')) {
-    const code = status === 413 ? 'proxy_limit' : method === 'GET' ? 'no_answer' : 'outcome_unknown'
-    throw new Problem(status, { code, details: status ? { HTTP: status } : {} })
-  }
-  return type.includes('ndjson') ? text.trim().split('\n').map(line => JSON.parse(line)) : JSON.parse(text)
+  if (status < 200 || status >= 300) throw unexplained(method, answer)
+  return answer
+}
+
+/** Returns the JSON response, an array for an NDJSON stream, or undefined for 204. Throws a Problem on failure. */
+export async function ask (method, target, options) {
+  const answer = await send(method, target, options)
+  const { status, responseText: text } = answer
+  if (status === 204) return undefined
+  if (!typeOf(answer).includes('json')) throw unexplained(method, answer)
+  return typeOf(answer).includes('ndjson') ? text.trim().split('\n').map(line => JSON.parse(line)) : JSON.parse(text)
 }
 
 /** Sends a modifying request, then refreshes everything on the page. */

@@ -12,3 +12,6 @@ export const link = (page, values = {}) => `#/${page}?${query(values)}`.replace(
 export function go (page, values) {
   location.hash = link(page, values)
 }
+
+/** Returns whether content at this URL would run in the console's origin, with access to the session. */
+export const sharesOrigin = url => new URL(url).origin === location.origin

@@ -1,10 +1,10 @@
 import { html, render } from '../lit-html/lit-html.js'
 import { ask, change, query } from '../core/api.js'
+import { bare } from '../core/cids.js'
 import { number, t } from '../core/text.js'
 import { ago, button, card, chips, command, facts, heading, pinLink, quiet, reason, text } from '../parts/bits.js'
 import { field, form, submit, typedDialog } from '../parts/form.js'
 import { live } from '../parts/live.js'
-import { bare } from '../parts/pin-forms.js'
 import { table } from '../parts/table.js'
 
 /** The most CIDs that the API removes in one request. */

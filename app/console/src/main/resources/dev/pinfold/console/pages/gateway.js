@@ -70,4 +70,5 @@ const view = settings => html`
 
 export default ({ owner = session().owner ?? '' }) => html`
   ${heading(t('gateway'), html`<a href=${link('usage', { owner })}>${t('usage.monthly')}</a>`)}
+  ${live('uploads', ({ gateway_url: url }) => url ? card(t('addresses'), copyable(`${url}/ipfs/`)) : html`<p class="notice">${t('gateway.unknown')}</p>`, { seconds: 300 })}
   ${live(path`owners/${owner}/gateway`, view, { seconds: 10, absent: quiet(t('problem.owner_not_found')) })}`

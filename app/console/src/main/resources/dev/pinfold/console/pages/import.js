@@ -1,15 +1,15 @@
 import { html } from '../lit-html/lit-html.js'
-import { may, Problem, query } from '../core/api.js'
+import { ask, may, Problem, query } from '../core/api.js'
 import { link } from '../core/place.js'
 import { number, t } from '../core/text.js'
 import { card, chips, command, facts, heading, pairs, quiet, trouble } from '../parts/bits.js'
 import { area, field, form, submit } from '../parts/form.js'
 import { ownerField } from '../parts/owner-field.js'
 import { table } from '../parts/table.js'
-import { drop, Transfer } from '../parts/transfer.js'
+import { Transfer } from '../parts/transfer.js'
 import { eventList } from './events.js'
 
-const transfer = new Transfer({ busy: 'too_many_imports', stopped: t('import.stopped') })
+const transfer = new Transfer({ busy: 'too_many_imports', stop: t('stop'), stopped: t('import.stopped') })
 
 function report (told, { dry, owner }) {
   const last = told.at(-1)
@@ -34,7 +34,14 @@ function report (told, { dry, owner }) {
 function run (typed) {
   if (Boolean(typed.file.name) === Boolean(typed.list.trim())) throw new Problem(0, { code: 'file_or_list' })
   const target = `import?${query({ owner: typed.owner, 'dry-run': typed.dry, summary: true })}`
-  return transfer.run(target, typed.file.name ? typed.file : typed.list, told => report(told, typed))
+  const body = typed.file.name ? typed.file : typed.list
+  return transfer.run((signal, progress) => ask('POST', target, { body, signal, progress }), told => report(told, typed))
+}
+
+function drop (event) {
+  if (!event.dataTransfer.types.includes('Files')) return
+  event.preventDefault()
+  if (event.type === 'drop') event.currentTarget.querySelector('[type=file]').files = event.dataTransfer.files
 }
 
 const upload = () => html`

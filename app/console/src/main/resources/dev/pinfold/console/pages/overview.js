@@ -2,7 +2,7 @@ import { html } from '../lit-html/lit-html.js'
 import { isOperator, path, session } from '../core/api.js'
 import { link } from '../core/place.js'
 import { number, size, t, word } from '../core/text.js'
-import { card, heading, next, ownerLink, peerLink, peerStatus, pinLink, quiet, reason, room, stored } from '../parts/bits.js'
+import { badge, card, heading, next, ownerLink, peerLink, peerStatus, pinLink, quiet, reason, room, stored } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { plot } from '../parts/plot.js'
 import { alertList, FAILING, failures, HEALTHS, requestBadge, retryButton, retryingOf, statusTiles, tile, WAITING, workTable } from '../parts/summaries.js'
@@ -13,11 +13,10 @@ const all = (page, values) => html`<a href=${link(page, values)}>${t('show.all')
 const OWNERS_READ = 100
 const OWNERS_SHOWN = 5
 
-const total = (bytes, pins, more) => html`
+const total = (bytes, pins) => html`
   <div class="total">
     <b>${size(bytes)}</b>
     ${pins ? html`<p class="quiet">${t('pins.count', { count: pins })}. ${t('storage.about')}</p>` : next(t('pins.empty'), t('pins.first'), link('pins'))}
-    ${more}
   </div>`
 
 function largestOwners (page) {
@@ -90,16 +89,39 @@ const hers = (title, status, empty) => card(title, live(`pins?owner=*&errors=tru
   actions(request => request.error && retryButton(request.cid))
 ], empty), { seconds: 10 }), all('pins', { status }))
 
+const allowance = (title, href, format, used, most, note) => html`
+  <section class="card total">
+    <h2><a href=${href}>${title}</a></h2>
+    <b>${format(used)}</b>
+    ${most ? html`<progress aria-label=${title} max=${most} value=${used}></progress>` : ''}
+    ${quiet(most ? note : t('quota.none'))}
+  </section>`
+
+const bytesAllowance = (title, href, used, most) => allowance(title, href, size, used, most, t('part.of', { part: size(used), whole: size(most) }))
+
+const account = ([owner, retrying, gateway]) => html`
+  ${owner.suspended ? html`<p class="notice">${t('problem.owner_suspended')}</p>` : ''}
+  ${owner.requests.total ? '' : card(t('start'), quiet(t('start.about')),
+    html`<a class="button" href=${link('connect')}>${t('connect.how')}</a><a class="button primary" href=${link('upload')}>${t('upload.files')}</a>`)}
+  <div class="columns">
+    ${bytesAllowance(t('storage.used'), link('usage'), owner.bytes, owner.bytes_max)}
+    ${allowance(t('pins'), link('pins'), number, owner.requests.total, owner.pins_max, t('quota.used', { used: owner.requests.total, most: owner.pins_max }))}
+    ${bytesAllowance(t('egress.month'), link('gateway'), gateway.egress_bytes, gateway.egress_bytes_max)}
+  </div>
+  <div class="tiles">${statusTiles(owner.requests, retrying)}</div>`
+
+function ownHealth ({ counted, exact, pins, ...counts }) {
+  if (!counted) return quiet(t('health.uncounted'))
+  if (!pins.length) return exact ? html`<p>${badge('healthy')} ${t('health.good')}</p>` : quiet(t('health.partial'))
+  return html`
+    <p class="notice">${t('health.bad', counts)} ${exact ? '' : t('health.partial')}</p>
+    ${table(pins, [[t('pin'), pinLink, 'wide'], [t('health'), pin => [badge(pin.health), ' ', word('health.one', pin.health)]]])}`
+}
+
 const ofOwner = name => html`
-  ${live([path`owners/${name}`, retryingOf(name)], ([owner, retrying]) => html`
-    ${owner.suspended ? html`<p class="notice">${t('problem.owner_suspended')}</p>` : ''}
-    ${card(t('storage.used'), total(owner.bytes, owner.requests.total, html`
-      ${owner.bytes_max ? html`<p>${stored(owner)}</p>` : ''}
-      ${owner.pins_max ? html`<p>${t('quota.used', { used: owner.requests.total, most: owner.pins_max })}</p>` : ''}`),
-    html`<a href=${link('usage')}>${t('usage.monthly')}</a>`)}
-    <div class="tiles">${statusTiles(owner.requests, retrying)}</div>`, { seconds: 10 })}
+  ${live([path`owners/${name}`, retryingOf(name), path`owners/${name}/gateway`], account, { seconds: 10 })}
+  ${card(t('health'), live(path`owners/${name}/health`, ownHealth, { seconds: 30 }))}
   ${hers(t('failures'), 'failed', t('failures.none'))}
   ${hers(t('pinning'), 'queued,pinning', t('pinning.none'))}`
 
-export default ({ span }) =>
-  [heading(t('overview'), isOperator() ? '' : html`<a href=${link('gateway')}>${t('gateway')}</a>`), isOperator() ? ofOperator(span === 'day' ? span : 'hour') : ofOwner(session().owner)]
+export default ({ span }) => [heading(t('overview')), isOperator() ? ofOperator(span === 'day' ? span : 'hour') : ofOwner(session().owner)]

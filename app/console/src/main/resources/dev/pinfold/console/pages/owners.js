@@ -6,7 +6,7 @@ import { badge, button, heading, ownerLink, stored } from '../parts/bits.js'
 import { choice, dialog, field, form, submit } from '../parts/form.js'
 import { live } from '../parts/live.js'
 import { ownerField } from '../parts/owner-field.js'
-import { PAGE, pager, table } from '../parts/table.js'
+import { extent, sortable } from '../parts/table.js'
 
 const GIB = 3
 
@@ -37,8 +37,8 @@ const limit = value => value ? number(value) : t('quota.none')
 /** Column headings and cell renderers for an owner's status, usage and quota. */
 export const figures = () => [
   [t('status'), owner => badge(owner.leaving ? 'leaving' : owner.suspended ? 'suspended' : 'active')],
-  [t('storage.used'), stored],
-  [t('pins'), owner => html`<a href=${link('pins', { owner: owner.name })}>${number(owner.requests.total)}</a>`],
+  [t('storage.used'), stored, '', ['bytes', owner => owner.bytes]],
+  [t('pins'), owner => html`<a href=${link('pins', { owner: owner.name })}>${number(owner.requests.total)}</a>`, '', ['pins', owner => owner.requests.total]],
   [t('quota.pins'), owner => limit(owner.pins_max)],
   [t('quota.rate'), owner => limit(owner.requests_per_second)]
 ]
@@ -51,11 +51,11 @@ const create = () => dialog(t('owner.create'), [field('name', t('name'), '', { r
   }
 })
 
-const view = page => [table(page.owners, [[t('owner'), owner => ownerLink(owner.name)], ...figures()], t('owners.empty')), pager(page.next)]
+const view = page => sortable(page.owners, [[t('owner'), owner => ownerLink(owner.name), '', ['name', owner => owner.name]], ...figures()], t('owners.empty'), page.next)
 
-export default ({ cursor }) => html`
+export default ({ sort }) => html`
   ${heading(t('owners'), button(t('owner.create'), create, { right: 'administer', kind: 'primary' }))}
   <section class="card">
     ${form(html`<div class="filters">${ownerField('', { required: true })}${submit(t('open'), '')}</div>`, typed => go('owner', { name: typed.owner.trim() }))}
-    ${live(`owners?${query({ after: cursor, counts: true, limit: PAGE })}`, view, { seconds: 10 })}
+    ${live(`owners?${query({ counts: true, ...extent('after') })}`, view, { seconds: sort ? 30 : 10 })}
   </section>`

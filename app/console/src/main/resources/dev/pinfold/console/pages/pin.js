@@ -83,7 +83,8 @@ const eventTable = ({ events }) => table(events, [
 ])
 
 export default ({ cid }) => html`
-  ${heading(t('pin'), live('uploads', ({ gateway_url: url }) => url ? gatewayLink(`${url}/${path`ipfs/${cid}`}`) : '', { seconds: 300 }))}
+  ${heading(t('pin'), live('uploads', ({ gateway_url: url }) => url ? gatewayLink(`${url}/${path`ipfs/${cid}`}`) : '', { seconds: 300 }),
+    html`<a class="button" href=${link('files', { cid })}>${t('files.browse')}</a>`)}
   ${copyable(cid)}
   ${live(path`pins/${cid}`, view, { absent: quiet(t('problem.not_pinned')) })}
   ${live(path`pins/${cid}/access`, accessView, { seconds: 10, absent: html`` })}

@@ -1,5 +1,6 @@
 import { html } from '../lit-html/lit-html.js'
 import { isOperator, may, query } from '../core/api.js'
+import { bare, isCid } from '../core/cids.js'
 import { go, link } from '../core/place.js'
 import { size, t, word } from '../core/text.js'
 import { button, cidButton, heading, next, ownerLink, quiet, reason, time } from '../parts/bits.js'
@@ -7,18 +8,19 @@ import { area, choice, field, form, instant, lines, localTime, pair, submit } fr
 import { pinCount, propose } from '../parts/job.js'
 import { live } from '../parts/live.js'
 import { ownerField } from '../parts/owner-field.js'
-import { addPins, bare, changeMany, priorities } from '../parts/pin-forms.js'
+import { addPins, changeMany, priorities } from '../parts/pin-forms.js'
 import { requestBadge, retryButton, retryingOf, STATUSES } from '../parts/summaries.js'
-import { actions, PAGE, pager, table } from '../parts/table.js'
+import { actions, extent, sortable } from '../parts/table.js'
 
-const CID = /^(Qm\w{44}|ba[a-z2-7]{48,}|[kz][a-zA-Z\d]{45,}|f01[\da-f]{64,})$/
+/** The largest page of retrying pins. */
+const RETRYING_MAX = 100
 
 /** Converts the values of the search form to an API filter. */
 function filterOf ({ q = '', match, owner, status, priority, tags, metadata, after, before }) {
-  const isCid = match === 'cid' || (!match && CID.test(bare(q)))
+  const byCid = match === 'cid' || (!match && isCid(q))
   return query({
     owner: owner || '*',
-    ...(isCid ? { cid: bare(q) } : { name: q, match: q && (match || 'ipartial') }),
+    ...(byCid ? { cid: bare(q) } : { name: q, match: q && (match || 'ipartial') }),
     status,
     priority,
     tag: lines(tags),
@@ -49,7 +51,7 @@ function search (values) {
         ${area('tags', t('tags'), values.tags, { hint: t('hint.lines') })}
         ${area('metadata', t('metadata'), values.metadata, { hint: t('hint.pairs') })}
       </div>
-    </details>`, typed => go('pins', { ...typed, after: instant(typed.after), before: instant(typed.before) }), 'card')
+    </details>`, typed => go('pins', { ...typed, sort: values.sort, after: instant(typed.after), before: instant(typed.before) }), 'card')
 }
 
 const bulk = (label, selection) => html`
@@ -83,22 +85,21 @@ function list (filter, empty) {
     const selection = chosen.size ? [t('chosen', { count: chosen.size }), { requests: [...chosen] }] : [t('matching'), { filter }]
     return html`
       ${may('pin') && page.pins.length && (filter || chosen.size) ? bulk(...selection) : ''}
-      ${table(page.pins, [
+      ${sortable(page.pins, shown => [
         may('pin') && [
-          html`<span class="unseen">${t('choose')}</span>${box(t('choose.all'), page.pins)}`,
+          html`<span class="unseen">${t('choose')}</span>${box(t('choose.all'), shown)}`,
           request => box(`${t('choose')} ${request.name || request.cid}`, [request]),
           'box'
         ],
-        [t('name'), nameCell, 'wide'],
-        page.pins.some(request => request.tags.length) && [t('tags'), request => request.tags.join(', '), 'tags minor'],
+        [t('name'), nameCell, 'wide', ['name', request => request.name]],
+        shown.some(request => request.tags.length) && [t('tags'), request => request.tags.join(', '), 'tags minor'],
         ['CID', request => cidButton(request.cid), 'bare'],
-        [t('size'), request => request.size_bytes ? size(request.size_bytes) : '–', 'figure bare'],
-        [t('status'), requestBadge],
-        isOperator() && [t('owner'), request => ownerLink(request.owner)],
-        [t('created'), request => time(request.created), 'minor'],
+        [t('size'), request => request.size_bytes ? size(request.size_bytes) : '–', 'figure bare', ['size', request => request.size_bytes]],
+        [t('status'), requestBadge, '', ['status', request => word('status', request.retrying ? 'retrying' : request.status)]],
+        isOperator() && [t('owner'), request => ownerLink(request.owner), '', ['owner', request => request.owner]],
+        [t('created'), request => time(request.created), 'minor', ['created', request => Date.parse(request.created)]],
         actions(request => request.error && retryButton(request.cid))
-      ], empty)}
-      ${pager(page.next)}`
+      ], empty, page.next, 'sort.newest')}`
   }
 }
 
@@ -121,20 +122,21 @@ function matching (filter, values) {
     : next(t('pins.none'), t('pins.all'), link('pins'))
   return [
     count(filter, values),
-    live(`pins?${filter}&${query({ errors: true, sizes: true, limit: PAGE, cursor: values.cursor })}`, list(filter, empty), { seconds: 5 })
+    live(`pins?${filter}&${query({ errors: true, sizes: true, ...extent() })}`, list(filter, empty), { seconds: values.sort ? 30 : 5 })
   ]
 }
 
 /** The server finds retrying pins through their failed replicas, so only the owner filter applies. */
-function retrying (filter, { owner, cursor }) {
+function retrying (filter, { owner }) {
   const rows = list(undefined, next(t('retrying.none'), t('pins.all'), link('pins')))
-  return live(retryingOf(owner, { limit: PAGE, cursor }), (page, draw) => html`
+  return live(retryingOf(owner, extent('cursor', RETRYING_MAX)), (page, draw) => html`
     <h2>${pinCount(page.queued + page.pinning, page.exact)}</h2>
     ${isCounted(filter) ? '' : quiet(t('retrying.filters'))}
     ${rows(page, draw)}`, { seconds: 5 })
 }
 
 export default values => html`
-  ${heading(t('pins'), button(t('pins.add'), () => addPins(values.owner), { right: 'pin', kind: 'primary' }))}
+  ${heading(t('pins'), may('pin') ? html`<a class="button" href=${link('upload', { owner: values.owner })}>${t('upload.files')}</a>` : '',
+    button(t('pins.add'), () => addPins(values.owner), { right: 'pin', kind: 'primary' }))}
   ${search(values)}
   <section class="card dense">${(values.status === 'retrying' ? retrying : matching)(filterOf(values), values)}</section>`

@@ -1,49 +1,78 @@
-import { html } from '../lit-html/lit-html.js'
-import { may, query } from '../core/api.js'
+import { html, render } from '../lit-html/lit-html.js'
+import { isOperator, may, Problem, query } from '../core/api.js'
 import { link } from '../core/place.js'
-import { t } from '../core/text.js'
-import { card, cidButton, command, gatewayLink, heading, quiet, short, text } from '../parts/bits.js'
+import { size, t } from '../core/text.js'
+import { discard, unfinished, upload } from '../core/tus.js'
+import { ago, button, card, cidButton, command, gatewayLink, heading, quiet, short, text, trouble } from '../parts/bits.js'
+import { FileChooser } from '../parts/file-chooser.js'
 import { choice, field, form, submit } from '../parts/form.js'
 import { live } from '../parts/live.js'
 import { ownerField } from '../parts/owner-field.js'
-import { table } from '../parts/table.js'
-import { drop, Transfer } from '../parts/transfer.js'
+import { actions, table } from '../parts/table.js'
+import { Transfer } from '../parts/transfer.js'
 
-const transfer = new Transfer({ busy: 'upload_running', stopped: t('upload.stopped') })
+const transfer = new Transfer({ busy: 'upload_running', stop: t('cancel'), stopped: t('upload.stopped') })
 
 const report = ({ roots }) => card(t('upload.done'), [
   table(roots.map((root, id) => ({ ...root, id })), [
     [t('name'), ({ cid, file }) => html`<a href=${link('pin', { cid })}>${text(file || short(cid))}</a>`, 'wide'],
     ['CID', root => cidButton(root.cid), 'bare'],
-    [t('gateway'), root => root.url ? gatewayLink(root.url) : '–']
+    roots.some(root => root.url) && [t('gateway'), ({ cid, url }) => html`<div class="bar"><a href=${link('files', { cid })}>${t('files.browse')}</a>${gatewayLink(url)}</div>`, 'bare']
   ]),
   roots.some(root => root.url) ? '' : quiet(t('gateway.none'))
 ])
 
-function send ({ owner, name, format }, sent) {
-  const files = [...sent.elements.file.files]
-  const body = new FormData()
-  for (const file of files) body.append('file', file)
-  const options = { owner, name: name || (files.length === 1 ? files[0].name : ''), format: format === 'car' ? format : '', wrap: format === 'wrap' }
-  return transfer.run(`uploads?${query(options)}`, body, report)
+/** Screen readers announce changes of the status, so the counter, which changes constantly, is hidden from them. */
+const details = (label, { sent, total, problem }) => html`
+  <p class="quiet" aria-hidden="true">${text(label)}: ${t('part.of', { part: size(sent), whole: size(total) })}</p>
+  ${problem
+    ? html`<p class="notice">${t('upload.interrupted')} ${problem.message ? trouble(problem) : ''}</p>`
+    : sent === total ? quiet(t('upload.finishing')) : ''}`
+
+function send (chooser, { owner, name, format }) {
+  const { files, label, roots } = chooser
+  if (!files.length) throw new Problem(0, { code: 'no_files' })
+  const parameters = query({ owner, name: name || (roots.length === 1 ? roots[0] : ''), format: format === 'car' ? format : '', wrap: format === 'wrap' })
+  return transfer.run(async (signal, progress) => {
+    drawUnfinished()
+    const result = await upload({ label, parameters, files }, signal, state => progress(state.sent / state.total, details(label, state)))
+    if (chooser.files === files) chooser.choose([])
+    return result
+  }, report).finally(drawUnfinished)
 }
 
-const uploadForm = owner => html`
-  <section class="card" @dragover=${drop} @drop=${drop}>
-    ${form(html`
-      ${field('file', t('upload.files'), '', { type: 'file', required: true, multiple: true })}
-      <div class="columns">
-        ${choice('format', t('upload.format'), 'files', [['files', t('upload.each')], ['wrap', t('upload.wrap')], ['car', t('upload.car')]])}
-        ${field('name', t('name'), '', { hint: t('upload.name') })}
-        ${ownerField(owner, { hint: t('import.owner') })}
-      </div>
-      <div class="bar">${submit(t('upload.run'))}</div>`, send)}
-  </section>`
+const uploadForm = (chooser, owner) => form(html`
+  ${chooser.view()}
+  <div class="columns">
+    ${choice('format', t('upload.format'), 'files', [['files', t('upload.each')], ['wrap', t('upload.wrap')], ['car', t('upload.car')]])}
+    ${field('name', t('name'), '', { hint: t('upload.name') })}
+    ${ownerField(owner, { hint: t('import.owner') })}
+  </div>
+  <div class="bar">${submit(t('upload.run'))}</div>`, typed => send(chooser, typed), 'card')
 
-const disabled = () => card(t('upload.off'), [quiet(t('upload.how')), command`pinfold serve --set ipfs.add-api=http://127.0.0.1:5001`])
+const unfinishedList = Object.assign(document.createElement('div'), { className: 'optional' })
 
-export default ({ owner }) => html`
-  ${heading(t('upload'))}
-  ${may('pin') ? live('uploads', ({ enabled }) => enabled ? uploadForm(owner) : disabled(), { seconds: 300 }) : quiet(t('problem.right_missing'))}
-  ${transfer.status}
-  ${card(t('upload.commands'), command`pinfold add --wait PATH`)}`
+function drawUnfinished () {
+  const uploads = transfer.isRunning ? [] : unfinished()
+  render(uploads.length
+    ? card(t('upload.unfinished'), [quiet(t('upload.continue')), table(uploads, [
+      [t('name'), one => text(one.label), 'wide'],
+      [t('size'), one => size(one.total), 'figure'],
+      [t('created'), one => ago(one.created)],
+      actions(one => button(t('upload.discard'), () => discard(one).then(drawUnfinished)))
+    ])])
+    : '', unfinishedList)
+}
+
+const disabled = () => card(t('upload.off'), [quiet(t('upload.how')), isOperator() ? command`pinfold serve --set ipfs.add-api=http://127.0.0.1:5001` : ''])
+
+export default ({ owner }) => {
+  const chooser = new FileChooser()
+  drawUnfinished()
+  return html`
+    ${heading(t('upload'), isOperator() ? '' : html`<a href=${link('connect')}>${t('upload.api')}</a>`)}
+    ${may('pin') ? live('uploads', ({ enabled }) => enabled ? uploadForm(chooser, owner) : disabled(), { seconds: 300 }) : quiet(t('problem.right_missing'))}
+    ${transfer.status}
+    ${unfinishedList}
+    ${isOperator() ? card(t('upload.commands'), command`pinfold add --wait PATH`) : ''}`
+}

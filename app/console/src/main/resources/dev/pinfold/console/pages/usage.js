@@ -9,7 +9,7 @@ import { choice, form, submit } from '../parts/form.js'
 import { live } from '../parts/live.js'
 import { ownerField } from '../parts/owner-field.js'
 import { plot } from '../parts/plot.js'
-import { PAGE, pager, table } from '../parts/table.js'
+import { extent, sortable } from '../parts/table.js'
 
 const MONTHS = 24
 const DAY_MS = 86_400_000
@@ -47,25 +47,26 @@ const byTier = ({ tiers = [] }, amount) => tiers.some(one => one.tier)
   ? tiers.map(one => html`<br><small>${word('tier', one.tier ?? 'none')}: ${amount(one)}</small>`)
   : ''
 
+const by = name => [name, row => row[name]]
+
 const view = month => page => html`
   ${page.complete ? '' : html`<p class="notice">${t('usage.incomplete')}</p>`}
   ${page.owners[0]?.days ? dailyPlots(page, page.owners[0]) : ''}
-  ${table(page.owners.map(row => ({ ...row, id: row.owner_id })), [
-    [t('owner'), row => row.removed ? t('usage.removed', row) : html`<a href=${link('usage', { month: month.id, owner: row.owner })}>${row.owner}</a>`, 'wide'],
-    [t('pins'), row => number(row.pins), 'figure'],
-    [t('storage.used'), row => [size(row.bytes), byTier(row, one => size(one.bytes))], 'figure'],
-    [t('usage.peak'), row => size(row.peak_bytes), 'figure'],
-    [t('usage.byte_hours'), row => [number(row.byte_hours / GIB), byClass(row), byTier(row, one => number(one.byte_hours / GIB))], 'figure'],
-    [t('usage.pin_hours'), row => number(row.pin_hours), 'figure'],
-    [t('egress'), row => size(row.egress_bytes), 'figure']
-  ], page.next ? t('usage.skipped') : next(t('usage.none', { since: page.ledger_since }), t('pins.first'), link('pins')))}
-  ${pager(page.next)}
+  ${sortable(page.owners.map(row => ({ ...row, id: row.owner_id })), [
+    [t('owner'), row => row.removed ? t('usage.removed', row) : html`<a href=${link('usage', { month: month.id, owner: row.owner })}>${row.owner}</a>`, 'wide', ['owner', row => row.owner]],
+    [t('pins'), row => number(row.pins), 'figure', by('pins')],
+    [t('storage.used'), row => [size(row.bytes), byTier(row, one => size(one.bytes))], 'figure', by('bytes')],
+    [t('usage.peak'), row => size(row.peak_bytes), 'figure', by('peak_bytes')],
+    [t('usage.byte_hours'), row => [number(row.byte_hours / GIB), byClass(row), byTier(row, one => number(one.byte_hours / GIB))], 'figure', by('byte_hours')],
+    [t('usage.pin_hours'), row => number(row.pin_hours), 'figure', by('pin_hours')],
+    [t('egress'), row => size(row.egress_bytes), 'figure', by('egress_bytes')]
+  ], page.next ? t('usage.skipped') : next(t('usage.none', { since: page.ledger_since }), t('pins.first'), link('pins')), page.next)}
   ${quiet(page.closed_through >= month.to ? t('usage.closed') : t('usage.open'))}`
 
-export default ({ month: id, owner, cursor }) => {
+export default ({ month: id, owner }) => {
   const all = months()
   const month = all.find(one => one.id === id) ?? all[0]
-  const target = `usage?${query({ from: month.from, to: month.to, owner, daily: Boolean(owner) || !isOperator(), after: cursor, limit: PAGE })}`
+  const target = `usage?${query({ from: month.from, to: month.to, owner, daily: Boolean(owner) || !isOperator(), ...extent('after') })}`
   return html`
     ${heading(t('usage'))}
     ${form(html`<div class="filters">

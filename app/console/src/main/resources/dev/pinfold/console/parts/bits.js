@@ -2,7 +2,7 @@
 
 import { html, render } from '../lit-html/lit-html.js'
 import { ask, isOperator, may, path } from '../core/api.js'
-import { link } from '../core/place.js'
+import { link, sharesOrigin } from '../core/place.js'
 import { date, distance, size, t, word } from '../core/text.js'
 
 const SAID_MS = 8_000
@@ -67,8 +67,8 @@ export const stored = ({ bytes, bytes_max: max }) => max
   ? html`<progress aria-label=${t('used')} max=${max} value=${bytes}></progress> ${t('part.of', { part: size(bytes), whole: size(max) })}`
   : size(bytes)
 
-/** Renders a link to content on the IPFS gateway, which is another origin. */
-export const gatewayLink = url => html`<a href=${url} target="_blank" rel="noopener noreferrer">${t('gateway.open')}</a>`
+/** Renders a link to content on the IPFS gateway, unless that content would run in the console's origin. */
+export const gatewayLink = url => sharesOrigin(url) ? '' : html`<a href=${url} target="_blank" rel="noopener noreferrer">${t('gateway.open')}</a>`
 
 export const heading = (title, ...actions) =>
   html`<div class="bar"><h1 tabindex="-1">${title}</h1>${actions}</div>`
@@ -118,7 +118,7 @@ export function button (label, act, { right = 'read', kind = '' } = {}) {
 
 // navigator.clipboard is unavailable on pages served without TLS.
 function copy (value, pressed) {
-  const source = Object.assign(document.createElement('code'), { className: 'unseen', textContent: value })
+  const source = Object.assign(document.createElement('pre'), { className: 'unseen', textContent: value })
   pressed.after(source)
   getSelection().selectAllChildren(source)
   if (document.execCommand('copy')) say(t('copied'))
@@ -127,11 +127,18 @@ function copy (value, pressed) {
 
 export const copyable = value => html`<div class="copyable"><code>${value}</code>${button(t('copy'), pressed => copy(value, pressed))}</div>`
 
+/** Renders a source file of an example. */
+export const snippet = (name, source) => html`
+  <figure class="snippet">
+    <figcaption><code>${name}</code>${button(t('copy'), pressed => copy(source, pressed))}</figcaption>
+    <pre class="source" tabindex="0" role="region" aria-label=${name}>${source}</pre>
+  </figure>`
+
 /** Renders a shortened CID as a button that copies all of it. */
 export const cidButton = cid => html`<button type="button" class="cid" title=${cid} aria-label="${t('copy')} ${short(cid)}"
   @click=${event => copy(cid, event.currentTarget)}>${short(cid)}</button>`
 
-/** The base URL of the admin API, for use in example commands. */
+/** The base URL of the API that serves the console, for use in example commands. */
 export const address = () => new URL('.', location).href.replace(/\/$/, '')
 
 const quoted = value => /^[\w@:/.,=-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`

@@ -2,6 +2,7 @@
 
 import { html } from '../lit-html/lit-html.js'
 import { change, isOperator, path, session } from '../core/api.js'
+import { pastedPins } from '../core/cids.js'
 import { go } from '../core/place.js'
 import { t, word } from '../core/text.js'
 import { say, text } from './bits.js'
@@ -51,14 +52,6 @@ function edit (typed, request) {
   }
 }
 
-/** Extracts the CID from a bare CID, an IPFS path or a gateway URL. */
-export const bare = typed => typed.trim().replace(/^(ipfs:\/\/|\S*\/ipfs\/)(\w+)\/?$/, '$2')
-
-function named (line) {
-  const [, cid, name] = line.trim().match(/^([^\s,;]*)[\s,;]*(.*)$/s)
-  return { cid: bare(cid), name }
-}
-
 export const addPins = owner => dialog(t('pins.add'), html`
   ${area('pins', t('add.lines'), '', { required: true, rows: 4, hint: t('add.hint') })}
   ${ownerField(owner, { required: true })}
@@ -66,7 +59,7 @@ export const addPins = owner => dialog(t('pins.add'), html`
   label: t('action.add'),
   async act (typed) {
     const owner = typed.owner ?? session().owner
-    const pins = lines(typed.pins).map(named)
+    const pins = pastedPins(typed.pins)
     if (pins.length !== 1) return propose({ action: 'add', owner, pins, change: edit(typed) })
     const [{ cid, name }] = pins
     const made = await change('POST', 'requests', { owner, cid, change: { ...edit(typed), name } })

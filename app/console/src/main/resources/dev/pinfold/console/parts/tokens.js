@@ -1,62 +1,80 @@
 // Token management for one owner or, if no owner is given, for operators.
 
 import { html } from '../lit-html/lit-html.js'
-import { ask, change, path } from '../core/api.js'
-import { here } from '../core/place.js'
+import { change, isOperator, may, path, session } from '../core/api.js'
+import { link } from '../core/place.js'
 import { t, word } from '../core/text.js'
 import { address, button, card, command, copyable, quiet, text, time } from './bits.js'
+import { pinningUrl, UNKNOWN_URL } from './endpoint.js'
 import { choice, dialog, field, instant } from './form.js'
 import { live } from './live.js'
-import { actions, PAGE, pager, table } from './table.js'
-
-/** Returns the address of the Pinning Service API as this browser would reach it. */
-async function pinningUrl () {
-  // The token is shown only once, so it must be shown even if this request fails.
-  const { pinning_url: url } = await ask('GET', 'server').catch(() => ({}))
-  return url?.replace(/\/\/(0\.0\.0\.0|\[::\])(?=:)/, `//${location.hostname}`) ?? 'PINNING_API_URL'
-}
+import { actions, sortable } from './table.js'
 
 /** Renders the command that puts a new token to use. */
 async function howToUse ({ token, right }, owner) {
-  if (owner) {
-    return [html`<p>${t('token.use')}</p>`, command`ipfs pin remote service add pinfold ${await pinningUrl()} ${token}`, quiet(t('token.address'))]
-  }
-  return right === 'join' ? [html`<p>${t('token.join')}</p>`, command`pinfold agent --server ${address()} --join-token-file join.token`] : ''
+  if (!owner) return right === 'join' ? [html`<p>${t('token.join')}</p>`, command`pinfold agent --server ${address()} --join-token-file join.token`] : ''
+  const url = await pinningUrl()
+  return [
+    html`<p>${t('token.use')}</p>`,
+    command`ipfs pin remote service add pinfold ${url} ${token}`,
+    url === UNKNOWN_URL ? quiet(t('connect.unknown')) : isOperator() && !session().pinning_url ? quiet(t('token.address')) : ''
+  ]
 }
 
-async function create (target, owner) {
-  const rights = owner ? ['pin', 'read'] : ['read', 'pin', 'administer', 'join', 'peer']
+async function create (owner) {
+  const rights = owner ? ['pin', 'read'].filter(may) : ['read', 'pin', 'administer', 'join', 'peer']
   let made
   await dialog(t('token.create'), [
     field('label', t('token.label'), '', { required: !owner }),
     choice('right', t('token.right'), rights[0], rights.map(right => [right, word('right', right)])),
-    field('expires', t('expires'), '', { type: 'datetime-local' })
+    field('expires', t('expires'), '', { type: 'datetime-local', hint: isOperator() ? undefined : t('token.limits') })
   ], {
     label: t('create'),
     async act ({ label, right, expires }) {
-      made = await change('POST', target, { label, right, expires_at: instant(expires) })
+      made = await change('POST', targetOf(owner), { label, right, expires_at: instant(expires) })
     }
   })
   if (made) await dialog(t('token'), html`<p>${t('token.once')}</p>${copyable(made.token)}${await howToUse(made, owner)}`)
 }
 
-const revoke = token => dialog(t('token.revoke'), html`<p><b>${text(token.label || token.id)}</b></p><p>${t('token.warning')}</p>`, {
-  label: t('token.revoke'), kind: 'danger', act: () => change('DELETE', path`tokens/${token.id}`)
-})
+const targetOf = owner => owner ? path`owners/${owner}/tokens` : 'tokens'
 
-function list ({ tokens }) {
-  const left = tokens.filter(token => token.id > (here().values.cursor ?? ''))
-  return [table(left.slice(0, PAGE), [
-    [t('token.label'), token => html`${text(token.label)} <code class="quiet">${token.id}</code>`, 'wide'],
-    [t('token.right'), token => word('right', token.right)],
-    [t('created'), token => time(token.created)],
-    [t('expires'), token => time(token.expires_at)],
-    actions(token => button(t('token.revoke'), () => revoke(token), { right: 'administer' }))
-  ], t('tokens.none')), pager(left[PAGE] && left[PAGE - 1].id)]
+export const createButton = (owner, kind) => button(t('token.create'), () => create(owner), { right: isOperator() ? 'administer' : 'read', kind })
+
+const isCurrent = token => token.id === session().token_id
+
+/** Returns the other tokens that end with this one. If the caller's token is among them, it is spared with its descendants. */
+const dependents = (token, tokens) => tokens.filter(one => one.created_by === token.id && !isCurrent(one))
+  .flatMap(one => [one, ...dependents(one, tokens)])
+
+/** An owner's read-only token can revoke only itself and its descendants. */
+const mayRevoke = (token, tokens) => isOperator()
+  ? may('administer')
+  : may('pin') || isCurrent(token) || dependents({ id: session().token_id }, tokens).includes(token)
+
+const nameOf = token => text(token.label || token.id)
+
+function revoke (token, tokens) {
+  const others = dependents(token, tokens)
+  return dialog(t('token.revoke'), html`
+    <p><b>${nameOf(token)}</b></p>
+    <p>${t('token.warning')} ${!token.owner ? '' : isOperator() ? t('token.cascade.all') : isCurrent(token) ? t('token.cascade.own') : t('token.cascade')}</p>
+    ${others.length ? html`<div class="notice">${t('token.dependents')}<ul>${others.map(one => html`<li>${nameOf(one)}</li>`)}</ul></div>` : ''}`, {
+    label: t('token.revoke'), kind: 'danger', act: () => change('DELETE', path`tokens/${token.id}`)
+  })
 }
 
-export function tokenCard (title, owner) {
-  const target = owner ? path`owners/${owner}/tokens` : 'tokens'
-  return card(title, live(target, list, { seconds: 30, absent: '' }),
-    button(t('token.create'), () => create(target, owner), { right: 'administer' }))
-}
+const creator = ({ created_by: id }, tokens) => id ? nameOf(tokens.find(one => one.id === id) ?? { id }) : t('token.by_operator')
+
+const list = ({ tokens }) => sortable(tokens.toSorted((a, b) => Date.parse(b.created) - Date.parse(a.created)), [
+  [t('token.label'), token => html`${text(token.label)} <code class="quiet">${token.id}</code>
+    ${isCurrent(token) ? html`<span class="chip">${t('token.current')}</span>` : ''}`, 'wide', ['label', token => token.label ?? '']],
+  [t('token.right'), token => word('right', token.right), '', ['right', token => word('right', token.right)]],
+  tokens.some(token => token.created_by) && [t('token.creator'), token => creator(token, tokens)],
+  [t('created'), token => time(token.created), '', ['created', token => Date.parse(token.created)]],
+  [t('expires'), token => token.expires_at ? time(token.expires_at) : t('token.never'), '', ['expires', token => Date.parse(token.expires_at) || Number.MAX_VALUE]],
+  actions(token => mayRevoke(token, tokens) ? button(t('token.revoke'), () => revoke(token, tokens)) : '')
+], t('tokens.none'))
+
+export const tokenCard = (title, owner) => card(title, live(targetOf(owner), list, { seconds: 120, absent: '' }),
+  isOperator() ? '' : html`<a href=${link('connect')}>${t('connect.how')}</a>`, createButton(owner))

@@ -74,7 +74,10 @@ public record ServerProcess(
   /// Returns the handlers for health checks, metrics and the console.
   public LocalResource front(Readiness readiness) {
     return new LocalResource(
-        () -> reasons(readiness), readiness::shardsReason, metrics::scrape, new Console());
+        () -> reasons(readiness),
+        readiness::shardsReason,
+        metrics::scrape,
+        new Console(config.ipfs().gatewayUrl()));
   }
 
   private List<String> reasons(Readiness readiness) {

@@ -1,0 +1,99 @@
+// Browses a pin through the gateway. Content appears only as an image, audio, video or plain text, so none of it can run.
+
+import { html, render } from '../lit-html/lit-html.js'
+import { ask, isOperator, Problem } from '../core/api.js'
+import { Content } from '../core/gateway.js'
+import { link, sharesOrigin } from '../core/place.js'
+import { date, size, t } from '../core/text.js'
+import { cidText, resolve } from '../core/unixfs.js'
+import { button, card, cidButton, command, facts, gatewayLink, heading, quiet, short, text, trouble } from '../parts/bits.js'
+import { sortable } from '../parts/table.js'
+
+const LISTING_BYTES_MAX = 4 * 2 ** 20
+const TEXT_BYTES_MAX = 64 * 2 ** 10
+const IMAGE_BYTES_MAX = 20 * 2 ** 20
+
+const place = (cid, segments) => link('files', { cid, path: segments.join('/') })
+
+const breadcrumbs = (cid, segments) => html`
+  <nav class="crumbs" aria-label=${t('files.path')}>${[short(cid), ...segments].map((name, depth) => depth < segments.length
+    ? html`<a href=${place(cid, segments.slice(0, depth))}>${text(name)}</a><span aria-hidden="true">/</span>`
+    : html`<b>${text(name)}</b>`)}</nav>`
+
+/** A path cannot express these names. */
+const isReachable = name => !/^\.{0,2}$|\//.test(name)
+
+const listing = ({ entries, isComplete }, cid, segments) => html`
+  ${isComplete ? '' : html`<p class="notice">${t('files.partial', { count: entries.length })}</p>`}
+  ${sortable(entries.toSorted((a, b) => a.name < b.name ? -1 : 1).map((entry, id) => ({ ...entry, id })), [
+    [t('name'), ({ name }) => isReachable(name) ? html`<a href=${place(cid, [...segments, name])}><bdi class="clamp">${name}</bdi></a>` : text(name), 'wide', ['name', entry => entry.name]],
+    ['CID', entry => cidButton(cidText(entry.cid)), 'bare'],
+    [t('size'), entry => size(entry.size), 'figure bare', ['size', entry => entry.size]]
+  ], t('files.empty'))}`
+
+function unplayable ({ target }) {
+  target.hidden = true
+  target.nextElementSibling.hidden = false
+}
+
+async function preview (content, type, length, name) {
+  const fallback = html`<p class="quiet" hidden>${t('files.unplayable')}</p>`
+  if (type.startsWith('image/') && length <= IMAGE_BYTES_MAX) {
+    return html`<img class="preview" crossorigin="anonymous" src=${content.source} alt=${name} @error=${unplayable}>${fallback}`
+  }
+  if (type.startsWith('video/')) {
+    return html`<video class="preview" crossorigin="anonymous" controls preload="metadata" src=${content.source} @error=${unplayable}></video>${fallback}`
+  }
+  if (type.startsWith('audio/')) {
+    return html`<audio crossorigin="anonymous" controls preload="metadata" src=${content.source} @error=${unplayable}></audio>${fallback}`
+  }
+  if (!length || !/^text\/|[/+](json|xml|javascript|yaml)$/.test(type)) return quiet(t('files.no_preview'))
+  const { bytes } = await content.read(TEXT_BYTES_MAX, { headers: { Range: `bytes=0-${Math.min(length, TEXT_BYTES_MAX) - 1}` } })
+  return html`
+    <pre class="source" tabindex="0" role="region" aria-label=${name}>${new TextDecoder().decode(bytes)}</pre>
+    ${length > bytes.length ? quiet(t('files.excerpt', { size: size(bytes.length) })) : ''}`
+}
+
+async function file (content, node, name) {
+  const { headers } = await content.read(0, { method: 'HEAD' })
+  const type = headers.get('Content-Type')?.split(';')[0] ?? ''
+  const length = Number(headers.get('Content-Length') ?? NaN)
+  return [facts([['CID', cidButton(cidText(node.cid))], [t('size'), size(length)], [t('files.type'), type]]), await preview(content, type, length, name)]
+}
+
+const noGateway = () => card(t('files.off'), isOperator()
+  ? [quiet(t('files.off.operator')), command`pinfold serve --set gateway.listen=127.0.0.1:8081 --set ipfs.gateway-url=http://127.0.0.1:8081`]
+  : quiet(t('files.off.owner')))
+
+async function view (cid, segments) {
+  const { gateway_url: gateway } = await ask('GET', 'uploads')
+  if (!gateway) return noGateway()
+  if (sharesOrigin(gateway)) throw new Problem(0, { code: 'gateway_same_origin' })
+  if (!segments.every(isReachable)) throw new Problem(0, { code: 'invalid_path' })
+  const content = new Content(gateway, cid, segments)
+  // Selects the blocks along the path, and then all shards of a directory or the first block of a file.
+  const { bytes } = await content.read(LISTING_BYTES_MAX, { parameters: { format: 'car', 'dag-scope': 'entity', 'entity-bytes': '0:0' } })
+  const node = resolve(bytes, segments)
+  const isDirectory = node.kind === 'directory'
+  return html`
+    <section class="card ${isDirectory ? 'dense' : ''}">
+      <div class="bar"><h2>${isDirectory ? t('files.count', { count: node.entries.length }) : t('files.preview')}</h2>${gatewayLink(content.url)}</div>
+      ${isDirectory ? listing(node, cid, segments) : node.kind === 'file' ? await file(content, node, segments.at(-1) ?? cid) : quiet(t('files.other'))}
+      ${content.expires ? quiet(t('files.signed', { time: date(content.expires) })) : ''}
+    </section>`
+}
+
+export default ({ cid = '', path = '' }) => {
+  const segments = path.split('/').filter(Boolean)
+  const body = document.createElement('div')
+  // Unlike other sections, this one is not polled: content never changes, and each read counts as egress.
+  async function load () {
+    body.ariaBusy = true
+    render(quiet(t('live.loading')), body)
+    render(await view(cid, segments).catch(problem =>
+      html`<div class="notice bar" role="alert"><span>${trouble(problem)}</span>${button(t('action.retry'), load)}</div>`), body)
+    body.ariaBusy = null
+  }
+  load()
+  return [heading(t('files'), html`<a href=${link('pin', { cid })}>${t('files.pin')}</a>`), breadcrumbs(cid, segments), body]
+}
