@@ -1,14 +1,18 @@
 package dev.pinfold.acceptance.api;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.acceptance.fixtures.NodeScript;
 import dev.pinfold.acceptance.fixtures.NpmProject;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
 import dev.pinfold.systems.Kubo;
 import dev.pinfold.systems.Scale;
+import dev.pinfold.systems.Systems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +45,39 @@ class ConsoleTest {
     try (Kubo daemon = Kubo.start()) {
       Files.writeString(directory.resolve("ipfs-api"), daemon.api().toString());
       run("business.js");
+    }
+  }
+
+  @Test
+  void ownerPages_onThePublicPort_workWithRealClients() throws Exception {
+    try (Kubo client = Kubo.start()) {
+      runWithService(
+          "owner.js",
+          Map.of(
+              "client", client.repository(),
+              "node", Systems.node24(),
+              "clients", NpmProject.ensure("clients").directory(),
+              "helia", NpmProject.ensure("helia").directory()));
+    }
+  }
+
+  @Test
+  void browserUploads_interrupted_resumeAndAreServed() throws Exception {
+    runWithService("uploads.js", Map.of());
+  }
+
+  /// Runs a script that imports `service.js`.
+  private void runWithService(String script, Map<String, Path> paths) throws Exception {
+    try (Kubo daemon = Kubo.startWithGateway()) {
+      ObjectNode fixtures =
+          JsonNodeFactory.instance
+              .objectNode()
+              .put("api", daemon.api().toString())
+              .put("repository", daemon.repository().toString())
+              .put("ipfs", Kubo.program().toString());
+      paths.forEach((name, path) -> fixtures.put(name, path.toAbsolutePath().toString()));
+      Files.writeString(directory.resolve("fixtures.json"), fixtures.toString());
+      run(script);
     }
   }
 
