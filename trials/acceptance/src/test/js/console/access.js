@@ -77,7 +77,7 @@ await check('an owner has what is his, also at one request a second, until his t
   await server.ask('PATCH', 'owners/bob', { requests_per_second: 1 })
   await tab.signIn(await server.token('bob'))
   await tab.sees('Page not found')
-  same(await tab.page.locator('header nav a').allInnerTexts(), ['Overview', 'Pins', 'Upload', 'Jobs', 'Usage', 'Gateway', 'Connect', 'Tokens', 'Webhooks'])
+  same(await tab.page.locator('header nav a').allInnerTexts(), ['Overview', 'Pins', 'Upload', 'Tracked names', 'Jobs', 'Usage', 'Gateway', 'Connect', 'Tokens', 'Webhooks'])
   await tab.follow('Overview')
   await tab.sees('3 of 100,000 pins used.')
   await tab.sees(REASON, tab.row('archive.tar'))

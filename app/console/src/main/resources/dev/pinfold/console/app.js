@@ -19,6 +19,8 @@ const PAGES = new Map(Object.entries({
   files: { operator: '', owner: '', under: 'pins' },
   health: { operator: '', under: 'pins' },
   upload: { operator: 'content', owner: 'content' },
+  tracking: { operator: 'content', owner: 'content' },
+  tracked: { operator: '', owner: '', under: 'tracking' },
   import: { operator: 'content' },
   jobs: { operator: 'content', owner: 'content' },
   owners: { operator: 'customers' },

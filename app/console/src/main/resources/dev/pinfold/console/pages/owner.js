@@ -73,6 +73,6 @@ const view = ([owner, retrying]) => html`
   ])}`
 
 export default ({ name }) => html`
-  ${heading(text(name), ['usage', 'gateway', 'webhooks', 'events'].map(page => html`<a href=${link(page, { owner: name })}>${t(page)}</a>`))}
+  ${heading(text(name), ['usage', 'gateway', 'tracking', 'webhooks', 'events'].map(page => html`<a href=${link(page, { owner: name })}>${t(page)}</a>`))}
   ${live([path`owners/${name}`, retryingOf(name)], view, { absent: quiet(t('problem.owner_not_found')) })}
   ${tokenCard(t('tokens'), name)}`

@@ -6,6 +6,7 @@ import dev.pinfold.acceptance.fixtures.NodeScript;
 import dev.pinfold.acceptance.fixtures.NpmProject;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
 import dev.pinfold.systems.Kubo;
+import dev.pinfold.systems.Ports;
 import dev.pinfold.systems.Scale;
 import dev.pinfold.systems.Systems;
 import java.nio.file.Files;
@@ -50,8 +51,10 @@ class ConsoleTest {
 
   @Test
   void ownerPages_onThePublicPort_workWithRealClients() throws Exception {
-    try (Kubo client = Kubo.start()) {
+    try (Kubo daemon = Kubo.startWithGateway();
+        Kubo client = Kubo.start()) {
       runWithService(
+          daemon,
           "owner.js",
           Map.of(
               "client", client.repository(),
@@ -63,22 +66,37 @@ class ConsoleTest {
 
   @Test
   void browserUploads_interrupted_resumeAndAreServed() throws Exception {
-    runWithService("uploads.js", Map.of());
+    try (Kubo daemon = Kubo.startWithGateway()) {
+      runWithService(daemon, "uploads.js", Map.of());
+    }
+  }
+
+  @Test
+  void trackedNamePages_nameChangesAndFails_matchTheDaemonsPins() throws Exception {
+    try (Kubo daemon = Kubo.startWithGateway()) {
+      // The script starts the router.
+      String routers = "[\"http://127.0.0.1:" + Ports.free() + "\"]";
+      daemon.run("config", "Routing.Type", "delegated");
+      daemon.run("config", "--json", "Routing.DelegatedRouters", routers);
+      daemon.run("config", "--json", "Ipns.DelegatedPublishers", routers);
+      daemon.run("config", "--json", "Provide.Enabled", "false");
+      daemon.restart();
+      runWithService(daemon, "tracking.js", Map.of());
+    }
   }
 
   /// Runs a script that imports `service.js`.
-  private void runWithService(String script, Map<String, Path> paths) throws Exception {
-    try (Kubo daemon = Kubo.startWithGateway()) {
-      ObjectNode fixtures =
-          JsonNodeFactory.instance
-              .objectNode()
-              .put("api", daemon.api().toString())
-              .put("repository", daemon.repository().toString())
-              .put("ipfs", Kubo.program().toString());
-      paths.forEach((name, path) -> fixtures.put(name, path.toAbsolutePath().toString()));
-      Files.writeString(directory.resolve("fixtures.json"), fixtures.toString());
-      run(script);
-    }
+  private void runWithService(Kubo daemon, String script, Map<String, Path> paths)
+      throws Exception {
+    ObjectNode fixtures =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("api", daemon.api().toString())
+            .put("repository", daemon.repository().toString())
+            .put("ipfs", Kubo.program().toString());
+    paths.forEach((name, path) -> fixtures.put(name, path.toAbsolutePath().toString()));
+    Files.writeString(directory.resolve("fixtures.json"), fixtures.toString());
+    run(script);
   }
 
   private void run(String script) throws Exception {
