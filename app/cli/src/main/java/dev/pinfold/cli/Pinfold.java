@@ -20,6 +20,7 @@ import dev.pinfold.cli.client.pins.AddCommand;
 import dev.pinfold.cli.client.pins.EventsCommand;
 import dev.pinfold.cli.client.pins.PinCommand;
 import dev.pinfold.cli.client.pins.SearchCommand;
+import dev.pinfold.cli.client.pins.TrackCommand;
 import dev.pinfold.cli.client.pins.UploadUrlCommand;
 import dev.pinfold.cli.client.transfer.ExportCommand;
 import dev.pinfold.cli.client.transfer.ImportCommand;
@@ -225,6 +226,7 @@ public final class Pinfold implements RootCommand, Runnable {
             .with("version", VersionCommand::new)
             .heading("Manage pins")
             .withGroup(PinCommand.NAME, PinCommand::commandLine)
+            .withGroup(TrackCommand.NAME, TrackCommand::commandLine)
             .with("add", AddCommand::new)
             .with("upload-url", UploadUrlCommand::new)
             .with("search", SearchCommand::new)

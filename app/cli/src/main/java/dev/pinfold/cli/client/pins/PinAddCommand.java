@@ -7,9 +7,11 @@ import dev.pinfold.cli.client.PinPaths;
 import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,13 +29,15 @@ import picocli.CommandLine.Parameters;
       "  pinfold pin add --name photos --metadata album=2024 CID",
       "  pinfold pin add -r 2 --expire-in 72h CID1 CID2",
       "  pinfold pin add --tag backup --tag 2026 --priority high CID",
-      "  pinfold pin add --wait CID"
+      "  pinfold pin add --wait CID",
+      "  pinfold pin add --track --keep 3 /ipns/example.org"
     })
 final class PinAddCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ServerOptions server = new ServerOptions();
   @Mixin PinWaitOptions waiting = new PinWaitOptions();
+  @Mixin TrackOptions tracking = new TrackOptions();
 
   @Parameters(paramLabel = "CID", arity = "1..*", description = "CIDs or paths.")
   List<String> cids = List.of();
@@ -113,8 +117,26 @@ final class PinAddCommand implements Callable<Integer> {
       description = "Multiaddresses of peers that provide the content.")
   @Nullable String origins;
 
+  @Option(
+      names = "--track",
+      description = "Keep following each /ipns/ path as its name changes. Uses the admin API.")
+  boolean track;
+
+  @Option(
+      names = "--owner",
+      paramLabel = "OWNER",
+      description =
+          "With --track, the owner (default: that of the token, or else of the cluster API).")
+  @Nullable String owner;
+
   @Override
   public Integer call() throws InterruptedException {
+    if (track) {
+      return track();
+    }
+    if (owner != null || !tracking.fields().isEmpty()) {
+      throw common.usage("--owner, --interval and --keep need --track");
+    }
     ApiClient cluster = server.cluster();
     Map<String, @Nullable Object> options = options(cluster);
     ExitCode code = ExitCode.DONE;
@@ -124,6 +146,46 @@ final class PinAddCommand implements Callable<Integer> {
       code = waiting.print(cluster, pin, "pinned", common, code);
     }
     return code.number();
+  }
+
+  private int track() {
+    if (mode != null || expireIn != null || waiting.wait) {
+      throw common.usage("--track cannot be combined with --mode, --expire-in or --wait");
+    }
+    ApiClient admin = server.admin();
+    Map<String, Object> body = tracking.fields();
+    body.put("pin", trackedOptions(admin));
+    if (owner != null) {
+      body.put("owner", owner);
+    }
+    for (String path : cids) {
+      body.put("path", path);
+      JsonNode tracked =
+          Objects.requireNonNull(admin.ask("POST", TrackCommand.PATH, Json.text(body)));
+      String id = tracked.path("id").asText();
+      common.output().thing(tracked, id, "tracking " + tracked.path("path").asText() + " as " + id);
+    }
+    return ExitCode.DONE.number();
+  }
+
+  private Map<String, @Nullable Object> trackedOptions(ApiClient admin) {
+    Map<String, @Nullable Object> options = new LinkedHashMap<>();
+    options.put("name", name);
+    options.put("replication_min", replication == null ? replicationMin : replication);
+    options.put("replication_max", replication == null ? replicationMax : replication);
+    if (allocations != null) {
+      PeerNames peers = PeerNames.of(admin);
+      options.put(
+          "user_allocations", List.of(allocations.split(",", -1)).stream().map(peers::id).toList());
+    }
+    options.put("origins", origins == null ? null : List.of(origins.split(",", -1)));
+    options.put("metadata", metadata);
+    options.put("tags", tags);
+    options.put("class", storageClass);
+    options.put("tier", tier);
+    options.put("priority", priority);
+    options.values().removeIf(Objects::isNull);
+    return options;
   }
 
   private Map<String, @Nullable Object> options(ApiClient cluster) {
