@@ -64,6 +64,7 @@ final class FakeHosts implements AutoCloseable {
     String tier = "";
     long capacity = 100_000;
     boolean working = true;
+    boolean fetching = true;
     boolean syncing = true;
     @Nullable PoolReport pool;
     private long synced;
@@ -255,6 +256,9 @@ final class FakeHosts implements AutoCloseable {
       assertTrue(copies(cid, id) >= factors.getOrDefault(cid, 0), id + " unpins a needed replica");
       host(id).content.remove(cid);
       return ContractSection.told(cid, id, placement.epoch(), Command.Observation.UNPINNED);
+    }
+    if (!host(id).fetching && !host(id).content.contains(cid)) {
+      return ContractSection.told(cid, id, placement.epoch(), Command.Observation.PINNING);
     }
     if (pin.size() > 0 && copies(cid) == 0) {
       return ContractSection.told(cid, id, placement.epoch(), Command.Observation.FAILED);

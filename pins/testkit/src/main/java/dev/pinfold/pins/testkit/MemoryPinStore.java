@@ -40,8 +40,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// An in-memory store with the operations that the service needs. It has no pagination of requests
-/// and no idempotency keys. Not thread-safe.
+/// An in-memory store with the operations that the service needs. It never forgets an idempotency
+/// key, and does not detect its reuse for another command. Not thread-safe.
 public final class MemoryPinStore implements PinStore {
 
   private final PinRules rules;
@@ -51,6 +51,7 @@ public final class MemoryPinStore implements PinStore {
   private final TreeMap<Long, PinChange> changes = new TreeMap<>();
   private final Map<Cid, List<PinEvent>> events = new TreeMap<>();
   private final Map<OwnerDay, UsageChange> usageChanges = new HashMap<>();
+  private final Map<Operation, Outcome> repeats = new HashMap<>();
   private long version;
 
   private record OwnerDay(int owner, LocalDate day) {}
@@ -73,6 +74,8 @@ public final class MemoryPinStore implements PinStore {
     changes.putAll(source.changes);
     usageChanges.clear();
     usageChanges.putAll(source.usageChanges);
+    repeats.clear();
+    repeats.putAll(source.repeats);
     version = Math.max(version, source.version);
   }
 
@@ -86,8 +89,10 @@ public final class MemoryPinStore implements PinStore {
   }
 
   private Outcome applyOne(Submission submission) {
-    if (submission.operation() != null) {
-      throw new UnsupportedOperationException("operations are not kept");
+    Operation operation = submission.operation();
+    Outcome repeat = operation == null ? null : repeats.get(operation);
+    if (repeat != null) {
+      return repeat;
     }
     Pin pin = pins.get(submission.command().cid());
     Change change =
@@ -118,6 +123,9 @@ public final class MemoryPinStore implements PinStore {
                       UsageChange.of(difference, now),
                       MemoryPinStore::sum));
       changes.put(version, new PinChange(version, now, submission.command().cid(), after == null));
+    }
+    if (operation != null && change.outcome() instanceof Outcome.Done done) {
+      repeats.put(operation, new Outcome.Done(done.pin(), done.request(), true));
     }
     return change.outcome();
   }
@@ -241,7 +249,7 @@ public final class MemoryPinStore implements PinStore {
 
   @Override
   public List<@Nullable Outcome> outcomesOf(List<Operation> operations) {
-    throw unasked();
+    return operations.stream().<@Nullable Outcome>map(repeats::get).toList();
   }
 
   @Override

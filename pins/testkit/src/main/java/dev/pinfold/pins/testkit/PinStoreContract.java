@@ -128,6 +128,13 @@ public abstract class PinStoreContract {
   }
 
   @Nested
+  class Tracking extends TrackingContract {
+    Tracking() {
+      super(PinStoreContract.this);
+    }
+  }
+
+  @Nested
   class Repairs extends RepairsContract {
     Repairs() {
       super(PinStoreContract.this);
