@@ -42,6 +42,11 @@ enum Mutant {
   /// A block that fails under `HashOnRead` is not repaired.
   NO_REPAIR_UNDER_HASH_ON_READ(Patch.skip("content.kubo.KuboBlocks", "fetchUnreadable")),
 
+  /// A tracked name follows an IPNS record that is older than one seen before.
+  STALE_RECORD_ACCEPTED(Patch.returning("pins.names.Resolution$Mark", "isOlderThan", false)),
+  /// A tracked name's last complete version ends with the request that was to replace it.
+  VERSION_NOT_RETAINED(Patch.returning("pins.names.NameRecords", "needsRetention", false)),
+
   /// A repeated batch of egress is billed again.
   REPEATED_EGRESS(Patch.assuming("pins.egress.BatchMark", "addOnce", "last", 0L)),
 

@@ -145,6 +145,21 @@ public final class Generator {
           "wait 70; read $c; wait 0.02|0.2|1; power-off|wipe $p; start $p",
           "wait 70; read $c; failover 0|60");
 
+  /// The episodes of the seeds with a tracked name.
+  private static final List<String> TRACKING_EPISODES =
+      List.of(
+          "publish $c; wait 11|20|45; publish $d; wait 11|20; publish $c",
+          "publish $c; wait 10|10.2|11; failover 0|5",
+          "publish $c; wait 11; power-off|wipe $p; start $p",
+          "publish $c; clear-origin; wait 11|45; drop-pending; wait $time",
+          "publish $c; wait 11; deny $c; purge",
+          "publish-stale a|b|c|d|e|f; wait 20",
+          "fail-resolution; wait $time; publish $c",
+          "publish $c; wait $time; untrack keep|unpin; wait $time; track 1|2 1|2");
+
+  /// One in this many seeds has a tracked name.
+  private static final int TRACKING_EVERY = 8;
+
   /// One in this many seeds has tiers.
   private static final int TIERS_EVERY = 8;
 
@@ -183,6 +198,10 @@ public final class Generator {
     if (seed % TIERS_EVERY == 5) {
       generator.addTiers(steps);
       generator.insert(TIER_EPISODES, episodes);
+    }
+    if (seed % TRACKING_EVERY == 7) {
+      steps.addAll(generator.expand("publish $c; track 1|1|2 1|2; wait 20"));
+      generator.insert(TRACKING_EPISODES, episodes);
     }
     steps.addAll(episodes);
     return new Scenario(seed, steps);

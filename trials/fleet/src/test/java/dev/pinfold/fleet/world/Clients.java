@@ -75,7 +75,17 @@ final class Clients {
         Collections.max(List.of(world.scheduler.clock().instant(), world.servers.clock.instant()));
     accepted.removeIf(
         request -> request.spec.expireAt() != null && !request.spec.expireAt().isAfter(now));
+    accepted.removeIf(request -> world.site.isReleased(request.id));
     return List.copyOf(accepted);
+  }
+
+  void add(Accepted request) {
+    accepted.add(request);
+  }
+
+  /// Returns the first request for a root that is not a version of the tracked name.
+  private Optional<Accepted> first(Block root) {
+    return requests(root).filter(request -> !world.site.isVersion(request.id)).findFirst();
   }
 
   /// Returns the recursive and direct requests for a root.
@@ -141,8 +151,7 @@ final class Clients {
 
   /// Pins a root again with other options, as the owner of its first request.
   void change(Block root, UnaryOperator<PinSpec.Builder> edit) {
-    requests(root)
-        .findFirst()
+    first(root)
         .ifPresent(old -> want(old.owner, old.root, edit.apply(old.spec.toBuilder()).build()));
   }
 
@@ -243,8 +252,7 @@ final class Clients {
   }
 
   void unpin(Block root) {
-    requests(root)
-        .findFirst()
+    first(root)
         .ifPresent(
             old -> {
               accepted.remove(old);
@@ -259,7 +267,7 @@ final class Clients {
   }
 
   void replace(Block root, Block successor) {
-    requests(root).findFirst().ifPresent(old -> replace(old, successor));
+    first(root).ifPresent(old -> replace(old, successor));
   }
 
   private void replace(Accepted old, Block successor) {

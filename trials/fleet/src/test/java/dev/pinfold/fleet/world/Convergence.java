@@ -95,6 +95,7 @@ final class Convergence {
   void check() {
     world.operator.checkFinished();
     world.tiers.checkIdle();
+    world.site.checkFinished();
     for (Block root : Contents.ROOTS) {
       Block target = target(root);
       checkReplicated(target);

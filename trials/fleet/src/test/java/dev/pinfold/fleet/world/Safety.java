@@ -230,7 +230,7 @@ final class Safety {
   /// Returns the copies of a root that the requests accepted before a time require.
   private int required(Block root, long before) {
     recordFulfilled();
-    int required = 0;
+    int required = world.site.keeps(root, before) ? 1 : 0;
     for (Clients.Accepted request : world.clients.requests()) {
       if (request.since() >= before) {
         continue;

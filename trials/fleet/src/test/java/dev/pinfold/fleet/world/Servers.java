@@ -93,7 +93,7 @@ final class Servers {
   final MemoryPinStore store;
   final List<Server> running = new ArrayList<>();
   boolean holdsUnpins;
-  private final MemoryRegistry registry = new MemoryRegistry();
+  final MemoryRegistry registry = new MemoryRegistry();
   private final MemoryPinStore storeBackup;
   private final MemoryPinStore rehearsal;
   private final MemoryRegistry registryBackup = new MemoryRegistry();
@@ -124,6 +124,7 @@ final class Servers {
       SimulatedProcess process = new ServerProcess("server" + i);
       running.add(process.call(() -> boot(process)));
     }
+    world.site.serversStarted();
   }
 
   @SuppressWarnings(
@@ -267,6 +268,7 @@ final class Servers {
         String before = describe(cid);
         Pin old = store.pin(cid);
         outcomes.add(store.apply(submission));
+        world.site.committed(submission.command(), outcomes.getLast());
         world.movement.committed(old, store.pin(cid));
         world.storeChanged();
         if (!describe(cid).equals(before)) {
@@ -344,6 +346,7 @@ final class Servers {
   void releaseUnpins() {
     holdsUnpins = false;
     call(services -> services.work().restoreMark().releaseUnpins());
+    world.site.declareReplacement();
   }
 
   void backUp() {

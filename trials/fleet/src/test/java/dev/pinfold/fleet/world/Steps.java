@@ -49,6 +49,13 @@ final class Steps {
       case "replace" -> clients.replace(block(), block());
       case "clear-origin" -> clients.origin.disk.files.clear();
 
+      case "track" -> world.site.track(number(), number());
+      case "untrack" -> world.site.untrack(word().equals("unpin"));
+      case "publish" -> world.site.publish(block());
+      case "publish-stale" -> world.site.publishStale(block());
+      case "fail-resolution" -> world.site.fail();
+      case "drop-pending" -> world.site.dropPending();
+
       case "quota" -> world.accounts.setQuota(word(), number());
       case "class" -> world.classes.set(word(), optionalWord());
       case "tier" -> world.tiers.set(word(), word(), number(), number());
@@ -106,6 +113,7 @@ final class Steps {
         world.readers.backUp();
         world.classes.backUp();
         world.tiers.backUp();
+        world.site.backUp();
       }
       case "restore" ->
           servers.restore(
@@ -115,6 +123,7 @@ final class Steps {
                 world.readers.restore();
                 world.classes.restore();
                 world.tiers.restore();
+                world.site.restore();
                 world.uploader.restored();
                 world.convergence.restored();
                 world.hosts.values().forEach(host -> host.space.restored());

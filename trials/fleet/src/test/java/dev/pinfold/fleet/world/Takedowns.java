@@ -94,7 +94,7 @@ final class Takedowns implements Denylist, ContentFilter {
 
   @Override
   public @Nullable Problem rejection(String path) {
-    return rejection(rootOf(path));
+    return path.startsWith("/ipns/") ? null : rejection(rootOf(path));
   }
 
   private static Cid rootOf(String path) {

@@ -58,6 +58,7 @@ public final class World {
   final Movement movement = new Movement(this);
   final Operator operator = new Operator(this);
   final ContentBackups contentBackups = new ContentBackups(this);
+  final TrackedSite site = new TrackedSite(this);
   final Uploader uploader;
   final Map<String, Host> hosts = new TreeMap<>();
 
@@ -122,6 +123,7 @@ public final class World {
   private void endFaults() {
     scheduler.trace(() -> "STEP (faults end)");
     lies.stop();
+    site.endFaults();
     contentBackups.endFaults();
     servers.setClock(0);
     hosts.values().forEach(Host::heal);
