@@ -268,8 +268,12 @@ public final class TrackedNames {
             .map(Placement::error)
             .filter(error -> !error.isEmpty())
             .findFirst()
-            .orElse("no peer could pin it");
-    return new NameError(
-        ErrorCodes.VERSION_FAILED, "the new version failed: " + cause, pin.updated(), pin.cid());
+            .orElse("");
+    Problem failure =
+        Problem.of(
+            Problem.Kind.UNAVAILABLE,
+            ErrorCodes.VERSION_FAILED,
+            "The new version could not be pinned.");
+    return NameError.of(failure.with("said", cause), pin.updated(), pin.cid());
   }
 }
