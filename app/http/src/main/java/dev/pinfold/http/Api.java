@@ -229,6 +229,10 @@ public final class Api {
       }
       case Router.Found.Match match -> {
         progress.route = match.path().pattern();
+        if (transport.method().equals("OPTIONS")
+            && router.find("", segments) instanceof Router.Found.OtherMethods all) {
+          transport.setHeader("Allow", all.allow());
+        }
         Failure forbidden = principal == null ? null : forbidden(principal, match);
         if (forbidden != null) {
           fail(transport, progress, forbidden);

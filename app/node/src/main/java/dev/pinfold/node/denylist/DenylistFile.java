@@ -43,13 +43,20 @@ final class DenylistFile {
   /// @param baseline the last complete version that an earlier process or leader loaded
   DenylistFile(Path path, Baseline baseline, LastValidCopies copies, Clock clock) {
     DenylistParser.Parsed earlier = copies.earlierVersion(path);
-    this.baseline = earlier != null && baseline.equals(Baseline.NONE) ? earlier.baseline() : baseline;
+    this.baseline =
+        earlier != null && baseline.equals(Baseline.NONE) ? earlier.baseline() : baseline;
     this.copies = copies;
     this.path = path;
     this.clock = clock;
     this.read = stamp();
     this.seen = read;
-    this.state = load(new State(new RuleSet(String.valueOf(path.getFileName()), ""), null, null, earlier == null ? null : earlier.rules()));
+    this.state =
+        load(
+            new State(
+                new RuleSet(String.valueOf(path.getFileName()), ""),
+                null,
+                null,
+                earlier == null ? null : earlier.rules()));
   }
 
   Path path() {

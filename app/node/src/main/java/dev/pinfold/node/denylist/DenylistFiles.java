@@ -29,9 +29,12 @@ final class DenylistFiles implements Denylist, ContentFilter {
   }
 
   /// Reads the files, and checks each against its baseline.
-  DenylistFiles(List<Path> paths, Function<Path, Baseline> baselines, LastValidCopies copies, Clock clock) {
+  DenylistFiles(
+      List<Path> paths, Function<Path, Baseline> baselines, LastValidCopies copies, Clock clock) {
     this.files =
-        paths.stream().map(path -> new DenylistFile(path, baselines.apply(path), copies, clock)).toList();
+        paths.stream()
+            .map(path -> new DenylistFile(path, baselines.apply(path), copies, clock))
+            .toList();
   }
 
   /// Returns the last complete version of each file. Only the polling thread may call this.

@@ -39,7 +39,8 @@ public final class DenylistPart implements Part {
       Services services = context.store().services();
       StoredBaselines baselines = new StoredBaselines(services.registry(), config.denylistFiles());
       DenylistFiles denylist =
-          new DenylistFiles(config.denylistFiles(), baselines::get, copies(config, true), services.clock());
+          new DenylistFiles(
+              config.denylistFiles(), baselines::get, copies(config, true), services.clock());
       Runnable onTakedown = () -> context.takedownListeners().forEach(Runnable::run);
       if (!config.denylistFiles().isEmpty()) {
         services.pins().filter(denylist);
@@ -89,7 +90,10 @@ public final class DenylistPart implements Part {
   /// Applies the denylist to the services of an offline command.
   public static void enforce(NodeConfig config, Services services) {
     if (!config.denylistFiles().isEmpty()) {
-      services.pins().filter(new DenylistFiles(config.denylistFiles(), copies(config, false), services.clock()));
+      services
+          .pins()
+          .filter(
+              new DenylistFiles(config.denylistFiles(), copies(config, false), services.clock()));
     }
   }
 

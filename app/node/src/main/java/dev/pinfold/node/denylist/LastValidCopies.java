@@ -43,7 +43,7 @@ record LastValidCopies(Path directory, boolean writable) {
     }
   }
 
-  /// Returns the last valid version, or null if there is none or it equals the file.
+  /// Returns the last valid version, or null if the copy is missing or equals the file.
   DenylistParser.@Nullable Parsed earlierVersion(Path file) {
     Path copy = copyOf(file);
     try {

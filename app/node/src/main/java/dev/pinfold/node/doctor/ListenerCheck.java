@@ -114,7 +114,9 @@ final class ListenerCheck {
         ? Finding.ok(subject(listener), "Pinfold is listening on " + listener.listen())
         : Finding.failed(
             subject(listener),
-            "another program is listening on " + listener.listen() + ", or Pinfold does not respond there",
+            "another program is listening on "
+                + listener.listen()
+                + ", or Pinfold does not respond there",
             "find the program with `ss -ltnp`; stop it, or change " + listener.api() + ".listen");
   }
 }

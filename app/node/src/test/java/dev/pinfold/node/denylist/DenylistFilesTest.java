@@ -406,7 +406,8 @@ class DenylistFilesTest {
     Files.createDirectory(directory.resolve(member));
     List<Path> paths = List.of(write(member + "/0.deny", text), write("0.deny", ""));
     StoredBaselines baselines = new StoredBaselines(registry, paths);
-    DenylistFiles list = new DenylistFiles(paths, baselines::get, copies(member), Clock.systemUTC());
+    DenylistFiles list =
+        new DenylistFiles(paths, baselines::get, copies(member), Clock.systemUTC());
     baselines.save(list.baselines());
     assertNull(list.files().getLast().error());
     return list;

@@ -121,7 +121,7 @@ public final class DerivedTokens {
   /// Revokes a token and all tokens that are derived from it, directly or indirectly.
   ///
   /// @param caller the hash of a derived token that stays valid with its own descendants, so that a
-  ///     new token can revoke the one that it replaces; null for none
+  ///     new token can revoke the one that it replaces; may be null
   /// @return the revoked tokens
   public List<Token> revoke(Token token, @Nullable String caller) {
     String owner = token.owner();
