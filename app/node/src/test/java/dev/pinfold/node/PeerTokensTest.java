@@ -120,7 +120,10 @@ class PeerTokensTest {
                 : PARAMETER
                     .matcher(route.name())
                     .replaceAll(found -> found.group(1) == null ? name : found.group(1));
-        if (route.access() != Access.OPEN
+        if (route.access() == Access.URL_SECRET) {
+          // These routes ignore the token, and the path has no valid secret.
+          assertEquals(4, send(api.getValue(), asked, token, "") / 100, route.name());
+        } else if (route.access() != Access.OPEN
             && !Set.of(401, 403).contains(send(api.getValue(), asked, token, ""))) {
           accepted.add(api.getKey() + " " + route.name());
         }

@@ -92,9 +92,15 @@ class HealthTest {
     for (String name : server.router().routes().stream().map(Route::name).toList()) {
       String[] route = name.split(" ", -1);
       if (route[1].startsWith("/v1/")) {
-        MemoryTransport transport = new MemoryTransport(route[0], route[1]).finish();
+        MemoryTransport transport =
+            new MemoryTransport(route[0], route[1])
+                .with("Tus-Resumable", "1.0.0")
+                .with("X-HTTP-Method-Override", "PATCH")
+                .finish();
         api.handle(transport);
-        assertEquals(401, Answer.of(transport).status(), name);
+        int expected =
+            name.equals("OPTIONS /v1/uploads") ? 204 : name.endsWith("/{secret}") ? 404 : 401;
+        assertEquals(expected, Answer.of(transport).status(), name);
       }
     }
   }
