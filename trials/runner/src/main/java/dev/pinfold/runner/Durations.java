@@ -14,15 +14,22 @@ final class Durations {
   private static final String CPU = " cpu";
 
   private final Path file;
-  private final Properties seconds = new Properties();
+  private final Properties seconds;
 
-  Durations(Path file) throws IOException {
+  /// @param estimates the times of the classes that `file` does not list yet
+  Durations(Path file, Path estimates) throws IOException {
     this.file = file;
+    this.seconds = load(file, load(estimates, new Properties()));
+  }
+
+  private static Properties load(Path file, Properties defaults) throws IOException {
+    Properties loaded = new Properties(defaults);
     if (Files.exists(file)) {
       try (InputStream in = Files.newInputStream(file)) {
-        seconds.load(in);
+        loaded.load(in);
       }
     }
+    return loaded;
   }
 
   /// Returns the recorded time, or a guess from the number of test methods.

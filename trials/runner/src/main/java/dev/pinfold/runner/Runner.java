@@ -23,7 +23,8 @@ public final class Runner {
   static boolean run(List<String> arguments)
       throws IOException, InterruptedException, ExecutionException {
     Path root = Path.of(arguments.get(0));
-    Durations durations = new Durations(Path.of(arguments.get(1)));
+    Durations durations =
+        new Durations(Path.of(arguments.get(1)), root.resolve("etc/test-durations.properties"));
     List<Suite> suites = split(arguments.get(3)).map(Suite::named).distinct().toList();
     List<String> options = new ArrayList<>(arguments.subList(4, arguments.size()));
     boolean allowSkips = options.removeIf("--allow-skips"::equals);
