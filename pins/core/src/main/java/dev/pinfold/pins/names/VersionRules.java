@@ -73,7 +73,8 @@ public final class VersionRules {
     Version retained = kept.retained();
     boolean tracking = name.removal() == Removal.NONE;
     Cid wanted = tracking && kept.find(target) == null ? target : null;
-    boolean abandoned = pending != null && revisited != null;
+    // A name that stops must not leave a complete version that depends on an incomplete one.
+    boolean abandoned = pending != null && (revisited != null || (!tracking && retained != null));
     Cid restored = retained != null && (pending == null || abandoned) ? retained.cid() : null;
     List<NameError> rejections =
         held.rejections().stream()

@@ -492,6 +492,16 @@ abstract class TrackingContract extends ContractSection {
   }
 
   @Test
+  void untrack_keepingPinsDuringAChange_givesTheCompleteVersionARequest() {
+    TrackedName name = trackComplete(1, A);
+    publishUnfinished(name, B);
+    assertNull(names.untrack(name, false));
+    assertEquals(List.of(A), requests(owner()).stream().map(PinRequest::cid).toList());
+    run(12);
+    awaitOnly(A);
+  }
+
+  @Test
   void untrack_withUnpinDuringAChange_removesAllVersions() {
     TrackedName name = trackComplete(2, A, B);
     publishUnfinished(name, C);
