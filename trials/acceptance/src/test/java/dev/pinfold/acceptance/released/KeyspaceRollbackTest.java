@@ -38,7 +38,7 @@ class KeyspaceRollbackTest {
       AssertionError rejected =
           assertThrows(
               AssertionError.class, () -> ServerProcess.start(release, LOG, data, options).close());
-      assertTrue(rejected.getMessage().contains("store_unsuitable"), rejected::getMessage);
+      assertTrue(rejected.getMessage().contains("schema_newer"), rejected::getMessage);
     }
 
     try (ServerProcess current = ServerProcess.start(LOG, data, options)) {
