@@ -112,7 +112,10 @@ public final class AdmissionQueue {
   }
 
   private synchronized boolean isLight(String caller) {
-    return (long) LIGHT_FACTOR * loads.getOrDefault(caller, 0) * loads.size() <= running + waiting;
+    long own = loads.getOrDefault(caller, 0);
+    int total = running + waiting;
+    // The first case covers the recovery after a heavy caller has left.
+    return (own == 1 && total <= UNQUEUED_MAX) || LIGHT_FACTOR * own * loads.size() <= total;
   }
 
   private void count(String caller, int change) {

@@ -87,6 +87,18 @@ class AdmissionQueueTest {
   }
 
   @Test
+  void enter_withOneRequestDuringTheRecovery_waitsForItsTurn() throws InterruptedException {
+    sustainOverload();
+    for (int i = 0; i < AdmissionQueue.UNQUEUED_MAX - 1; i++) {
+      queue.leave("alice");
+    }
+    enqueue("bob");
+    assertFalse(queue.enter("alice", AdmissionQueue.STALL_MAX));
+
+    assertEquals("bob", startedAfter(AdmissionQueue.STALL_MAX));
+  }
+
+  @Test
   void enter_whileRequestsOnlyWaitForTheStore_isUnlimited() throws InterruptedException {
     sustainOverload();
     runnable.set(1);
