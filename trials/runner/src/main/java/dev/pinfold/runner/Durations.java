@@ -41,6 +41,10 @@ final class Durations {
     return job.suite() == Suite.QUICK ? job.methods() / 2 : 30 + job.methods() * 5;
   }
 
+  boolean hasCpuTime(Job job) {
+    return seconds.getProperty(job + CPU) != null;
+  }
+
   /// Returns the recorded CPU time, or the expected wall time if the class has not run.
   long expectedCpuSeconds(Job job) {
     String recorded = seconds.getProperty(job + CPU);

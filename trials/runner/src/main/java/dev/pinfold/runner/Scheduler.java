@@ -22,7 +22,8 @@ import java.util.function.Predicate;
 ///
 /// One job per processor always runs. Another starts whenever processor time is unused, so tests
 /// that wait overlap with tests that compute, and a busy machine runs fewer at once. The additional
-/// jobs are light ones, because a heavy job that waits briefly soon needs its processor again.
+/// jobs are light ones, because a heavy job that waits briefly soon needs its processor again. When
+/// only heavy jobs remain, one more than the number of processors can run.
 final class Scheduler {
   /// For a shorter job, reusing a JVM saves more time than starting early.
   private static final int LONG_JOB_SECONDS = 30;
@@ -93,12 +94,19 @@ final class Scheduler {
       sampledNanos = System.nanoTime();
       unused = machine.getCpuLoad() < BUSY_LOAD;
     }
+    if (heavyJobsRunning() > processors && pending.stream().allMatch(this::isHeavy)) {
+      return false;
+    }
     return running.size() < jobsMax && (running.size() < processors || unused);
+  }
+
+  private long heavyJobsRunning() {
+    return running.stream().filter(this::isHeavy).count();
   }
 
   private Job next() {
     List<Job> light = pending.stream().filter(job -> !isHeavy(job)).toList();
-    boolean saturated = running.stream().filter(this::isHeavy).count() >= processors;
+    boolean saturated = heavyJobsRunning() >= processors;
     List<Job> jobs = saturated && !light.isEmpty() ? light : pending;
     return first(jobs, job -> durations.expectedSeconds(job) >= LONG_JOB_SECONDS)
         .or(() -> first(jobs, job -> idleWorker(job).isPresent()))
@@ -106,7 +114,11 @@ final class Scheduler {
         .orElseGet(jobs::getFirst);
   }
 
+  /// Most classes of the long suites start servers, so they count as heavy until they have run.
   private boolean isHeavy(Job job) {
+    if (job.suite() != Suite.QUICK && !durations.hasCpuTime(job)) {
+      return true;
+    }
     return durations.expectedCpuSeconds(job) >= HEAVY_JOB_CPU_SECONDS;
   }
 
