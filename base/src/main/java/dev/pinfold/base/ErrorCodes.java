@@ -120,6 +120,10 @@ public final class ErrorCodes {
   public static final String HEAD_TOO_LONG = "head_too_long";
   public static final String HEALTH_DISABLED = "health_disabled";
   public static final String HEALTH_NOT_READY = "health_not_ready";
+  public static final String HOME_EXISTS = "home_exists";
+  public static final String HOME_NOT_FOUND = "home_not_found";
+  public static final String HOME_NOT_READY = "home_not_ready";
+  public static final String HOMES_DIFFER = "homes_differ";
   public static final String HOST_IN_USE = "host_in_use";
   public static final String IMPORT_CUT_OFF = "import_cut_off";
   public static final String INDEX_DROPPED = "index_dropped";
@@ -154,6 +158,7 @@ public final class ErrorCodes {
   public static final String INVALID_GZIP = "invalid_gzip";
   public static final String INVALID_HEADER = "invalid_header";
   public static final String INVALID_HOLD = "invalid_hold";
+  public static final String INVALID_HOME = "invalid_home";
   public static final String INVALID_HOST = "invalid_host";
   public static final String INVALID_ID = "invalid_id";
   public static final String INVALID_IDEMPOTENCY_KEY = "invalid_idempotency_key";
@@ -185,6 +190,7 @@ public final class ErrorCodes {
   public static final String INVALID_RECORD = "invalid_record";
   public static final String INVALID_REPLICATION = "invalid_replication";
   public static final String INVALID_ROW = "invalid_row";
+  public static final String INVALID_SHARE = "invalid_share";
   public static final String INVALID_SNAPSHOT = "invalid_snapshot";
   public static final String INVALID_SORT = "invalid_sort";
   public static final String INVALID_SPLIT = "invalid_split";
@@ -328,6 +334,7 @@ public final class ErrorCodes {
   public static final String OUTCOME_UNKNOWN = "outcome_unknown";
   public static final String OUTPUT_CLOSED = "output_closed";
   public static final String OUTPUT_FAILED = "output_failed";
+  public static final String OUTSIDE_HOME = "outside_home";
   public static final String OUTSIDE_ROOT = "outside_root";
   public static final String OVERLOADED = "overloaded";
   public static final String OWNER_EXISTS = "owner_exists";
@@ -362,6 +369,8 @@ public final class ErrorCodes {
   public static final String RECORD_MISSING = "record_missing";
   public static final String RECOVERY_INTERRUPTED = "recovery_interrupted";
   public static final String REFUSED = "refused";
+  public static final String REGION_NOT_FOUND = "region_not_found";
+  public static final String REGION_TOO_SMALL = "region_too_small";
   public static final String REGISTRY_CONTENDED = "registry_contended";
   public static final String REPLACEMENT_IN_PROGRESS = "replacement_in_progress";
   public static final String REPLICA_DAMAGED = "replica_damaged";
@@ -453,6 +462,7 @@ public final class ErrorCodes {
   public static final String STORE_WRITER_LOST = "store_writer_lost";
   public static final String STORE_WRITERS_BUSY = "store_writers_busy";
   public static final String STORE_WRITERS_EXHAUSTED = "store_writers_exhausted";
+  public static final String TAG_TOO_LARGE = "tag_too_large";
   public static final String TARGET_NOT_EMPTY = "target_not_empty";
   public static final String TEST_COPY_PERMANENT = "test_copy_permanent";
   public static final String TOKEN_AMBIGUOUS = "token_ambiguous";
@@ -462,6 +472,7 @@ public final class ErrorCodes {
   public static final String TOO_COMPRESSED = "too_compressed";
   public static final String TOO_DEEP = "too_deep";
   public static final String TOO_MANY_COLLECTIONS = "too_many_collections";
+  public static final String TOO_MANY_HOMES = "too_many_homes";
   public static final String TOO_MANY_IMPORTS = "too_many_imports";
   public static final String TOO_MANY_JOBS = "too_many_jobs";
   public static final String TOO_MANY_LARGE_REQUESTS_ON_CID = "too_many_large_requests_on_cid";

@@ -2983,6 +2983,150 @@ paths:
           $ref: "#/components/responses/Shards"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/shards/regions:
+    get:
+      operationId: listRegions
+      tags: [shards]
+      summary: List the homes and regions
+      responses:
+        "200":
+          $ref: "#/components/responses/Regions"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/shards/shares:
+    put:
+      operationId: setShares
+      tags: [shards]
+      summary: Replace the regions' shares of the shards without a home
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              description: The relative shares by region. An empty object removes all shares.
+              additionalProperties: {type: integer, minimum: 1, maximum: 1000000}
+      responses:
+        "200":
+          $ref: "#/components/responses/Regions"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/shards/location:
+    get:
+      operationId: locateDocument
+      tags: [shards]
+      summary: Get the home, shard and replicas of a document ID
+      parameters:
+        - {name: id, in: query, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: The location, whether or not the document exists.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [slot, shard, replicas]
+                properties:
+                  slot: {type: string}
+                  shard: {type: integer}
+                  home: {type: string}
+                  named_home: {type: string, description: The home that the hash tag names. It differs from `home` if the tag was not issued.}
+                  replicas: {type: object, additionalProperties: {type: string}, description: The region of each node that has a replica.}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/shards/homes/{name}:
+    put:
+      operationId: addHome
+      tags: [shards]
+      summary: Start creating a home
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [region]
+              properties:
+                region: {type: string, description: The region for its replicas.}
+      responses:
+        "200":
+          $ref: "#/components/responses/Regions"
+        default:
+          $ref: "#/components/responses/Problem"
+    patch:
+      operationId: moveHome
+      tags: [shards]
+      summary: Start moving a home to another region
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [region]
+              properties:
+                region: {type: string, description: The new region.}
+      responses:
+        "200":
+          $ref: "#/components/responses/Regions"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/shards/homes/{name}/tag:
+    get:
+      operationId: getHomeTag
+      tags: [shards]
+      summary: Get the hash tag that keeps a key's documents in a home
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string}}
+        - {name: key, in: query, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: The hash tag, which never changes.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [tag]
+                properties:
+                  tag: {type: string}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/shards/homes/{name}/moves:
+    post:
+      operationId: moveTag
+      tags: [shards]
+      summary: Move all documents of a hash tag to a home
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [tag]
+              properties:
+                tag: {type: string, description: The current hash tag with its braces.}
+      responses:
+        "200":
+          description: The documents have new IDs.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [tag, documents]
+                properties:
+                  tag: {type: string, description: The new hash tag.}
+                  documents: {type: integer}
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/move:
     get:
       operationId: moveStatus
@@ -4483,6 +4627,36 @@ components:
                     bytes_per_day: {type: integer}
               next: {type: integer, description: The `from` value for the next page.}
               alerts: {type: object, additionalProperties: {type: string}}
+    Regions:
+      description: The homes and regions.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [homes, regions]
+            properties:
+              homes:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    name: {type: string}
+                    region: {type: string}
+                    state: {enum: [creating, moving, ready]}
+                    slots: {type: string}
+                    shards: {type: integer}
+                    documents: {type: integer}
+                    bytes: {type: integer}
+              regions:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    name: {type: string}
+                    nodes: {type: integer, description: The number of usable nodes.}
+                    share: {type: integer, description: The configured share. 0 means none.}
+                    shards: {type: integer, description: The number of shards without a home.}
+                    bytes: {type: integer, description: The size of those shards.}
     ShardPlan:
       description: The steps that can start now, and the problems that cannot be resolved.
       content:

@@ -49,6 +49,18 @@ public final class Routes<T> {
     return longer;
   }
 
+  /// Returns this table followed by other routes.
+  public Routes<T> and(Routes<T> more) {
+    Routes<T> longer = this;
+    for (Map.Entry<Route, Function<T, Handler>> entry : more.table.entrySet()) {
+      Route route = entry.getKey();
+      longer =
+          longer.add(
+              route.name(), route.access(), route.forwarding(), route.body(), entry.getValue());
+    }
+    return longer;
+  }
+
   /// Returns the same routes for an object that contains a `T`.
   public <U> Routes<U> within(Function<U, T> component) {
     Routes<U> outer = new Routes<>();

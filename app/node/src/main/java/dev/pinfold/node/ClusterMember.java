@@ -153,10 +153,7 @@ final class ClusterMember implements Deployment, Tenant {
                 shards,
                 options ->
                     ShardNode.start(
-                        options,
-                        this::shardSeeds,
-                        port,
-                        () -> Parts.initialRestore(config, replica)),
+                        options, this::shardSeeds, port, () -> Parts.bootstrap(config, replica)),
                 last);
     this.membership =
         new MemberPort(member, alerts, replicated, documents == null ? null : documents.node());

@@ -4,6 +4,7 @@ import dev.pinfold.gateway.Gateway;
 import dev.pinfold.gateway.Takedowns;
 import dev.pinfold.http.admin.parts.Membership;
 import dev.pinfold.http.uploads.RemoteParts;
+import dev.pinfold.node.backup.BackupHomes;
 import dev.pinfold.node.backup.BackupPart;
 import dev.pinfold.node.backup.ContentBackupPart;
 import dev.pinfold.node.backup.ShardRestore;
@@ -23,7 +24,7 @@ import dev.pinfold.node.volume.LocalVolume;
 import dev.pinfold.node.volume.VolumesPart;
 import dev.pinfold.node.webhooks.WebhooksPart;
 import dev.pinfold.pins.service.Services;
-import dev.pinfold.shards.router.InitialRestore;
+import dev.pinfold.shards.router.Bootstrap;
 import java.time.Clock;
 import java.util.List;
 import java.util.function.Supplier;
@@ -62,9 +63,9 @@ public final class Parts {
         new ServerInfoPart());
   }
 
-  /// Returns the restore that a shard cluster needs if this server bootstraps it.
-  static InitialRestore initialRestore(NodeConfig config, PinReader pins) {
-    return ShardRestore.initial(config, pins);
+  /// Returns what a shard cluster takes over from a backup if this server bootstraps it.
+  static Bootstrap bootstrap(NodeConfig config, PinReader pins) {
+    return BackupHomes.bootstrap(config, ShardRestore.initial(config, pins));
   }
 
   /// Returns the parts' restrictions on the gateway.

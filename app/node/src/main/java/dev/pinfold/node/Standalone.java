@@ -45,7 +45,7 @@ record Standalone(
             backends,
             services ->
                 DocumentStore.open(
-                    config, () -> Parts.initialRestore(config, PinReader.of(services)), closing),
+                    config, () -> Parts.bootstrap(config, PinReader.of(services)), closing),
             config.data()::resolve,
             closing);
     Gateway.Fleet fleet = GatewayStartup.startFleet(process, leader.services(), closing);

@@ -10,6 +10,7 @@ import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.plan.Overview;
 import dev.pinfold.shards.plan.Plan;
+import dev.pinfold.shards.router.Homes;
 import dev.pinfold.shards.router.RestoreMarker;
 import dev.pinfold.shards.router.Router;
 import dev.pinfold.shards.router.ScheduledRestore;
@@ -109,6 +110,19 @@ public final class Cluster implements AutoCloseable {
   /// @throws ProblemException `shards_not_empty`, `restore_concurrent`
   public <T> T fill(boolean merge, Function<Database, T> body) {
     return new RestoreMarker(router).fill(merge, body);
+  }
+
+  /// Returns the hash tag, with its braces, that keeps a key's documents in a home's region. Use it
+  /// as the start of their ids. The result for a key and a home never changes.
+  ///
+  /// @throws ProblemException `home_not_found`, `home_not_ready`, `invalid_id`
+  public String homeTag(String key, String home) {
+    return homes().tag(key, home);
+  }
+
+  /// Returns the administration of homes and shares.
+  public Homes homes() {
+    return new Homes(router);
   }
 
   /// Returns the restore that the cluster's own servers run.

@@ -26,6 +26,6 @@ record SavedMap(String node, MapUpdate map) {
   }
 
   static void write(NodeOptions options, MapUpdate map) throws IOException {
-    Disk.replace(file(options), Json.encode(new SavedMap(options.self().name(), map)));
+    Disk.replace(file(options), Json.encode(new SavedMap(options.self().name(), map.stored())));
   }
 }

@@ -14,6 +14,7 @@ import dev.pinfold.shards.map.MapUpdate;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.plan.Load;
+import dev.pinfold.shards.router.Bootstrap;
 import dev.pinfold.shards.router.InitialRestore;
 import dev.pinfold.shards.router.RestoreMarker;
 import dev.pinfold.shards.router.Router;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -68,7 +70,7 @@ public final class ShardNode implements AutoCloseable {
 
   private final NodeOptions options;
   private final Supplier<List<String>> seeds;
-  private final Supplier<InitialRestore> initial;
+  private final Supplier<Bootstrap> initial;
   private final ClusterPort port;
   private final boolean ownsPort;
   private final Runnable unroute;
@@ -108,7 +110,7 @@ public final class ShardNode implements AutoCloseable {
       NodeOptions options,
       Supplier<List<String>> seeds,
       @Nullable ClusterPort shared,
-      Supplier<InitialRestore> initial) {
+      Supplier<Bootstrap> initial) {
     this.initial = initial;
     this.options = options;
     this.seeds = seeds;
@@ -152,7 +154,7 @@ public final class ShardNode implements AutoCloseable {
   /// @throws ProblemException `cannot_listen`, `node_renamed`, `format_newer`,
   /// `recovery_interrupted`, `storage_failed`
   public static ShardNode start(NodeOptions options) {
-    return start(options, options.steering()::founders, null, () -> InitialRestore.NONE);
+    return start(options, options.steering()::founders, null, () -> Bootstrap.EMPTY);
   }
 
   /// Starts a node in a process that is also a member of another Raft cluster, with the same nodes.
@@ -164,7 +166,7 @@ public final class ShardNode implements AutoCloseable {
   /// @throws ProblemException as [#start(NodeOptions)] does
   public static ShardNode start(
       NodeOptions options, Supplier<List<String>> seeds, ClusterPort port) {
-    return start(options, seeds, port, () -> InitialRestore.NONE);
+    return start(options, seeds, port, () -> Bootstrap.EMPTY);
   }
 
   /// Starts a node of a cluster that may have to be restored first.
@@ -175,7 +177,7 @@ public final class ShardNode implements AutoCloseable {
       NodeOptions options,
       Supplier<List<String>> seeds,
       @Nullable ClusterPort port,
-      Supplier<InitialRestore> initial) {
+      Supplier<Bootstrap> initial) {
     ShardNode node = new ShardNode(options, seeds, port, initial);
     try {
       node.start();
@@ -274,6 +276,7 @@ public final class ShardNode implements AutoCloseable {
                 copies.loads(),
                 copies.voters(),
                 pressure,
+                true,
                 true),
             Reply.HeartbeatAck.class);
     next.amendments().forEach(map::apply);
@@ -332,13 +335,15 @@ public final class ShardNode implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    Bootstrap bootstrap = initial.get();
     map.apply(
-        initial
-            .get()
+        bootstrap
+            .restore()
             .mark(
                 MapUpdate.first(
                     UUID.randomUUID().toString(),
-                    SlotHash.drawn(new SecureRandom(), true),
+                    Objects.requireNonNullElseGet(
+                        bootstrap.hash(), () -> SlotHash.drawn(new SecureRandom(), true)),
                     options.self(),
                     options.steering().tier())));
   }

@@ -9,6 +9,7 @@ import dev.pinfold.shards.leader.Steering;
 import dev.pinfold.shards.map.Node;
 import dev.pinfold.shards.plan.Overview;
 import dev.pinfold.shards.plan.Policy;
+import dev.pinfold.shards.router.Bootstrap;
 import dev.pinfold.shards.router.InitialRestore;
 import dev.pinfold.systems.Poll;
 import java.io.IOException;
@@ -46,7 +47,10 @@ final class TestNode implements AutoCloseable {
     try {
       node =
           ShardNode.start(
-              options(directory, shards), () -> List.of(SELF.address()), null, () -> initial);
+              options(directory, shards),
+              () -> List.of(SELF.address()),
+              null,
+              () -> new Bootstrap(initial, null));
     } catch (RuntimeException e) {
       portLock.close();
       throw e;

@@ -5,10 +5,13 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
+import dev.pinfold.documents.HomeLayout;
+import dev.pinfold.documents.HomeRegions;
 import dev.pinfold.documents.IndexOptions;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.query.IndexRule;
+import dev.pinfold.documents.storage.SlotHash;
 import dev.pinfold.documents.value.Path;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -22,12 +25,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/// The metadata in a document backup: collections, indexes and counters.
+/// The metadata in a document backup: collections, indexes, counters and homes.
 ///
 /// @param counters the counter values by name
-record Contents(List<Described> collections, Map<String, Long> counters) {
+/// @param homes null if the database has none
+record Contents(
+    List<Described> collections, Map<String, Long> counters, @Nullable HomeLayout homes) {
   private static final int FORMAT = 1;
+
+  /// Adds the homes. Earlier releases reject it, because they would restore to any region.
+  private static final int FORMAT_WITH_HOMES = 2;
+
+  Contents(List<Described> collections, Map<String, Long> counters) {
+    this(collections, counters, null);
+  }
 
   /// A collection and its indexes.
   ///
@@ -44,7 +57,12 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
           throw new IllegalArgumentException(
               "a document backup cannot store counter arrays; use Archiver for this database");
         });
-    return new Contents(collections, counters);
+    // Listing the collections has refreshed the homes, so they include those of the view.
+    return new Contents(collections, counters, homesOf(database));
+  }
+
+  static @Nullable HomeLayout homesOf(Database database) {
+    return database instanceof HomeRegions regions ? regions.homeLayout() : null;
   }
 
   /// Returns a database's current collections.
@@ -64,10 +82,13 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
     return collections.stream().collect(Collectors.toMap(Described::number, Described::name));
   }
 
-  /// Creates the collections, without their indexes.
+  /// Creates the homes, and the collections without their indexes.
   ///
   /// @return the new collection numbers, keyed by the original numbers
   Map<Integer, Integer> begin(Database into) {
+    if (homes != null && into instanceof HomeRegions regions) {
+      regions.adoptHomes(homes);
+    }
     Map<Integer, Integer> numbers = new HashMap<>();
     for (Described each : collections) {
       into.collection(each.name()).copy(Map.of());
@@ -112,7 +133,7 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
   }
 
   void write(DataOutputStream out) throws IOException {
-    out.writeInt(FORMAT);
+    out.writeInt(homes == null ? FORMAT : FORMAT_WITH_HOMES);
     out.writeInt(collections.size());
     for (Described each : collections) {
       out.writeUTF(each.name());
@@ -135,6 +156,25 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
       out.writeUTF(counter.getKey());
       out.writeLong(counter.getValue());
     }
+    if (homes != null) {
+      out.writeLong(homes.hash().k0());
+      out.writeLong(homes.hash().k1());
+      out.writeInt(homes.homes().size());
+      for (HomeLayout.Entry home : homes.homes()) {
+        out.writeUTF(home.name());
+        out.writeUTF(home.region());
+        out.writeInt(home.firstSlot());
+      }
+    }
+  }
+
+  private static HomeLayout readHomes(DataInputStream in) throws IOException {
+    SlotHash hash = new SlotHash(in.readLong(), in.readLong(), true);
+    List<HomeLayout.Entry> homes = new ArrayList<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      homes.add(new HomeLayout.Entry(in.readUTF(), in.readUTF(), in.readInt()));
+    }
+    return new HomeLayout(hash, homes);
   }
 
   static ProblemException newer() {
@@ -148,7 +188,8 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
   static Contents read(DataInputStream in) throws IOException {
     List<Described> collections = new ArrayList<>();
     Map<String, Long> counters = new LinkedHashMap<>();
-    if (in.readInt() != FORMAT) {
+    int format = in.readInt();
+    if (format != FORMAT && format != FORMAT_WITH_HOMES) {
       throw newer();
     }
     for (int left = in.readInt(); left > 0; left--) {
@@ -170,6 +211,6 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
     for (int left = in.readInt(); left > 0; left--) {
       counters.put(in.readUTF(), in.readLong());
     }
-    return new Contents(collections, counters);
+    return new Contents(collections, counters, format == FORMAT ? null : readHomes(in));
   }
 }

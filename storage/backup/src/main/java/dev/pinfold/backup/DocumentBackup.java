@@ -5,6 +5,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DocumentCursor;
+import dev.pinfold.documents.HomeLayout;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.value.Portable;
 import dev.pinfold.documents.value.ValueReader;
@@ -113,6 +114,19 @@ public record DocumentBackup(LongConsumer progress) {
   /// Describes the complete backups in an archive, oldest first. Reads one object for each.
   public static List<Saved> list(Archive archive) {
     return moments(archive).stream().map(name -> describe(archive, name)).toList();
+  }
+
+  /// Returns the homes in a backup, or null if it has none or if [#list] reports it as damaged.
+  public static @Nullable HomeLayout homes(Archive archive, String moment) {
+    if (describe(archive, moment).damaged()) {
+      return null;
+    }
+    try (DataInputStream head = unpacked(archive, MOMENTS + "/" + moment)) {
+      head.readInt();
+      return Contents.read(head).homes();
+    } catch (IOException e) {
+      throw Archive.damaged("cannot read " + moment + ": " + e);
+    }
   }
 
   private static Saved describe(Archive archive, String name) {

@@ -1,6 +1,7 @@
 package dev.pinfold.backup;
 
 import dev.pinfold.documents.Database;
+import dev.pinfold.documents.HomeLayout;
 import dev.pinfold.documents.value.ValueReader;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -54,6 +55,9 @@ final class LogicalJournal {
   /// the feed stay the same, no view is needed.
   private @Nullable List<Contents.Described> settled;
 
+  /// The homes of the last view.
+  private @Nullable HomeLayout homes;
+
   private @Nullable LogicalEntry complete;
   private volatile @Nullable LogicalEntry point;
   private long contentsAt;
@@ -103,7 +107,10 @@ final class LogicalJournal {
     upload();
     String position = database.changeReader().position();
     List<Contents.Described> collections = Contents.describe(database);
-    if (!always && position.equals(feed) && collections.equals(settled)) {
+    if (!always
+        && position.equals(feed)
+        && collections.equals(settled)
+        && Objects.equals(Contents.homesOf(database), homes)) {
       return;
     }
     settled = null;
@@ -133,6 +140,7 @@ final class LogicalJournal {
         add(end, cut.feed(), contentsAt == number ? contents : new byte[0], records);
       }
       feed = cut.feed();
+      homes = cut.contents().homes();
       settled = Objects.requireNonNull(point).feed().equals(feed) ? collections : null;
     }
   }

@@ -7,6 +7,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Access;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
+import dev.pinfold.documents.HomeLayout;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.value.Portable;
 import dev.pinfold.documents.value.ValueReader;
@@ -43,6 +44,23 @@ public record LogicalRestoration(
   /// @throws ProblemException `backup_missing`, `backup_incomplete`, and the errors of [Archive]
   public void require(Moment moment) {
     from.requireReadable(from.archive().timeline().route(moment).base());
+  }
+
+  /// Returns the homes of a restore point, or null if it has none. It also returns null if their
+  /// record is damaged, because a restore can then use an older base backup or report the damage.
+  ///
+  /// @throws ProblemException as [#require] does
+  public @Nullable HomeLayout homes(Moment moment) {
+    require(moment);
+    Timeline timeline = from.archive().timeline();
+    try {
+      return new Replay(complete(timeline.route(moment)), moment, timeline).contents().homes();
+    } catch (ProblemException e) {
+      if (e.problem().kind() != Problem.Kind.CORRUPT) {
+        throw e;
+      }
+      return null;
+    }
   }
 
   /// Restores into a database that has no other writers. An interrupted restore can be repeated.

@@ -9,18 +9,49 @@ import dev.pinfold.backup.Timeline;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Progress;
+import dev.pinfold.documents.HomeLayout;
 import dev.pinfold.mongo.store.Catalog;
 import dev.pinfold.node.backup.DocumentArchive;
 import dev.pinfold.node.backup.ShardRestore;
 import dev.pinfold.shards.Cluster;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Restores the continuous backup of sharded documents into a running cluster.
 ///
 /// @param root the archive at `backup.to`
-public record ClusterRestore(CommonOptions common, Archive root, Cluster cluster) {
+/// @param regions the regions that replace those in the backup, by home
+public record ClusterRestore(
+    CommonOptions common, Archive root, Cluster cluster, Map<String, String> regions) {
+
+  /// Creates a backup's homes. A cluster that cannot have them rejects this before it stops
+  /// serving.
+  public void adoptHomes(@Nullable HomeLayout layout) {
+    List<HomeLayout.Entry> homes = layout == null ? List.of() : layout.homes();
+    for (String name : regions.keySet()) {
+      if (homes.stream().noneMatch(home -> home.name().equals(name))) {
+        throw common.usage("--home names " + name + ", but the backup has no such home");
+      }
+    }
+    if (layout != null) {
+      cluster
+          .homes()
+          .adopt(
+              new HomeLayout(
+                  layout.hash(),
+                  homes.stream()
+                      .map(
+                          home ->
+                              new HomeLayout.Entry(
+                                  home.name(),
+                                  regions.getOrDefault(home.name(), home.region()),
+                                  home.firstSlot()))
+                      .toList()));
+      regions.forEach(cluster.homes()::move);
+    }
+  }
 
   /// Returns whether the archive has a continuous backup of another cluster. The latest state in a
   /// cluster's own backup is the one that it already has.
@@ -61,6 +92,7 @@ public record ClusterRestore(CommonOptions common, Archive root, Cluster cluster
                   common.output().note(Json.object("warning", message), "warning: " + message));
       // A wrong time or key is rejected before the cluster stops serving.
       restoration.require(moment);
+      adoptHomes(restoration.homes(moment));
       Restoration.Restored restored =
           cluster.fill(
               merge,

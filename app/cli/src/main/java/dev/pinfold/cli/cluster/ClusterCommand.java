@@ -33,6 +33,10 @@ public final class ClusterCommand {
             .with("apply", PlacementCommands.Apply::new)
             .with("split", PlacementCommands.Split::new)
             .with("drain", PlacementCommands.Drain::new)
+            .withGroup("home", HomeCommands::commandLine)
+            .with("share", RegionCommands.Share::new)
+            .with("locate", RegionCommands.Locate::new)
+            .with("move-tag", RegionCommands.MoveTag::new)
             .with("backup", ContentCommands.Backup::new)
             .with("restore", ContentCommands.Restore::new)
             .with("load", ContentCommands.Load::new),

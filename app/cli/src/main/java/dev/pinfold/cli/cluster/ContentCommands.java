@@ -22,6 +22,7 @@ import dev.pinfold.node.config.ShardsConfig;
 import dev.pinfold.shards.Cluster;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -201,6 +202,12 @@ final class ContentCommands {
     @Nullable String moment;
 
     @Option(
+        names = "--home",
+        paramLabel = "NAME=REGION",
+        description = "Restore a home into another region than the one in the backup.")
+    Map<String, String> regions = new LinkedHashMap<>();
+
+    @Option(
         names = "--accept-partial",
         description = "Give up an unfinished restore, and serve the documents that it has written.")
     boolean acceptPartial;
@@ -224,7 +231,7 @@ final class ContentCommands {
             "--moment names a full backup, and cannot be combined with --at or --branch");
       }
       try (Archive archive = archive(config, "--from")) {
-        ClusterRestore continuous = new ClusterRestore(common, archive, cluster);
+        ClusterRestore continuous = new ClusterRestore(common, archive, cluster, regions);
         String earlier = moment == null && !again ? continuous.alreadyRestored(when) : null;
         if (earlier != null) {
           return earlier;
@@ -246,6 +253,7 @@ final class ContentCommands {
                           : " has no such backup; available: " + String.join(", ", moments))));
         }
         String chosen = moment == null ? moments.getLast() : moment;
+        continuous.adoptHomes(DocumentBackup.homes(archive, chosen));
         try {
           DocumentBackup.Done done =
               cluster.fill(

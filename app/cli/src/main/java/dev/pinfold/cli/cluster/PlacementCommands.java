@@ -9,6 +9,7 @@ import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,11 @@ final class PlacementCommands {
 
     JsonNode ask(String method, String path) {
       return Objects.requireNonNull(server.admin().ask(method, "/v1/shards" + path, null));
+    }
+
+    JsonNode ask(String method, String path, Map<String, ?> body) {
+      return Objects.requireNonNull(
+          server.admin().ask(method, "/v1/shards" + path, Json.text(body)));
     }
 
     /// Prints the steps of a plan.

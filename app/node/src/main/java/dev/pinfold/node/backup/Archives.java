@@ -22,8 +22,12 @@ public final class Archives {
   /// Reads the encryption key and credentials, without contacting the destination.
   /// @throws ProblemException if the key or credentials are invalid
   public static Archive open(BackupConfig config) {
-    byte[] key = key(config.key());
-    return new Archive(target(config), key);
+    return open(config.location());
+  }
+
+  static Archive open(BackupConfig.Location at) {
+    byte[] key = key(at.key());
+    return new Archive(target(at.to(), at.bucket(), at.defaultCredentials()), key);
   }
 
   /// Reads an encryption key. Returns null if there is no source.

@@ -71,6 +71,10 @@ record BackupAccess(
     }
   }
 
+  BackupConfig.Location at(String to) {
+    return new BackupConfig.Location(to, bucket(to), defaultCredentials, key);
+  }
+
   /// Returns the bucket of a destination, or null if the destination is a directory.
   @Nullable Bucket bucket(String to) {
     Matcher place = BackupSettings.S3.matcher(to);

@@ -31,6 +31,16 @@ public record BackupConfig(
     long journalBytes,
     Duration lease) {
 
+  /// The place of a backup, and the credentials and key that open it.
+  ///
+  /// @param bucket null if `to` is a directory
+  public record Location(
+      String to, @Nullable Bucket bucket, boolean defaultCredentials, @Nullable KeySource key) {}
+
+  public Location location() {
+    return new Location(to, bucket, defaultCredentials, key);
+  }
+
   /// Reads the backup keys. Returns null if no backup is configured.
   /// @param shared whether several servers share the pin store
   static @Nullable BackupConfig read(

@@ -41,7 +41,7 @@ final class BackupSettings {
     return directory == null ? null : directory.toAbsolutePath().normalize().toString();
   }
 
-  private static final ValueType<@Nullable String> DESTINATION =
+  static final ValueType<@Nullable String> DESTINATION =
       ValueTypes.protecting(
           ValueTypes.scalar(
               "a backup destination", "a directory, s3://BUCKET/PREFIX", BackupSettings::place));

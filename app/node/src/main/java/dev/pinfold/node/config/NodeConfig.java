@@ -214,8 +214,8 @@ public record NodeConfig(
             ContentBackupConfig.read(reader, access, data),
             replicated,
             store == StoreKind.REPLICATED
-                ? ShardsConfig.ofMember(reader, replicated)
-                : ShardsConfig.read(reader),
+                ? ShardsConfig.ofMember(reader, access, replicated)
+                : ShardsConfig.read(reader, access),
             CqlStoreConfig.read(reader),
             FeedsConfig.read(reader, layers.feeds()),
             CachesConfig.read(reader, store),

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param self this node; a capacity of 0 means the size of its file system
 /// @param tls null disables TLS
 /// @param datasets the parent ZFS dataset of each tier; empty to use plain directories
+/// @param homesFrom the backup whose homes a new cluster will restore, or null
 public record ShardsConfig(
     Node self,
     String listenHost,
@@ -33,7 +34,8 @@ public record ShardsConfig(
     Map<Tier, String> datasets,
     long copyMemory,
     MemberOptions.Tuning tuning,
-    Steering steering) {
+    Steering steering,
+    BackupConfig.@Nullable Location homesFrom) {
   /// The tier of the initial shards and of the directory shard.
   private static final String FIRST_TIER = "hot";
 
@@ -50,7 +52,7 @@ public record ShardsConfig(
 
   /// Reads the `shards.*` keys of a server that is not a cluster member. Returns null if sharding
   /// is not configured or the keys are invalid.
-  static @Nullable ShardsConfig read(ConfigReader reader) {
+  static @Nullable ShardsConfig read(ConfigReader reader, BackupAccess access) {
     ShardsSettings.ALL.forEach(reader::get);
     List<MemberAddress> nodes = reader.get(ShardsSettings.NODES);
     if (nodes.isEmpty()) {
@@ -73,6 +75,7 @@ public record ShardsConfig(
     ShardsConfig config =
         of(
             reader,
+            access,
             self,
             or(reader, ShardsSettings.LISTEN, self.address().host()),
             tls == null ? null : new MutualTls(tls),
@@ -84,7 +87,8 @@ public record ShardsConfig(
   /// Reads the `shards.*` keys of a cluster member, which is a shard node if it serves documents.
   /// Returns null if it does not.
   /// @param member null if the `replicated.*` keys are invalid
-  static @Nullable ShardsConfig ofMember(ConfigReader reader, @Nullable ReplicatedConfig member) {
+  static @Nullable ShardsConfig ofMember(
+      ConfigReader reader, BackupAccess access, @Nullable ReplicatedConfig member) {
     ShardsSettings.ALL.forEach(reader::get);
     for (Setting<?> key : IDENTITY) {
       if (reader.given().containsKey(key.path())) {
@@ -108,6 +112,7 @@ public record ShardsConfig(
         ? null
         : of(
             reader,
+            access,
             member.self(),
             member.listen().host(),
             member.tls(),
@@ -121,11 +126,13 @@ public record ShardsConfig(
 
   private static ShardsConfig of(
       ConfigReader reader,
+      BackupAccess access,
       MemberAddress self,
       String listenHost,
       @Nullable MutualTls tls,
       Steering steering) {
     ListenAddress address = self.address();
+    String homesFrom = reader.get(ShardsSettings.HOMES_FROM);
     return new ShardsConfig(
         new Node(
             self.name(),
@@ -148,7 +155,8 @@ public record ShardsConfig(
             reader.get(ShardsSettings.MOVE_RATE),
             Duration.ofDays(7),
             1),
-        steering);
+        steering,
+        homesFrom == null ? null : access.at(homesFrom));
   }
 
   private static <T> T or(ConfigReader reader, Setting<@Nullable T> setting, T otherwise) {

@@ -134,6 +134,14 @@ final class ShardsSettings {
           "64MiB",
           "Rate limit for moving one shard replica, in bytes per second.");
 
+  static final Setting<@Nullable String> HOMES_FROM =
+      KEYS.define(
+          "homes-from",
+          BackupSettings.DESTINATION,
+          "null",
+          "Location of a backup with homes that a new cluster will restore, if it is not backup.to."
+              + " It is read once, at bootstrap, with the key and credentials of the backup.* keys.");
+
   static final Setting<Long> COPIES =
       KEYS.define(
           "copies",

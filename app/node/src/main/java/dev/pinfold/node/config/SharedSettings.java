@@ -25,6 +25,7 @@ public final class SharedSettings {
           "host-names",
           "open-to-network",
           "shards.region",
+          "shards.homes-from",
           "shards.zone",
           // Certificates.
           "*.tls.*",

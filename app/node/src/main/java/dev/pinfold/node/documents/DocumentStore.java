@@ -13,7 +13,7 @@ import dev.pinfold.shards.NodeOptions;
 import dev.pinfold.shards.ShardNode;
 import dev.pinfold.shards.ShardSurvivor;
 import dev.pinfold.shards.Volumes;
-import dev.pinfold.shards.router.InitialRestore;
+import dev.pinfold.shards.router.Bootstrap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
   /// Opens the configured documents. Returns null if the server has none.
   /// @param initial is called if this server bootstraps a shard cluster
   public static @Nullable DocumentStore open(
-      NodeConfig config, Supplier<InitialRestore> initial, Closing closing) {
+      NodeConfig config, Supplier<Bootstrap> initial, Closing closing) {
     ShardsConfig shards = config.shards();
     if (shards != null) {
       return ofShards(

@@ -1,5 +1,6 @@
 package dev.pinfold.node.shards;
 
+import dev.pinfold.http.admin.parts.Homes;
 import dev.pinfold.http.admin.parts.Shards;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.shards.ShardNode;
@@ -98,6 +99,11 @@ record ShardsPort(ShardNode node) implements Shards {
   @Override
   public Consumer<JsonWriter> split(int shard, @Nullable String tier) {
     return print(node.cluster().split(shard, tier));
+  }
+
+  @Override
+  public Homes homes() {
+    return new HomesPort(node.cluster());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.commands;
 
+import dev.pinfold.documents.HomeRegions;
 import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.access.Login;
 import dev.pinfold.mongo.commands.Commands.Needs;
@@ -37,6 +38,14 @@ public final class ServerCommands {
       work.accept(request);
       return new BsonDocument();
     };
+  }
+
+  private static BsonDocument homeTag(Request request) {
+    if (!(request.server.database instanceof HomeRegions homes)) {
+      throw Code.NOT_IMPLEMENTED.of("homeTag needs a sharded cluster");
+    }
+    return Values.document(
+        "tag", homes.homeTag(request.command.text("homeTag"), request.command.text("home")));
   }
 
   static void define(Commands commands) {
@@ -81,6 +90,7 @@ public final class ServerCommands {
         "featureCompatibilityVersion",
         _ -> Values.document("featureCompatibilityVersion", Values.document("version", "7.0")));
     commands.define("serverStatus", Needs.AN_ACCOUNT, null, request -> status(request, started));
+    commands.define("homeTag", Needs.AN_ACCOUNT, "home", ServerCommands::homeTag);
     // Sessions does the actual work of these commands.
     commands.define(
         "commitTransaction abortTransaction", Needs.AN_ACCOUNT, "", _ -> new BsonDocument());

@@ -8,6 +8,7 @@ import dev.pinfold.replication.Member;
 import dev.pinfold.shards.map.Event;
 import dev.pinfold.shards.map.MapUpdate;
 import dev.pinfold.shards.map.Node;
+import dev.pinfold.shards.map.RegionRules;
 import dev.pinfold.shards.map.Rules;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
@@ -15,6 +16,7 @@ import dev.pinfold.shards.map.Transfer;
 import dev.pinfold.shards.plan.LeaderBalance;
 import dev.pinfold.shards.plan.Plan;
 import dev.pinfold.shards.plan.Planner;
+import dev.pinfold.shards.plan.RegionOverview;
 import dev.pinfold.shards.wire.Caller;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
@@ -30,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The leader of the directory. It applies events to the shard map, receives node heartbeats, and
 /// starts the steps that the planner proposes.
@@ -120,13 +123,56 @@ public final class DirectoryLeader implements Leader {
 
   private void amend(Event event) {
     synchronized (amending) {
-      MapUpdate update =
-          Rules.amend(map, event, System.currentTimeMillis(), tracker.allowsOnePort(map));
-      if (update != null) {
-        store.save(update);
-        map.apply(update);
-      }
+      commit(Rules.amend(map, event, System.currentTimeMillis(), tracker.allowsOnePort(map)));
     }
+  }
+
+  private void commit(@Nullable MapUpdate update) {
+    if (update != null) {
+      store.save(update);
+      map.apply(update);
+    }
+  }
+
+  private RegionRules regionRules() {
+    return new RegionRules(map, steering.policy().copies());
+  }
+
+  private boolean changeRegions(Request.ChangeRegions change) {
+    tasks.await(tracker::isComplete, LeaderContext.TIMEOUT);
+    synchronized (amending) {
+      MapUpdate update =
+          switch (change) {
+            case Request.AddHome add -> regionRules().add(add.name(), add.region());
+            case Request.AdoptHomes adopt -> regionRules().adopt(adopt.homes());
+            case Request.MoveHome move -> regionRules().move(move.name(), move.region());
+            case Request.SetShares set -> regionRules().share(set.shares());
+          };
+      // Once the map has homes or shares, a node of an earlier release can neither start nor join.
+      List<String> unaware = tracker.unawareOfHomes(map);
+      if (update != null && map.header().regions() == null && !unaware.isEmpty()) {
+        throw upgradeIncomplete(
+            "homes and shares need upgraded nodes, but these are down or run an earlier release: "
+                + String.join(", ", unaware));
+      }
+      commit(update);
+      return true;
+    }
+  }
+
+  private void propose(Event event, boolean knowsHomes) {
+    synchronized (amending) {
+      if (event instanceof Event.Join join && !knowsHomes && map.header().regions() != null) {
+        throw upgradeIncomplete(
+            "the cluster has homes or shares: upgrade node " + join.node().name());
+      }
+      amend(event);
+    }
+  }
+
+  private static ProblemException upgradeIncomplete(String message) {
+    return new ProblemException(
+        Problem.of(Problem.Kind.UNAVAILABLE, ErrorCodes.UPGRADE_INCOMPLETE, message));
   }
 
   @Override
@@ -141,9 +187,15 @@ public final class DirectoryLeader implements Leader {
     return switch (request) {
       case Request.Propose propose -> {
         if (propose.event() != null) {
-          amend(propose.event());
+          propose(propose.event(), propose.knowsHomes() != null);
         }
-        yield new Reply.Amended(map.since(propose.since()));
+        yield new Reply.Amended(map.since(propose.since()), true);
+      }
+      case Request.ChangeRegions change -> changeRegions(change);
+      case Request.SurveyRegions _ -> {
+        synchronized (amending) {
+          yield RegionOverview.of(map, tracker.loads());
+        }
       }
       case Request.Survey survey -> tracker.overview(map, self, steering, survey);
       case Request.MakePlan make -> {
@@ -236,15 +288,29 @@ public final class DirectoryLeader implements Leader {
     return false;
   }
 
-  /// Without automatic balancing, only the replicas of draining and lost nodes are moved.
+  /// Without automatic balancing, only homes and the replicas of draining and lost nodes are
+  /// moved.
   private void rebalance() {
+    synchronized (amending) {
+      commit(regionRules().markReady());
+    }
     if (steering.balances()) {
       plan(EnumSet.allOf(Plan.Reason.class), true);
       balanceLeaders();
-    } else if (map.nodes().stream().anyMatch(Node::lost)) {
-      plan(EnumSet.of(Plan.Reason.REPAIR, Plan.Reason.DRAIN), true);
-    } else if (map.nodes().stream().anyMatch(Node::draining)) {
-      plan(EnumSet.of(Plan.Reason.DRAIN), true);
+      return;
+    }
+    Set<Plan.Reason> reasons = EnumSet.noneOf(Plan.Reason.class);
+    if (map.nodes().stream().anyMatch(Node::lost)) {
+      reasons.add(Plan.Reason.REPAIR);
+    }
+    if (!map.nodes().stream().allMatch(Node::isUsable)) {
+      reasons.add(Plan.Reason.DRAIN);
+    }
+    if (!map.regions().homes().isEmpty()) {
+      reasons.add(Plan.Reason.ORDER);
+    }
+    if (!reasons.isEmpty()) {
+      plan(reasons, true);
     }
   }
 

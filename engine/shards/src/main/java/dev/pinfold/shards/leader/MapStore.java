@@ -67,7 +67,7 @@ record MapStore(Database database) {
   private void save(MapUpdate update, MapUpdate.Removed removed) {
     database.transact(
         transaction -> {
-          ledger(HEADER).put(transaction, HEADER, update.header());
+          ledger(HEADER).put(transaction, HEADER, update.header().stored());
           save(transaction, NODES, update.nodes(), Node::name, removed.nodes());
           save(transaction, SHARDS, update.shards(), Shard::id, removed.shards());
           save(transaction, TRANSFERS, update.transfers(), Transfer::id, removed.transfers());

@@ -1,13 +1,17 @@
 package dev.pinfold.shards.leader;
 
 import dev.pinfold.shards.map.Copy;
+import dev.pinfold.shards.map.Home;
 import dev.pinfold.shards.map.Node;
+import dev.pinfold.shards.map.RegionRules;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.plan.Load;
 import dev.pinfold.shards.plan.Overview;
+import dev.pinfold.shards.plan.RegionOverview;
 import dev.pinfold.shards.wire.Request;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,7 +49,15 @@ final class NodeTracker {
   /// The nodes that have reported that they can run replicas on their own port.
   private final Set<String> onePort = ConcurrentHashMap.newKeySet();
 
+  /// The nodes that have reported that they obey homes and shares.
+  private final Set<String> knowingHomes = ConcurrentHashMap.newKeySet();
+
   void note(Request.Heartbeat beat) {
+    if (beat.knowsHomes() == null) {
+      knowingHomes.remove(beat.node());
+    } else {
+      knowingHomes.add(beat.node());
+    }
     if (beat.onePort() == null) {
       onePort.remove(beat.node());
     } else {
@@ -92,6 +104,14 @@ final class NodeTracker {
                         .flatMap(shard -> shard.copies().stream())
                         .anyMatch(
                             copy -> copy.node().equals(node.name()) && copy.port() == node.port()));
+  }
+
+  /// Returns the nodes that run an earlier release or have sent no heartbeat to this leader.
+  List<String> unawareOfHomes(ShardMap map) {
+    return map.nodes().stream()
+        .map(Node::name)
+        .filter(name -> !knowingHomes.contains(name))
+        .toList();
   }
 
   Duration silence(String node) {
@@ -234,7 +254,30 @@ final class NodeTracker {
         "room",
         "writes are throttled because these nodes are nearly full: ",
         pressures.keySet().stream().sorted());
+    alert(alerts, "home", "", homeProblems(map, steering.policy().copies()).stream());
     return alerts;
+  }
+
+  private static List<String> homeProblems(ShardMap map, int copies) {
+    List<String> problems = new ArrayList<>();
+    for (RegionOverview.HomeStatus status : RegionOverview.homes(map, Map.of())) {
+      Home home = status.home();
+      long usable =
+          map.nodes().stream()
+              .filter(node -> node.isUsable() && node.region().equals(home.region()))
+              .count();
+      if (usable < copies) {
+        problems.add(
+            "home "
+                + home.name()
+                + " cannot keep all its replicas, because "
+                + new RegionRules(map, copies).tooSmall(home.region(), usable));
+      }
+      if (home.ready() && status.outside() > 0) {
+        problems.add("home " + home.name() + " has replicas outside region " + home.region());
+      }
+    }
+    return problems;
   }
 
   private static void alert(

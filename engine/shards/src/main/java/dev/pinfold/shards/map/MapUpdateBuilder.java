@@ -25,6 +25,7 @@ final class MapUpdateBuilder {
   int lastShard;
   long lastNumber;
   int lastListing;
+  Regions regions;
 
   /// Whether the update changes the catalog, so that shards must reject routes of earlier epochs.
   boolean changesCatalog;
@@ -41,20 +42,22 @@ final class MapUpdateBuilder {
     this.lastShard = map.header().lastShard();
     this.lastNumber = map.header().lastNumber();
     this.lastListing = map.header().lastListing();
+    this.regions = map.regions();
   }
 
   /// Returns the update, or null if nothing changed.
   @Nullable MapUpdate update() {
-    if (Stream.of(
-            nodes,
-            shards,
-            transfers,
-            listings,
-            removed.nodes(),
-            removed.shards(),
-            removed.transfers(),
-            removed.listings())
-        .allMatch(List::isEmpty)) {
+    if (regions.equals(map.regions())
+        && Stream.of(
+                nodes,
+                shards,
+                transfers,
+                listings,
+                removed.nodes(),
+                removed.shards(),
+                removed.transfers(),
+                removed.listings())
+            .allMatch(List::isEmpty)) {
       return null;
     }
     Header last = map.header();
@@ -69,7 +72,8 @@ final class MapUpdateBuilder {
             changesCatalog ? epoch : last.catalog(),
             lastShard,
             lastNumber,
-            lastListing),
+            lastListing,
+            regions.equals(Regions.NONE) ? null : regions),
         nodes,
         shards,
         transfers,

@@ -147,6 +147,7 @@ public final class Rules {
               + " is already moving a replica, or already has one on "
               + add.node());
     }
+    RegionRules.requireInHome(draft.map, draft.map.storedSlots(shard), List.of(add.node()));
     draft.shards.add(
         shard
             .with(

@@ -47,7 +47,7 @@ public final class ShardMap {
   /// @throws ProblemException `format_newer`
   public synchronized void apply(MapUpdate update) {
     Header next = update.header();
-    if (next.format() > Header.FORMAT) {
+    if (next.format() > Header.FORMAT_WITH_REGIONS) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
@@ -70,7 +70,7 @@ public final class ShardMap {
         recent.remove();
       }
     }
-    header = next;
+    header = next.inFormat(Header.FORMAT);
     update.removed().nodes().forEach(nodes::remove);
     update.nodes().forEach(node -> nodes.put(node.name(), node));
     update.removed().shards().forEach(id -> unlist(shards.remove(id)));
@@ -183,6 +183,33 @@ public final class ShardMap {
   /// completes.
   public synchronized List<Shard> owners() {
     return List.copyOf(byFirstSlot.values());
+  }
+
+  /// Returns the shards that own any of the slots, in slot order.
+  public synchronized List<Shard> owners(Slots slots) {
+    Integer first = byFirstSlot.floorKey(slots.from());
+    return first == null ? List.of() : List.copyOf(byFirstSlot.subMap(first, slots.to()).values());
+  }
+
+  public synchronized Regions regions() {
+    return Objects.requireNonNullElse(header.regions(), Regions.NONE);
+  }
+
+  /// Returns the home that contains all documents of a shard, or null.
+  public synchronized @Nullable Home homeOf(Shard shard) {
+    return regions().covering(storedSlots(shard));
+  }
+
+  /// Returns a shard's slots. For a shard that owns none, returns those of its split or merge.
+  synchronized Slots storedSlots(Shard shard) {
+    Transfer transfer = shard.slots().isEmpty() ? transferOf.get(shard.id()) : null;
+    return transfer == null ? shard.slots() : transfer.slots();
+  }
+
+  /// Returns whether all replicas of a shard are on nodes in a region.
+  public synchronized boolean isWithin(Shard shard, String region) {
+    return shard.copies().stream()
+        .allMatch(copy -> Objects.requireNonNull(nodes.get(copy.node())).region().equals(region));
   }
 
   public synchronized @Nullable Shard shard(int id) {

@@ -25,6 +25,10 @@ public record Slots(int from, int to) {
     return other.from >= from && other.to <= to;
   }
 
+  boolean overlaps(Slots other) {
+    return Math.max(from, other.from) < Math.min(to, other.to);
+  }
+
   /// Returns the first slot of one part when the range is divided into equal parts.
   public int partStart(int part, int parts) {
     return from + (int) ((long) size() * part / parts);

@@ -15,9 +15,11 @@ record TransferRules(MapUpdateBuilder draft) {
               + source.slots()
               + ": each half needs at least one slot");
     }
+    Slots given = new Slots(split.at(), source.slots().to());
+    RegionRules.requireInHome(draft.map, given, split.layout().nodes());
     Shard target = Rules.newShard(draft, Slots.NONE, split.tier(), split.layout());
     draft.shards.add(target);
-    begin(source, target, new Slots(split.at(), source.slots().to()));
+    begin(source, target, given);
   }
 
   void merge(Event.Merge merge) {
@@ -33,6 +35,17 @@ record TransferRules(MapUpdateBuilder draft) {
               + target.id()
               + ": their slot ranges are not adjacent");
     }
+    if (draft.map.regions().lastBoundaryIn(source.slots().with(target.slots())) > 0) {
+      throw MapUpdateBuilder.conflict(
+          ErrorCodes.INVALID_MERGE,
+          "cannot merge shards "
+              + source.id()
+              + " and "
+              + target.id()
+              + ": they are not in the same home");
+    }
+    RegionRules.requireInHome(
+        draft.map, source.slots(), target.copies().stream().map(Copy::node).toList());
     begin(source, target, source.slots());
   }
 

@@ -24,7 +24,8 @@ public record Overview(
     int allShards,
     int underWay,
     Map<String, String> alerts) {
-  public static final List<String> ALERTS = List.of("node", "copies", "leader", "room", "restore");
+  public static final List<String> ALERTS =
+      List.of("node", "copies", "leader", "room", "restore", "home");
 
   /// The status of a node.
   ///

@@ -18,7 +18,7 @@ public record Plan(List<Step> steps, List<String> stuck) {
     HEAT,
     BALANCE,
     MERGE,
-    /// An operator requested the step.
+    /// An operator requested the step, or the home that needs it.
     ORDER
   }
 

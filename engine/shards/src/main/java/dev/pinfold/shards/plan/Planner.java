@@ -5,6 +5,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.map.Copy;
 import dev.pinfold.shards.map.Event;
+import dev.pinfold.shards.map.Home;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.map.Slots;
@@ -25,7 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a [Plan] from the shard map and the measured loads. Repairs come first, then splits, then
+/// Makes a [Plan] from the shard map and the measured loads. Repairs come first, then homes, splits
+/// and
 /// balancing, and merges last. Each shard gets at most one step.
 ///
 /// Not thread-safe. An instance makes one plan.
@@ -94,7 +96,18 @@ public final class Planner {
       site.shards.add(shard);
       moves += arrives ? 1 : 0;
     }
-    sites.home(shard.region()).weight += policy.copies() * (own + Policy.COPY_BYTES);
+    regionOf(shard).add(policy.copies() * (own + Policy.COPY_BYTES), map.homeOf(shard) != null);
+  }
+
+  /// Returns the nodes that may store a shard's replicas.
+  private Sites.Region regionOf(Shard shard) {
+    return shard.id() == Shard.DIRECTORY
+        ? sites.acrossRegions()
+        : regionOf(map.homeOf(shard), shard.region());
+  }
+
+  private Sites.Region regionOf(@Nullable Home home, String assigned) {
+    return home == null ? sites.orAnywhere(assigned) : sites.only(home.region());
   }
 
   private long bytesOf(int shard, Slots slots) {
@@ -118,15 +131,16 @@ public final class Planner {
     Map<String, Integer> founded = new HashMap<>();
     for (int i = 0; i < count; i++) {
       long weight = policy.copies() * Policy.COPY_BYTES;
-      Sites.Region home =
+      Sites.Region emptiest =
           Collections.min(
-              sites.homes(), Comparator.comparingDouble(region -> region.fillWith(weight)));
-      home.weight += weight;
-      List<String> nodes = new ArrayList<>(require(layout(home, Policy.COPY_BYTES, false)).nodes());
+              sites.regions(), Comparator.comparingDouble(region -> region.fillWith(weight)));
+      emptiest.add(weight, false);
+      List<String> nodes =
+          new ArrayList<>(require(layout(emptiest, Policy.COPY_BYTES, false)).nodes());
       // The node that creates a shard becomes its leader, so spread the creation across nodes.
       nodes.sort(Comparator.comparing(node -> founded.getOrDefault(node, 0)));
       founded.merge(nodes.getFirst(), 1, Integer::sum);
-      layouts.add(new Event.Layout(home.name, nodes));
+      layouts.add(new Event.Layout(emptiest.name, nodes));
     }
     return new Event.Begin(tier, layouts);
   }
@@ -168,6 +182,9 @@ public final class Planner {
       misplaced.forEach(this::giveUp);
     }
     misplaced.forEach(shard -> place(shard, wanted));
+    if (wanted.contains(Plan.Reason.ORDER)) {
+      map.regions().homes().forEach(this::separate);
+    }
     if (wanted.contains(Plan.Reason.SIZE)) {
       shards.stream()
           .filter(shard -> splitReason(shard) != null)
@@ -175,7 +192,7 @@ public final class Planner {
           .forEach(this::split);
     }
     if (wanted.contains(Plan.Reason.BALANCE)) {
-      sites.homes().forEach(this::balance);
+      sites.regions().forEach(this::balance);
       balanceRegions();
     }
     if (wanted.contains(Plan.Reason.MERGE)) {
@@ -185,8 +202,14 @@ public final class Planner {
   }
 
   private void take(Plan.Reason reason, Shard shard, String text, long sent, Event event) {
-    planned.add(shard.id());
-    steps.add(new Plan.Step(reason, shard.id(), text, sent, event));
+    take(new Plan.Step(reason, shard.id(), text, sent, event));
+  }
+
+  private void take(Plan.@Nullable Step step) {
+    if (step != null) {
+      planned.add(step.shard());
+      steps.add(step);
+    }
   }
 
   private void cannot(String what) {
@@ -198,20 +221,18 @@ public final class Planner {
   // ---- misplaced replicas
 
   private boolean isMisplaced(Shard shard) {
-    List<Copy> copies = shard.copies();
-    Sites.Region home = sites.home(shard.region());
-    for (int i = 0; i < copies.size(); i++) {
-      Sites.Site site = sites.of(copies.get(i).node());
-      if (!site.node.isUsable() || !home.zones.contains(site.zone)) {
+    Sites.Region region = regionOf(shard);
+    List<Sites.Site> others = new ArrayList<>();
+    for (Copy copy : shard.copies()) {
+      Sites.Site site = sites.of(copy.node());
+      if (!site.node.isUsable()
+          || !region.zones.contains(site.zone)
+          || sites.crowding(region, site.zone, others) > 0) {
         return true;
       }
-      for (int k = 0; k < i; k++) {
-        if (site.zone.equals(sites.of(copies.get(k).node()).zone)) {
-          return true;
-        }
-      }
+      others.add(site);
     }
-    return copies.size() != policy.copies();
+    return others.size() != policy.copies();
   }
 
   /// Returns the usable nodes of the replicas that remain.
@@ -285,7 +306,9 @@ public final class Planner {
     } else if (shard.copies().size() < Math.min(policy.copies(), sites.usable())
         && wanted.contains(Plan.Reason.REPAIR)) {
       replace(Plan.Reason.REPAIR, shard, null);
-    } else if (wanted.contains(Plan.Reason.SPREAD)) {
+    } else if (wanted.contains(Plan.Reason.SPREAD)
+        || (wanted.contains(Plan.Reason.ORDER)
+            && (shard.id() == Shard.DIRECTORY || map.homeOf(shard) != null))) {
       spread(shard);
     }
   }
@@ -296,20 +319,25 @@ public final class Planner {
       drop(reason, shard, leaving);
       return;
     }
-    Sites.Choice choice =
-        sites.choose(sites.home(shard.region()), staying, null, weight(shard), true);
-    if (choice == null) {
-      choice = sites.choose(sites.home(""), staying, null, weight(shard), true);
+    Sites.Choice choice = sites.choose(regionOf(shard), staying, null, weight(shard), true);
+    if (choice == null && map.homeOf(shard) == null) {
+      choice = sites.choose(sites.anywhere(), staying, null, weight(shard), true);
     }
     if (choice == null) {
-      cannot(
-          "no node has capacity for a replica of shard "
-              + shard.id()
-              + (leaving == null ? "" : " from " + leaving.node())
-              + ": add a node");
+      lacksNode(shard, leaving);
     } else {
       move(reason, shard, leaving, choice.site());
     }
+  }
+
+  private void lacksNode(Shard shard, @Nullable Copy leaving) {
+    Home home = map.homeOf(shard);
+    cannot(
+        "no node has capacity for a replica of shard "
+            + shard.id()
+            + (leaving == null ? "" : " from " + leaving.node())
+            + ": add a node"
+            + (home == null ? "" : " in region " + home.region() + " for home " + home.name()));
   }
 
   private void drop(Plan.Reason reason, Shard shard, Copy copy) {
@@ -324,12 +352,12 @@ public final class Planner {
 
   /// Moves the replica that is outside its region, or that shares its zone with the most others.
   private void spread(Shard shard) {
-    Sites.Region home = sites.home(shard.region());
+    Sites.Region region = regionOf(shard);
     ToLongFunction<Copy> crowd =
         copy -> {
           Sites.Zone zone = sites.of(copy.node()).zone;
-          return home.zones.contains(zone)
-              ? staying(shard, copy).stream().filter(other -> other.zone.equals(zone)).count()
+          return region.zones.contains(zone)
+              ? sites.crowding(region, zone, staying(shard, copy))
               : Integer.MAX_VALUE;
         };
     Copy worst =
@@ -342,9 +370,11 @@ public final class Planner {
       return;
     }
     Sites.Choice choice =
-        sites.choose(home, staying(shard, worst), sites.of(worst.node()), weight(shard), true);
+        sites.choose(region, staying(shard, worst), sites.of(worst.node()), weight(shard), true);
     if (choice != null && choice.neighbours() < crowd.applyAsLong(worst)) {
       move(Plan.Reason.SPREAD, shard, worst, choice.site());
+    } else if (map.homeOf(shard) != null && !region.zones.contains(sites.of(worst.node()).zone)) {
+      lacksNode(shard, worst);
     }
   }
 
@@ -378,6 +408,26 @@ public final class Planner {
 
   // ---- splits and merges
 
+  /// Splits the shards that cross a home's boundaries, and assigns those within it to its region.
+  private void separate(Home home) {
+    for (Shard shard : map.owners(home.slots())) {
+      if (moves >= policy.movesMax() || !isAtRest(shard, Duration.ZERO)) {
+        continue;
+      }
+      int boundary = map.regions().lastBoundaryIn(shard.slots());
+      if (boundary > 0) {
+        take(split(Plan.Reason.ORDER, shard, boundary, shard.tier(), true));
+      } else if (!shard.region().equals(home.region()) && map.isWithin(shard, home.region())) {
+        take(
+            Plan.Reason.ORDER,
+            shard,
+            "assign to region " + home.region(),
+            0,
+            new Event.Rehome(shard.id(), home.region()));
+      }
+    }
+  }
+
   /// Returns the load measured for the shard's current slots, or null if none was.
   private @Nullable Load load(Shard shard) {
     Load load = loads.get(shard.id());
@@ -403,17 +453,13 @@ public final class Planner {
     if (moves < policy.movesMax()
         && isAtRest(
             shard, SPLIT_PAUSE.compareTo(policy.pause()) < 0 ? SPLIT_PAUSE : policy.pause())) {
-      Plan.Step step =
+      take(
           split(
               reason,
               shard,
               Objects.requireNonNull(load(shard)).middle(reason == Plan.Reason.HEAT),
               shard.tier(),
-              true);
-      if (step != null) {
-        planned.add(shard.id());
-        steps.add(step);
-      }
+              true));
     }
   }
 
@@ -421,7 +467,11 @@ public final class Planner {
       Plan.Reason reason, Shard shard, int at, String tier, boolean waits) {
     Slots given = new Slots(at, shard.slots().to());
     long moving = bytesOf(shard.id(), given);
-    Event.Layout layout = layout(sites.home(shard.region()), moving + Policy.COPY_BYTES, waits);
+    Event.Layout layout =
+        layout(
+            regionOf(map.regions().covering(given), shard.region()),
+            moving + Policy.COPY_BYTES,
+            waits);
     if (layout == null) {
       return null;
     }
@@ -435,12 +485,14 @@ public final class Planner {
   }
 
   /// Chooses and reserves the nodes for a new shard. Returns null if too few are available now.
-  private Event.@Nullable Layout layout(Sites.Region home, long weight, boolean waits) {
+  private Event.@Nullable Layout layout(Sites.Region region, long weight, boolean waits) {
     List<Sites.Site> chosen = new ArrayList<>();
     while (chosen.size() < Math.max(1, Math.min(policy.copies(), sites.usable()))) {
-      Sites.Choice choice = sites.choose(home, chosen, null, weight, waits);
+      Sites.Choice choice = sites.choose(region, chosen, null, weight, waits);
       if (choice == null && stuck.isEmpty()) {
-        cannot("too few nodes have capacity for a new shard: add nodes");
+        cannot(
+            "too few nodes have capacity for a new shard: add nodes"
+                + (region.name.isEmpty() ? "" : " in region " + region.name));
       }
       if (choice == null || choice.site() == null) {
         return null;
@@ -449,7 +501,7 @@ public final class Planner {
     }
     chosen.forEach(site -> sites.add(site, weight, true));
     moves += chosen.size();
-    return new Event.Layout(home.name, chosen.stream().map(site -> site.node.name()).toList());
+    return new Event.Layout(region.name, chosen.stream().map(site -> site.node.name()).toList());
   }
 
   private void merge() {
@@ -461,7 +513,8 @@ public final class Planner {
       if (bytes(left) + bytes(right) < policy.splitBytes() / 4
           && isCold(left)
           && isCold(right)
-          && left.tier().equals(right.tier())) {
+          && left.tier().equals(right.tier())
+          && mayMerge(left, right)) {
         Shard source = bytes(left) < bytes(right) ? left : right;
         Shard target = source.equals(left) ? right : left;
         if (staying(target, null).stream()
@@ -478,6 +531,14 @@ public final class Planner {
         }
       }
     }
+  }
+
+  /// A merge never crosses a home's boundary, and waits while a home is moving.
+  private boolean mayMerge(Shard left, Shard right) {
+    Home home = map.homeOf(left);
+    return map.regions().lastBoundaryIn(left.slots().with(right.slots())) == 0
+        && (home == null
+            || (map.isWithin(left, home.region()) && map.isWithin(right, home.region())));
   }
 
   private boolean isCold(Shard shard) {
@@ -526,7 +587,7 @@ public final class Planner {
       if (emptiest.site().fillWith(weight(shard)) >= bound
           || shard.id() == Shard.DIRECTORY
           || !isAtRest(shard, policy.pause())
-          || !sites.home(shard.region()).equals(region)) {
+          || !regionOf(shard).equals(region)) {
         continue;
       }
       Copy copy =
@@ -550,28 +611,26 @@ public final class Planner {
     return false;
   }
 
-  /// Reassigns shards from fuller regions to the emptiest one. Later plans move their replicas.
+  /// Reassigns shards without a home to other regions. Later plans move their replicas.
   private void balanceRegions() {
-    List<Sites.Region> homes = sites.homes();
-    double mean =
-        homes.stream().mapToDouble(region -> region.weight).sum()
-            / homes.stream().mapToDouble(region -> region.capacity).sum();
+    if (sites.regions().size() < 2 && map.regions().shares().isEmpty()) {
+      return;
+    }
+    RegionBalance balance =
+        new RegionBalance(sites.regions(), map.regions().shares(), policy.leastGain());
     for (Shard shard : shards) {
-      if (homes.size() < 2 || moves >= policy.movesMax()) {
+      if (moves >= policy.movesMax()) {
         return;
       }
-      Sites.Region from = sites.home(shard.region());
-      long weight = policy.copies() * weight(shard);
+      // The shards of a region that is down stay assigned to it.
       if (shard.id() == Shard.DIRECTORY
-          || from.fillWith(0) <= mean
-          || !isAtRest(shard, policy.pause())) {
+          || map.homeOf(shard) != null
+          || !isAtRest(shard, policy.pause())
+          || hasLostReplica(shard)) {
         continue;
       }
-      Sites.Region to =
-          Collections.min(homes, Comparator.comparingDouble(region -> region.fillWith(weight)));
-      if (to.fillWith(weight) < Math.min(mean, from.fillWith(0) * (1 - policy.leastGain()))) {
-        from.weight -= weight;
-        to.weight += weight;
+      Sites.Region to = balance.move(regionOf(shard), policy.copies() * weight(shard));
+      if (to != null) {
         moves += policy.copies();
         take(
             Plan.Reason.BALANCE,
@@ -581,5 +640,14 @@ public final class Planner {
             new Event.Rehome(shard.id(), to.name));
       }
     }
+  }
+
+  private boolean hasLostReplica(Shard shard) {
+    for (Copy copy : shard.copies()) {
+      if (sites.of(copy.node()).node.lost()) {
+        return true;
+      }
+    }
+    return false;
   }
 }

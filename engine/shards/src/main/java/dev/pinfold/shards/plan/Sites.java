@@ -68,8 +68,16 @@ final class Sites {
     /// The total weight of the replicas of the shards assigned to this region.
     long weight;
 
+    /// The part of [#weight] that belongs to shards without a home.
+    long weightWithoutHome;
+
     private Region(String name) {
       this.name = name;
+    }
+
+    void add(long more, boolean inHome) {
+      weight += more;
+      weightWithoutHome += inHome ? 0 : more;
     }
 
     double fillWith(long more) {
@@ -77,9 +85,17 @@ final class Sites {
     }
   }
 
+  /// Outweighs any number of replicas in the same zone.
+  private static final int SAME_REGION = 100;
+
   private final Policy policy;
   private final Map<String, Site> byName = new HashMap<>();
   private final Region anywhere = new Region("");
+
+  /// All zones, like [#anywhere], for a shard whose replicas should be in different regions.
+  private final Region acrossRegions = new Region("");
+
+  private final Map<String, Region> allRegions = new HashMap<>();
 
   /// The regions that have enough nodes for all replicas of a shard.
   private final SortedMap<String, Region> regions = new TreeMap<>();
@@ -90,7 +106,7 @@ final class Sites {
     this.policy = policy;
     Map<List<String>, Zone> zones = new HashMap<>();
     for (Node node : nodes) {
-      Region region = regions.computeIfAbsent(node.region(), Region::new);
+      Region region = allRegions.computeIfAbsent(node.region(), Region::new);
       Zone zone =
           zones.computeIfAbsent(
               List.of(node.region(), node.zone()),
@@ -109,6 +125,8 @@ final class Sites {
         }
       }
     }
+    acrossRegions.zones.addAll(anywhere.zones);
+    regions.putAll(allRegions);
     regions.values().removeIf(region -> region.sites.size() < policy.copies());
   }
 
@@ -120,12 +138,39 @@ final class Sites {
     return anywhere.sites.size();
   }
 
-  Region home(String region) {
+  Region anywhere() {
+    return anywhere;
+  }
+
+  Region acrossRegions() {
+    return acrossRegions;
+  }
+
+  /// Returns a region, or all nodes if it has too few for all replicas of a shard.
+  Region orAnywhere(String region) {
     return regions.getOrDefault(region, anywhere);
   }
 
+  /// Returns a region, however few nodes it has.
+  Region only(String region) {
+    return allRegions.computeIfAbsent(region, Region::new);
+  }
+
+  /// Returns 0 if a replica in a zone shares no failure domain with the other replicas of its
+  /// shard. The result grows with the domains that it shares.
+  int crowding(Region region, Zone zone, List<Site> others) {
+    int crowding = 0;
+    for (Site other : others) {
+      crowding += other.zone.equals(zone) ? 1 : 0;
+      if (region.equals(acrossRegions) && other.zone.region.equals(zone.region)) {
+        crowding += SAME_REGION;
+      }
+    }
+    return crowding;
+  }
+
   /// Returns the regions in which new shards can be placed.
-  List<Region> homes() {
+  List<Region> regions() {
     return regions.isEmpty() ? List.of(anywhere) : List.copyOf(regions.values());
   }
 
@@ -166,7 +211,7 @@ final class Sites {
   /// The destination for a replica.
   ///
   /// @param site the node, or null if the move must wait for moves in progress
-  /// @param neighbours the number of the shard's other replicas in the node's zone
+  /// @param neighbours the [#crowding] in the node's zone
   record Choice(@Nullable Site site, int neighbours) {}
 
   /// Chooses the emptiest node in the zones with the fewest replicas of a shard. Returns null if no
@@ -186,7 +231,7 @@ final class Sites {
     int fewest = Integer.MAX_VALUE;
     Site best = null;
     for (Zone zone : region.zones) {
-      int neighbours = (int) staying.stream().filter(site -> site.zone.equals(zone)).count();
+      int neighbours = crowding(region, zone, staying);
       Site any = neighbours > fewest ? null : first(zone.all, takes);
       if (any == null) {
         continue;

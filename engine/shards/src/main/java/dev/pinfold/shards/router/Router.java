@@ -172,7 +172,7 @@ public final class Router {
   ///
   /// @param event the event, or null to only refresh the map
   public void amend(@Nullable Event event) {
-    ask(Shard.DIRECTORY, new Request.Propose(event, map.epoch()), Reply.Amended.class)
+    ask(Shard.DIRECTORY, new Request.Propose(event, map.epoch(), true), Reply.Amended.class)
         .amendments()
         .forEach(map::apply);
   }

@@ -8,6 +8,8 @@ import dev.pinfold.documents.ChangeReader;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseTransaction;
+import dev.pinfold.documents.HomeLayout;
+import dev.pinfold.documents.HomeRegions;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.WriteBatch;
 import dev.pinfold.documents.transaction.Check;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// Presents the documents of all shards as one database.
 ///
 /// Safe for use by many threads.
-public final class ShardedDatabase extends Database {
+public final class ShardedDatabase extends Database implements HomeRegions {
   /// The name prefix of the cluster's own collections, which are neither listed nor backed up.
   public static final String INTERNAL = "$cluster.";
 
@@ -77,6 +79,21 @@ public final class ShardedDatabase extends Database {
         .filter(name -> !isInternal(name))
         .sorted()
         .toList();
+  }
+
+  @Override
+  public String homeTag(String key, String home) {
+    return new Homes(router).tag(key, home);
+  }
+
+  @Override
+  public @Nullable HomeLayout homeLayout() {
+    return new Homes(router).layout();
+  }
+
+  @Override
+  public void adoptHomes(HomeLayout layout) {
+    new Homes(router).adopt(layout);
   }
 
   static boolean isInternal(String collection) {

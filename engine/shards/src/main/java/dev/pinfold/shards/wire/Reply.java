@@ -21,7 +21,9 @@ public final class Reply {
       boolean leads, List<MapUpdate> amendments, @Nullable Boolean servesChanges) {}
 
   /// The updates that the caller's map is missing.
-  public record Amended(List<MapUpdate> amendments) {}
+  ///
+  /// @param knowsHomes null from a release that lacks [Request.ChangeRegions]
+  public record Amended(List<MapUpdate> amendments, @Nullable Boolean knowsHomes) {}
 
   /// The response to a heartbeat.
   ///

@@ -2,6 +2,7 @@ package dev.pinfold.shards.wire;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.pinfold.shards.map.Event;
+import dev.pinfold.shards.map.Home;
 import dev.pinfold.shards.map.Route;
 import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.plan.Load;
@@ -27,8 +28,10 @@ public sealed interface Request {
   /// Applies an event: [Reply.Amended], which includes all updates made before the request.
   ///
   /// @param event the event, or null to only read the updates
+  /// @param knowsHomes null from a release that would ignore homes and shares
   @JsonTypeName("Propose")
-  record Propose(@Nullable Event event, long since) implements ToDirectory {}
+  record Propose(@Nullable Event event, long since, @Nullable Boolean knowsHomes)
+      implements ToDirectory {}
 
   /// A node's periodic report: [Reply.HeartbeatAck], which is sent early if the map changes.
   ///
@@ -36,6 +39,7 @@ public sealed interface Request {
   /// @param voters the number of responsive voters in each Raft group that the node leads
   /// @param pressure the disk pressure, from 0 (enough free space) to 1 (full)
   /// @param onePort whether the node can run its replicas on its own port; earlier releases omit it
+  /// @param knowsHomes null from a release that would ignore homes and shares
   @JsonTypeName("Heartbeat")
   record Heartbeat(
       String node,
@@ -43,7 +47,8 @@ public sealed interface Request {
       List<Load> loads,
       Map<Integer, Integer> voters,
       double pressure,
-      @Nullable Boolean onePort)
+      @Nullable Boolean onePort,
+      @Nullable Boolean knowsHomes)
       implements ToDirectory {}
 
   /// Gets an [Overview] that lists shards from an id upward.
@@ -57,6 +62,25 @@ public sealed interface Request {
   /// Splits a shard. The response is the [Plan] that was started.
   @JsonTypeName("Divide")
   record Divide(int shard, @Nullable String tier) implements ToDirectory {}
+
+  /// Gets a [dev.pinfold.shards.plan.RegionOverview].
+  @JsonTypeName("SurveyRegions")
+  record SurveyRegions() implements ToDirectory {}
+
+  /// A change of the homes or shares; see [dev.pinfold.shards.map.RegionRules].
+  sealed interface ChangeRegions extends ToDirectory {}
+
+  @JsonTypeName("AddHome")
+  record AddHome(String name, String region) implements ChangeRegions {}
+
+  @JsonTypeName("AdoptHomes")
+  record AdoptHomes(List<Home> homes) implements ChangeRegions {}
+
+  @JsonTypeName("MoveHome")
+  record MoveHome(String name, String region) implements ChangeRegions {}
+
+  @JsonTypeName("SetShares")
+  record SetShares(Map<String, Integer> shares) implements ChangeRegions {}
 
   /// A request to a shard leader.
   sealed interface ToShard extends Request {

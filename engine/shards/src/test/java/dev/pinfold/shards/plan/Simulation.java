@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.documents.storage.SlotHash;
 import dev.pinfold.shards.map.Copy;
 import dev.pinfold.shards.map.Event;
+import dev.pinfold.shards.map.Home;
 import dev.pinfold.shards.map.MapUpdate;
 import dev.pinfold.shards.map.Node;
+import dev.pinfold.shards.map.RegionRules;
 import dev.pinfold.shards.map.Rules;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
@@ -22,13 +24,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Nodes and shards over simulated time. The planner, the map and its rules are the real ones; a
 /// step takes as long as its bytes need, and nodes report at once.
@@ -97,7 +100,44 @@ final class Simulation {
   }
 
   void tell(Event event) {
-    Optional.ofNullable(Rules.amend(map, event, now, true)).ifPresent(map::apply);
+    MapUpdate update = Rules.amend(map, event, now, true);
+    if (update != null) {
+      List<@Nullable Shard> before = new ArrayList<>();
+      update.shards().forEach(shard -> before.add(map.shard(shard.id())));
+      map.apply(update);
+      for (int i = 0; i < before.size(); i++) {
+        assertStaysInHome(before.get(i), update.shards().get(i));
+      }
+    }
+  }
+
+  /// Fails if a node outside a ready home's region has received any of the home's slots.
+  private void assertStaysInHome(@Nullable Shard before, Shard after) {
+    for (Home home : map.regions().homes()) {
+      for (Copy copy : after.copies()) {
+        boolean had =
+            before != null
+                && slotsIn(home, before) >= slotsIn(home, after)
+                && before.copies().stream().anyMatch(old -> old.number() == copy.number());
+        if (home.ready() && slotsIn(home, after) > 0 && !had) {
+          assertEquals(home.region(), map.node(copy.node()).region(), after::toString);
+        }
+      }
+    }
+  }
+
+  private static int slotsIn(Home home, Shard shard) {
+    return Math.min(home.slots().to(), shard.slots().to())
+        - Math.max(home.slots().from(), shard.slots().from());
+  }
+
+  /// Changes the homes or shares.
+  void change(Function<RegionRules, @Nullable MapUpdate> change) {
+    MapUpdate update = change.apply(new RegionRules(map, policy.copies()));
+    if (update != null) {
+      map.apply(update);
+      replan();
+    }
   }
 
   private void found(int shard) {
@@ -183,6 +223,10 @@ final class Simulation {
     at(now + DAY, () -> tell(new Event.Forget(node)));
   }
 
+  boolean isDown(String node) {
+    return down.contains(node);
+  }
+
   private void setDown(String node, boolean isDown) {
     if (isDown) {
       down.add(node);
@@ -220,6 +264,7 @@ final class Simulation {
 
   private void plan() {
     planDue = false;
+    change(RegionRules::markReady);
     long start = System.nanoTime();
     Plan plan = planner().plan(EnumSet.allOf(Plan.Reason.class));
     planNanos.add(System.nanoTime() - start);

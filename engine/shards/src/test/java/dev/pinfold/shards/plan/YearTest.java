@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /// what that has cost.
 class YearTest {
   /// In hundredths of all shards.
-  private static final Map<String, Integer> SHARES =
+  static final Map<String, Integer> SHARES =
       Map.of(
           "north-america",
           30,

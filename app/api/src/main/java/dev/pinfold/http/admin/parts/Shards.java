@@ -19,4 +19,6 @@ public interface Shards {
   Consumer<JsonWriter> split(int shard, @Nullable String tier);
 
   void drain(String node, boolean draining);
+
+  Homes homes();
 }

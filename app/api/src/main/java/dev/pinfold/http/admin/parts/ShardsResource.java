@@ -31,11 +31,16 @@ public record ShardsResource(@Nullable Shards shards, Audit audit) {
           .add("POST /v1/shards/plan", ADMINISTER, ONCE, NONE, api -> api::apply)
           .add("POST /v1/shards/{shard}/split", ADMINISTER, ONCE, NONE, api -> api::split)
           .add("PUT /v1/shards/nodes/{name}/drain", ADMINISTER, ONCE, NONE, api -> api::drain)
-          .add("DELETE /v1/shards/nodes/{name}/drain", ADMINISTER, ONCE, NONE, api -> api::keep);
+          .add("DELETE /v1/shards/nodes/{name}/drain", ADMINISTER, ONCE, NONE, api -> api::keep)
+          .and(HomesResource.ROUTES.within(api -> new HomesResource(api.shards, api.audit)));
   private static final int PAGE = 100;
   private static final int PAGE_MAX = 10_000;
 
   private Shards require() {
+    return required(shards);
+  }
+
+  static Shards required(@Nullable Shards shards) {
     if (shards == null) {
       throw new ProblemException(
           Problem.of(
