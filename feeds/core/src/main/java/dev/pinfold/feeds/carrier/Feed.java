@@ -162,9 +162,11 @@ public final class Feed implements AutoCloseable {
   /// that was not started.
   public FeedStatus catchUp() {
     while (true) {
+      long rebuildSteps = copies.rebuildSteps();
       long wait = step(false);
       FeedStatus now = status();
-      if (now.failure() != null
+      // A rebuild can replace a live copy that fails.
+      if ((now.failure() != null && copies.rebuildSteps() == rebuildSteps)
           || now.state() == State.HELD
           || now.state() == State.PAUSED
           || (now.state() == State.FOLLOWING && copies.isAtRest())) {

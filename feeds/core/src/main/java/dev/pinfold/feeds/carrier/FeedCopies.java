@@ -36,6 +36,7 @@ final class FeedCopies {
   private @Nullable RetryingSynchronizer live;
   private @Nullable RetryingSynchronizer next;
   private long failures;
+  private long rebuildSteps;
 
   /// Whether the second copy was dropped since the last rebuild ran in this process.
   private boolean discarded;
@@ -105,7 +106,11 @@ final class FeedCopies {
         switchBackoff.reset();
         return 0;
       }
-      return Math.min(wait, rebuild(live, twice, orders));
+      long rebuildWait = rebuild(live, twice, orders);
+      if (next == null || next.failure() == null) {
+        rebuildSteps++;
+      }
+      return Math.min(wait, rebuildWait);
     } catch (IOException | RuntimeException e) {
       failedSwitch =
           new FailedSwitch(e, orders, System.nanoTime() + switchBackoff.next().toNanos());
@@ -187,7 +192,8 @@ final class FeedCopies {
   /// Returns the status after a step.
   FeedStatus status(FeedStatus before, FeedCommands orders) {
     if (live == null) {
-      return before;
+      // The step has promoted the second copy, and the next one completes the rebuild.
+      return before.with(State.REBUILDING, null);
     }
     SinkSynchronizer carrier = live.carrier();
     Exception failure = live.failure() != null || next == null ? live.failure() : next.failure();
@@ -230,6 +236,11 @@ final class FeedCopies {
       return State.COPYING;
     }
     return progress.walk() == null ? State.FOLLOWING : State.CHECKING;
+  }
+
+  /// Returns the number of steps in which a rebuild did not fail.
+  long rebuildSteps() {
+    return rebuildSteps;
   }
 
   /// Returns whether the copy was current at the last poll and no rebuild is running.
