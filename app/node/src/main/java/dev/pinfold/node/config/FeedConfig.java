@@ -1,6 +1,8 @@
 package dev.pinfold.node.config;
 
 import dev.pinfold.backup.targets.Bucket;
+import dev.pinfold.feeds.databases.DocumentField;
+import dev.pinfold.feeds.databases.GraphMapping;
 import dev.pinfold.node.config.value.Secret;
 import dev.pinfold.node.config.value.SecretFile;
 import dev.pinfold.node.config.value.SecretFiles;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// @param url the sink's URL or an absolute directory path; empty for Algolia's default hosts
 /// @param there the name of the target index, table, schema, collection or folder
 /// @param collection the source collection; null for pins
+/// @param fields the document fields that become columns or properties
+/// @param partitionKey the field by whose month a PostgreSQL table is partitioned, or null
+/// @param graph null unless documents are written to Neo4j
 /// @param secret null without a secret file, or if that file contains AWS credentials
 /// @param defaultCredentials whether the cloud's SDK may search for credentials
 /// @param signing null unless requests are signed for Amazon OpenSearch Service
@@ -32,6 +37,9 @@ public record FeedConfig(
     String there,
     @Nullable String collection,
     List<String> where,
+    List<DocumentField> fields,
+    @Nullable DocumentField partitionKey,
+    @Nullable GraphMapping graph,
     @Nullable String user,
     @Nullable SecretFile secret,
     boolean defaultCredentials,
@@ -65,6 +73,7 @@ public record FeedConfig(
     }
     String name = reader.get(keys.name);
     String what = reader.get(keys.what);
+    List<DocumentField> fields = reader.get(keys.fields);
     Path authorities = reader.get(keys.caFile);
     Bucket bucket = bucket(reader, keys, url, authorities);
     String awsRegion = reader.get(keys.awsRegion);
@@ -79,9 +88,15 @@ public record FeedConfig(
             to,
             url,
             Objects.requireNonNullElse(
-                name, what.equals("pins") ? to.usualName : keys.feed.replace('-', '_')),
+                name,
+                what.equals("pins") || to == SinkKind.NEO4J
+                    ? to.usualName
+                    : keys.feed.replace('-', '_')),
             what.equals("pins") ? null : what.substring(what.indexOf('/') + 1),
             Objects.requireNonNullElse(where, List.of()),
+            fields,
+            partitionKey(reader, keys, fields),
+            graph(reader, keys),
             reader.get(keys.user),
             bucket == null && signing == null
                 ? reader.load(keys.secretFile, file -> new SecretFile(file, format))
@@ -101,6 +116,33 @@ public record FeedConfig(
       }
     }
     return config;
+  }
+
+  private static @Nullable DocumentField partitionKey(
+      ConfigReader reader, FeedSettings keys, List<DocumentField> fields) {
+    String name = reader.get(keys.partitionByMonth);
+    for (DocumentField field : fields) {
+      if (field.name().equals(name) && field.type() == DocumentField.Type.TIMESTAMP) {
+        return field;
+      }
+    }
+    if (name != null && reader.sound(keys.fields)) {
+      reader.wrong(
+          keys.partitionByMonth,
+          "does not name a timestamp field",
+          "a name in " + keys.fields.path() + " with the type timestamp");
+    }
+    return null;
+  }
+
+  private static @Nullable GraphMapping graph(ConfigReader reader, FeedSettings keys) {
+    String label = reader.get(keys.node);
+    GraphMapping relationship = reader.get(keys.relationship);
+    if (label != null && relationship != null) {
+      reader.wrong(
+          keys.relationship, "conflicts with " + keys.node.path(), "only one of the two keys");
+    }
+    return label == null ? relationship : new GraphMapping.Nodes(label);
   }
 
   private static @Nullable Bucket bucket(
@@ -129,8 +171,14 @@ public record FeedConfig(
     if (!there.matches(to.names)) {
       reader.wrong(keys.name, "is not a valid name for " + to.word(), to.names);
     }
-    if (to == SinkKind.NEO4J && collection != null) {
-      reader.wrong(keys.what, "neo4j feeds do not support documents", "pins");
+    if (to == SinkKind.NEO4J
+        && collection != null
+        && graph == null
+        && reader.sound(keys.node, keys.relationship)) {
+      reader.wrong(
+          keys.node,
+          "is required for documents in neo4j unless relationship is set",
+          "a node label, such as User");
     }
   }
 
@@ -196,11 +244,23 @@ public record FeedConfig(
     if (collection != null) {
       unused.add(keys.where);
     }
+    boolean isTable = collection != null && to == SinkKind.POSTGRESQL;
+    boolean isGraph = collection != null && to == SinkKind.NEO4J;
+    if (!isTable) {
+      unused.add(keys.partitionByMonth);
+    }
+    if (!isGraph) {
+      unused.addAll(List.of(keys.node, keys.relationship));
+    }
+    if (!isTable && !isGraph) {
+      unused.add(keys.fields);
+    }
     return unused;
   }
 
   /// Describes the feed's destination.
   public String place() {
-    return to.word() + " " + (url.isEmpty() ? user : url) + " " + there;
+    String place = to.word() + " " + (url.isEmpty() ? user : url) + " " + there;
+    return graph == null ? place : place + " " + graph.pattern();
   }
 }

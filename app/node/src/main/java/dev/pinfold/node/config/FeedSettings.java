@@ -1,7 +1,10 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.feeds.databases.DocumentField;
+import dev.pinfold.feeds.databases.GraphMapping;
 import dev.pinfold.feeds.sources.OwnerChoice;
 import dev.pinfold.node.config.value.ConfigMistake;
+import dev.pinfold.node.config.value.MappingTypes;
 import dev.pinfold.node.config.value.Setting;
 import dev.pinfold.node.config.value.SettingGroup;
 import dev.pinfold.node.config.value.UnsuitableValueException;
@@ -43,6 +46,10 @@ final class FeedSettings {
   final Setting<@Nullable String> name;
   final Setting<String> what;
   final Setting<@Nullable List<String>> where;
+  final Setting<List<DocumentField>> fields;
+  final Setting<@Nullable String> partitionByMonth;
+  final Setting<@Nullable String> node;
+  final Setting<GraphMapping.@Nullable Relationships> relationship;
   final Setting<@Nullable String> user;
   final Setting<@Nullable Path> secretFile;
   final Setting<Boolean> defaultCredentials;
@@ -88,6 +95,24 @@ final class FeedSettings {
                     "NAME, PREFIX*, K/N, each optionally negated with !",
                     (term, _) -> OwnerChoice.isTerm(term) ? term : null)),
             "Owners whose pins the feed delivers. null selects all owners.");
+    fields =
+        keys.define(
+            "fields",
+            MappingTypes.fields(),
+            "{}",
+            "Document fields to store as PostgreSQL columns or Neo4j properties.");
+    partitionByMonth =
+        unset(
+            "partition-by-month",
+            MappingTypes.fieldName(),
+            "Timestamp field by which the PostgreSQL table of documents is partitioned.");
+    node = unset("node", MappingTypes.label(), "Label of the Neo4j node for each document.");
+    relationship =
+        unset(
+            "relationship",
+            MappingTypes.relationship(),
+            "Type and endpoints of the Neo4j relationship for each document. Each path names the"
+                + " field with the ID of a node.");
     user =
         unset(
             "user",

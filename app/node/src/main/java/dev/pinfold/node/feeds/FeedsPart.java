@@ -1,12 +1,14 @@
 package dev.pinfold.node.feeds;
 
 import dev.pinfold.feeds.carrier.Feed;
+import dev.pinfold.feeds.databases.PostgresMemory;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.admin.parts.FeedsResource;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.node.config.FeedConfig;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.SinkKind;
 import dev.pinfold.node.doctor.Finding;
 import dev.pinfold.node.doctor.RunningServer;
 import dev.pinfold.node.lifecycle.Closing;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Change feeds and the search index.
 public final class FeedsPart implements Part {
   private static final String SUBJECT = "feeds";
+  private static final String POSTGRESQL = "PostgreSQL";
 
   private final @Nullable SearchIndex maintained;
 
@@ -80,12 +83,35 @@ public final class FeedsPart implements Part {
 
   @Override
   public List<Finding> examine(NodeConfig config, RunningServer server, Instant now) {
-    return Stream.concat(
-            server.ask("/v1/feeds", SUBJECT, "pinfold feed ls", FeedsPart::judge).stream(),
-            config.feeds().all().stream()
-                .flatMap(feed -> Sinks.quotaWarning(feed).stream())
-                .map(warning -> Finding.warning(SUBJECT, warning, "see docs/guides/warehouses.md")))
-        .toList();
+    List<Finding> findings =
+        new ArrayList<>(server.ask("/v1/feeds", SUBJECT, "pinfold feed ls", FeedsPart::judge));
+    for (FeedConfig feed : config.feeds().all()) {
+      Sinks.quotaWarning(feed)
+          .map(warning -> Finding.warning(SUBJECT, warning, "see docs/guides/warehouses.md"))
+          .ifPresent(findings::add);
+      if (feed.to() == SinkKind.POSTGRESQL) {
+        findings.addAll(examineMemory(feed));
+      }
+    }
+    return findings;
+  }
+
+  private static List<Finding> examineMemory(FeedConfig feed) {
+    String name = feed.name() + ": ";
+    try {
+      PostgresMemory memory = PostgresMemory.read(Sinks.remote(feed), feed.there());
+      return memory.warnings().isEmpty()
+          ? List.of(Finding.ok(POSTGRESQL, name + memory.summary()))
+          : memory.warnings().stream()
+              .map(warning -> Finding.warning(POSTGRESQL, name + warning.found(), warning.advice()))
+              .toList();
+    } catch (IOException e) {
+      return List.of(
+          Finding.warning(
+              POSTGRESQL,
+              name + "cannot read the memory settings: " + e.getMessage(),
+              "check the server and the keys feeds." + feed.name() + ".*"));
+    }
   }
 
   /// @param answer the response to `GET /v1/feeds`

@@ -18,6 +18,8 @@ import dev.pinfold.feeds.analytics.ParquetSink;
 import dev.pinfold.feeds.analytics.Warehouse;
 import dev.pinfold.feeds.analytics.WarehouseSink;
 import dev.pinfold.feeds.carrier.FeedPlan;
+import dev.pinfold.feeds.databases.DocumentTable;
+import dev.pinfold.feeds.databases.GraphMapping;
 import dev.pinfold.feeds.databases.MongoSink;
 import dev.pinfold.feeds.databases.Neo4jSink;
 import dev.pinfold.feeds.databases.PostgresSink;
@@ -66,9 +68,24 @@ public final class Sinks {
           ReconnectingSink.of(remotes, remote -> new ClickHouseSink(remote, name, kind));
       case PARQUET -> new ParquetSink(files(config), kind, scratch, clock);
       case POSTGRESQL ->
-          ReconnectingSink.of(remotes, remote -> new PostgresSink(remote, name, kind));
+          ReconnectingSink.of(
+              remotes,
+              remote ->
+                  new PostgresSink(
+                      remote,
+                      name,
+                      kind,
+                      new DocumentTable(config.fields(), config.partitionKey())));
       case MONGODB -> ReconnectingSink.of(remotes, remote -> new MongoSink(remote, name, kind));
-      case NEO4J -> ReconnectingSink.of(remotes, remote -> new Neo4jSink(remote, name));
+      case NEO4J -> {
+        GraphMapping graph = config.graph();
+        yield ReconnectingSink.of(
+            remotes,
+            remote ->
+                graph == null
+                    ? new Neo4jSink(remote, name)
+                    : new Neo4jSink(remote, name, graph, config.fields()));
+      }
       case BIGQUERY, SNOWFLAKE -> {
         Warehouse.Driver driver = Drivers.installed(config.to().word());
         yield new WarehouseSink(
@@ -103,7 +120,7 @@ public final class Sinks {
   }
 
   /// Returns the sink's address with its current secret.
-  private static Remote remote(FeedConfig config) {
+  static Remote remote(FeedConfig config) {
     return new Remote(
         URI.create(config.url()),
         config.user(),

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.feeds.databases.DocumentField;
+import dev.pinfold.feeds.databases.GraphMapping;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,75 @@ class FeedsConfigTest {
                             NodeConfig.read(null, Map.of("PINFOLD_FEEDS_LAKE_WHRE", "a"), Map.of()))
                     .problem())
             .size());
+  }
+
+  @Test
+  void read_mappedDocuments_shareOneGraphAndFindThePartitionKey() {
+    List<FeedConfig> feeds =
+        parse(
+                """
+                feeds:
+                  a: {to: neo4j, url: "bolt://h", what: documents/a, node: User}
+                  b:
+                    to: neo4j
+                    url: bolt://h
+                    what: documents/b
+                    relationship: {type: USES, from: {label: User, path: u}, to: {label: Device, path: d.id}}
+                  c:
+                    to: postgresql
+                    url: postgresql://h/d
+                    what: documents/c
+                    fields: {text: text, sent: {type: timestamp, path: times.sent}}
+                    partition-by-month: sent
+                  d: {to: neo4j, url: "bolt://h"}
+                """)
+            .feeds()
+            .all();
+    assertEquals(
+        List.of(
+            "neo4j bolt://h neo4j (:User)",
+            "neo4j bolt://h neo4j [:USES]",
+            "postgresql postgresql://h/d c",
+            "neo4j bolt://h neo4j"),
+        feeds.stream().map(FeedConfig::place).toList());
+    assertEquals(
+        new GraphMapping.Relationships(
+            "USES",
+            new GraphMapping.Endpoint("User", "u"),
+            new GraphMapping.Endpoint("Device", "d.id")),
+        feeds.get(1).graph());
+    DocumentField sent = new DocumentField("sent", DocumentField.Type.TIMESTAMP, "times.sent");
+    assertEquals(
+        List.of(new DocumentField("text", DocumentField.Type.TEXT, "text"), sent),
+        feeds.get(2).fields());
+    assertEquals(sent, feeds.get(2).partitionKey());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "postgresql | fields: {a: varchar}                       | is not one of text",
+        "postgresql | fields: {id: text}                         | must not be id",
+        "postgresql | fields: {a\"b: text}                       | a name must have",
+        "postgresql | fields: {a: {type: text, path: a..b}}      | not a field path",
+        "postgresql | fields: {a: {type: text, from: b}}         | expected the keys",
+        "postgresql | fields: {a: text}, partition-by-month: a   | does not name a timestamp",
+        "postgresql | node: User                                 | no effect",
+        "mongodb    | fields: {a: text}                          | no effect",
+        "neo4j      | fields: {a: text}                          | unless relationship is set",
+        "neo4j      | node: a`b                                  | not a valid label",
+        "neo4j      | node: Pin                                  | is reserved",
+        "neo4j      | relationship: {type: A}                    | expected the keys",
+        "neo4j      | node: A, fields: {a: timestamp}, partition-by-month: a | no effect",
+        "neo4j      | node: A, relationship: {type: A, from: {label: A, path: a}, to: {label: A, path: b}} | conflicts with",
+      })
+  void read_invalidMapping_isRejected(String to, String keys, String words) {
+    String url = to + (to.equals("neo4j") ? "://h" : "://h/d");
+    List<String> found =
+        mistakes("feeds.a: {to: %s, url: '%s', what: documents/a, %s}".formatted(to, url, keys));
+    assertEquals(1, found.size(), found::toString);
+    assertTrue(found.getFirst().contains(words), found::toString);
   }
 
   @ParameterizedTest

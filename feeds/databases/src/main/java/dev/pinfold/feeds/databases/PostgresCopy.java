@@ -2,6 +2,7 @@ package dev.pinfold.feeds.databases;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import dev.pinfold.feeds.Batch;
 import dev.pinfold.feeds.Column;
 import dev.pinfold.feeds.Copy;
@@ -10,6 +11,7 @@ import dev.pinfold.feeds.PinRow;
 import dev.pinfold.feeds.Row;
 import dev.pinfold.feeds.RowJson;
 import java.io.IOException;
+import java.time.OffsetDateTime;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// by the server, so writes and comparisons use the same SQL expressions.
 ///
 /// @param prefix the prefix of the table names, for which `@` stands in the SQL of this class
-record PostgresCopy(PostgresLink link, Row.Kind kind, String prefix) implements Copy {
+record PostgresCopy(PostgresLink link, Row.Kind kind, DocumentTable layout, String prefix)
+    implements Copy {
   /// A table, and what it gets of the rows `given`.
   private record Part(String table, String columns, String wanted) {}
 
@@ -72,11 +75,6 @@ record PostgresCopy(PostgresLink link, Row.Kind kind, String prefix) implements 
       ON CONFLICT (id) DO UPDATE SET name = excluded.name WHERE @owners.name <> excluded.name
       """;
 
-  private static final List<Part> DOCUMENTS =
-      List.of(new Part("documents", "id, document", "SELECT id, document FROM given"));
-  private static final String GIVEN_DOCUMENTS =
-      "WITH given AS (SELECT g ->> 'id' AS id, g -> 'document' AS document FROM jsonb_array_elements(?::jsonb) g) ";
-
   /// Matches the JSON escape for U+0000, which PostgreSQL cannot store.
   private static final Pattern NUL = Pattern.compile("(?<!\\\\)((?:\\\\\\\\)*+)\\\\u0000");
 
@@ -117,23 +115,30 @@ record PostgresCopy(PostgresLink link, Row.Kind kind, String prefix) implements 
   }
 
   private List<Part> parts() {
-    return kind == Row.Kind.PINS ? PINS : DOCUMENTS;
+    return kind == Row.Kind.PINS
+        ? PINS
+        : List.of(
+            new Part("documents", layout.names(), "SELECT " + layout.names() + " FROM given"));
   }
 
   private String given() {
-    return kind == Row.Kind.PINS ? GIVEN_PINS : GIVEN_DOCUMENTS;
+    return kind == Row.Kind.PINS
+        ? GIVEN_PINS
+        : "WITH given AS (SELECT " + layout.unpacked() + " FROM jsonb_array_elements(?::jsonb) g) ";
   }
 
-  private static String array(List<Row> rows) {
+  private static String array(MappedRows rows) {
     byte[] bytes =
         RowJson.bytes(
             json -> {
               json.writeStartArray();
-              for (Row row : rows) {
+              for (MappedRows.Mapped mapped : rows.accepted()) {
                 json.writeStartObject();
-                row.members(json);
-                if (row instanceof PinRow pin) {
+                mapped.row().members(json);
+                if (mapped.row() instanceof PinRow pin) {
                   pin.writeEvents(json);
+                } else {
+                  writeFields(mapped.values(), json);
                 }
                 json.writeEndObject();
               }
@@ -141,6 +146,19 @@ record PostgresCopy(PostgresLink link, Row.Kind kind, String prefix) implements 
             });
     String text = new String(bytes, UTF_8);
     return text.contains("\\u0000") ? NUL.matcher(text).replaceAll("$1\uFFFD") : text;
+  }
+
+  private static void writeFields(Map<String, Object> values, JsonGenerator json)
+      throws IOException {
+    json.writeObjectFieldStart("fields");
+    for (Map.Entry<String, Object> field : values.entrySet()) {
+      json.writeStringField(
+          field.getKey(),
+          field.getValue() instanceof OffsetDateTime time
+              ? time.toInstant().toString()
+              : field.getValue().toString());
+    }
+    json.writeEndObject();
   }
 
   @Override
@@ -168,8 +186,17 @@ record PostgresCopy(PostgresLink link, Row.Kind kind, String prefix) implements 
 
   @Override
   public Map<String, Refusal> write(Batch batch) throws IOException {
+    MappedRows rows = layout.map(batch.rows());
+    if (prefix.isEmpty()) {
+      // One transaction for all of them could exhaust PostgreSQL's lock table.
+      for (String month : DocumentTable.missingPartitions(link, layout.months(rows))) {
+        fence(batch.stamp());
+        DocumentTable.createPartition(link, month);
+        link.commit();
+      }
+    }
     fence(batch.stamp());
-    Object keys = batch.keys().toArray(String[]::new);
+    Object keys = rows.changedKeys(batch).toArray(String[]::new);
     List<String> owners =
         kind == Row.Kind.PINS
             ? run("SELECT DISTINCT owner_id FROM @requests WHERE cid = ANY (?)", keys)
@@ -181,14 +208,14 @@ record PostgresCopy(PostgresLink link, Row.Kind kind, String prefix) implements 
           ", into_%1$s AS (INSERT INTO @%1$s (%2$s) %3$s) "
               .formatted(part.table(), part.columns(), part.wanted()));
     }
-    run(insert + (kind == Row.Kind.PINS ? OWNERS : "SELECT 1"), array(batch.rows()));
+    run(insert + (kind == Row.Kind.PINS ? OWNERS : "SELECT 1"), array(rows));
     if (!owners.isEmpty()) {
       run(
           "DELETE FROM @owners o WHERE id = ANY (?::int[]) AND (SELECT max(created) FROM @requests WHERE owner_id = o.id) IS NULL",
           (Object) owners.toArray(String[]::new));
     }
     link.commit();
-    return Map.of();
+    return rows.refused();
   }
 
   @Override
@@ -216,7 +243,9 @@ record PostgresCopy(PostgresLink link, Row.Kind kind, String prefix) implements 
       all.add("SELECT cid FROM asked JOIN @owners o ON o.id = owner_id WHERE o.name <> owner");
     }
     try {
-      Set<String> keys = new HashSet<>(read(all.toString(), array(rows)));
+      MappedRows mapped = layout.map(rows);
+      Set<String> keys = new HashSet<>(read(all.toString(), array(mapped)));
+      keys.addAll(mapped.refused().keySet());
       return rows.stream().filter(row -> keys.contains(row.key())).toList();
     } catch (RefusedException _) {
       // One of them is no value for PostgreSQL, so it is not there.

@@ -12,7 +12,6 @@ import java.io.InputStream;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 
 /// Stores rows in the tables of a PostgreSQL schema. A rebuild fills staging tables in the same
@@ -21,7 +20,8 @@ import java.util.Objects;
 /// of PostgreSQL empties them together with their progress, which restarts the rebuild.
 ///
 /// @param schema a name consisting of lower-case letters, digits and `_`
-public record PostgresSink(Remote remote, String schema, Row.Kind kind)
+/// @param layout the table of documents; [DocumentTable#PLAIN] for pins
+public record PostgresSink(Remote remote, String schema, Row.Kind kind, DocumentTable layout)
     implements Sink.Rebuildable {
   private static final Pace PACE =
       new Pace(100, 5_000, Duration.ofMillis(200), Duration.ofSeconds(10));
@@ -37,6 +37,11 @@ public record PostgresSink(Remote remote, String schema, Row.Kind kind)
         AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary)
         AND EXISTS (SELECT FROM pg_publication_tables WHERE schemaname = ? AND tablename = 'events')
       """;
+
+  /// Creates a sink for pins, or for documents without further columns.
+  public PostgresSink(Remote remote, String schema, Row.Kind kind) {
+    this(remote, schema, kind, DocumentTable.PLAIN);
+  }
 
   @Override
   public Pace pace() {
@@ -66,11 +71,12 @@ public record PostgresSink(Remote remote, String schema, Row.Kind kind)
       }
       if (prefix.isEmpty()) {
         createLive(link);
+        requireLayout(link);
       } else {
         createStaging(link);
       }
       link.commit();
-      return new PostgresCopy(link, kind, prefix);
+      return new PostgresCopy(link, kind, layout, prefix);
     } catch (IOException e) {
       link.close();
       throw e;
@@ -79,18 +85,32 @@ public record PostgresSink(Remote remote, String schema, Row.Kind kind)
 
   private void createLive(PostgresLink link) throws IOException {
     if (link.run("SELECT 1 WHERE to_regclass('pinfold_feed') IS NOT NULL").isEmpty()) {
-      link.run(script());
+      link.run(script(layout));
     } else if (kind == Row.Kind.PINS && !link.run(LACKS_IDENTITY, schema).isEmpty()) {
       link.run("ALTER TABLE events REPLICA IDENTITY FULL");
+    }
+  }
+
+  private void requireLayout(PostgresLink link) throws IOException {
+    if (kind == Row.Kind.DOCUMENTS
+        && !(layout.hasPartitioning(link) && layout.missingColumns(link, "documents").isEmpty())) {
+      throw new IOException(
+          "the table "
+              + schema
+              + ".documents does not match the keys fields and partition-by-month; run `pinfold feed rebuild`");
     }
   }
 
   /// Creates the tables and indexes of the script under their staging names.
   private void createStaging(PostgresLink link) throws IOException {
     if (hasStaging(link)) {
+      if (!layout.missingColumns(link, STAGING + "documents").isEmpty()) {
+        deleteRows(link, STAGING);
+        layout.addColumns(link, STAGING + "documents");
+      }
       return;
     }
-    for (String statement : script().split(";\\s*\n", -1)) {
+    for (String statement : script(layout.unpartitioned()).split(";\\s*\n", -1)) {
       if (statement.startsWith("CREATE TABLE") || statement.startsWith("CREATE INDEX")) {
         link.run(
             statement
@@ -111,8 +131,8 @@ public record PostgresSink(Remote remote, String schema, Row.Kind kind)
     return link.run(sql, names, STAGING_COMMENT).size() == names.length;
   }
 
-  private String script() throws IOException {
-    return script("feed") + script(kind.name().toLowerCase(Locale.ROOT));
+  private String script(DocumentTable documents) throws IOException {
+    return script("feed") + (kind == Row.Kind.PINS ? script("pins") : documents.script());
   }
 
   static String script(String name) throws IOException {
@@ -143,10 +163,31 @@ public record PostgresSink(Remote remote, String schema, Row.Kind kind)
       }
       createLive(link);
       deleteRows(link, "");
+      if (kind == Row.Kind.DOCUMENTS) {
+        applyLayout(link);
+      }
       for (String table : tables()) {
-        link.run("INSERT INTO " + table + " SELECT * FROM " + STAGING + table);
+        String copy =
+            table.equals("documents")
+                ? "INSERT INTO %1$s (%3$s) SELECT %3$s FROM %2$s%1$s"
+                : "INSERT INTO %1$s SELECT * FROM %2$s%1$s";
+        link.run(copy.formatted(table, STAGING, layout.names()));
       }
       link.commit();
+    }
+  }
+
+  /// Prepares the emptied live table for the staged documents. PostgreSQL cannot change the
+  /// partitioning of a table, so that requires a new one.
+  private void applyLayout(PostgresLink link) throws IOException {
+    if (layout.hasPartitioning(link)) {
+      layout.addColumns(link, "documents");
+    } else {
+      link.run("DROP TABLE documents; " + layout.script());
+    }
+    List<String> months = layout.months(link, STAGING + "documents");
+    for (String month : DocumentTable.missingPartitions(link, months)) {
+      DocumentTable.createPartition(link, month);
     }
   }
 

@@ -328,7 +328,7 @@ abstract class SinkContract extends WithPins {
 
   @Test
   void carriesDocumentsAndSetsAsideWhatIsRefused() throws Exception {
-    assumeFalse(this instanceof Neo4jTest, "documents make no graph");
+    assumeFalse(this instanceof Neo4jTest, "GraphContract tests its documents");
     assumeFalse(this instanceof LuceneTest, "it indexes only pin requests");
     Map<String, JsonNode> wanted = new HashMap<>();
     dev.pinfold.documents.Collection books = pins.database().collection("books");
