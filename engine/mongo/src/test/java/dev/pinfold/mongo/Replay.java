@@ -129,7 +129,9 @@ final class Replay implements AutoCloseable {
       response =
           database.runCommand(session, scans ? scanning(command) : command, BsonDocument.class);
     } catch (MongoCommandException e) {
-      return failure(e.getCode());
+      return Values.of("same error code").equals(command.get("comment"))
+          ? FAILS + " with code " + e.getCode()
+          : failure(e.getCode());
     }
     if (command.containsKey("create")) {
       collation = command.getDocument("collation", collation);

@@ -141,6 +141,22 @@ interface Accumulator {
       return 0;
     }
 
+    /// Adds the values of another instance.
+    void addAll(Moments other) {
+      if (other.count > 0) {
+        total.addAll(other.total);
+        double off = other.mean - mean;
+        double weight = (double) other.count / (count + other.count);
+        squares += other.squares + count * weight * off * off;
+        mean += off * weight;
+        count += other.count;
+      }
+    }
+
+    long count() {
+      return count;
+    }
+
     @Override
     public BsonValue result() {
       BsonValue sum = total.result();

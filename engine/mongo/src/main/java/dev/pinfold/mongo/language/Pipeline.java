@@ -193,6 +193,7 @@ public record Pipeline(
       }
       case "$count" -> count(Values.text(given));
       case "$group" -> new Grouping(given.asDocument(), context);
+      case "$setWindowFields" -> new WindowFields(given, context).first(wanted(rest));
       case "$sortByCount" ->
           new Grouping(Values.document("_id", given, "count", Values.document("$sum", 1)), context)
               .followedBy(new Sorting(Values.document("count", -1), context).first(wanted(rest)));

@@ -88,7 +88,13 @@ public final class Sorting {
         sorting::compare);
   }
 
-  private int compare(List<BsonValue> a, List<BsonValue> b) {
+  /// Returns the values by which a document sorts.
+  List<BsonValue> keyOf(BsonDocument document) {
+    return smallestKey(
+        scores ? Values.copy(document).append(SCORE, Scored.scoreOf(document)) : document);
+  }
+
+  int compare(List<BsonValue> a, List<BsonValue> b) {
     int order = 0;
     for (int i = 0; i < keys.size() && order == 0; i++) {
       order = keys.get(i).order().compare(a.get(i), b.get(i));
@@ -157,9 +163,7 @@ public final class Sorting {
 
     @Override
     public void add(BsonDocument document) {
-      List<BsonValue> key =
-          smallestKey(
-              scores ? Values.copy(document).append(SCORE, Scored.scoreOf(document)) : document);
+      List<BsonValue> key = keyOf(document);
       if (wanted == 0 || (cutoff != null && compare(key, cutoff) >= 0)) {
         return;
       }

@@ -45,6 +45,19 @@ public final class Sum {
     high = sum;
   }
 
+  /// Adds the numbers of another sum.
+  public void addAll(Sum other) {
+    double both = plain + other.plain;
+    add(other.high);
+    add(other.low);
+    plain = both;
+    hasLong |= other.hasLong;
+    hasDouble |= other.hasDouble;
+    if (other.decimals != null) {
+      decimals = decimals == null ? other.decimals : Numbers.add(decimals, other.decimals);
+    }
+  }
+
   public BsonValue result() {
     if (!Double.isFinite(high)) {
       return decimals == null ? Values.of(plain) : Numbers.add(decimals, Values.of(plain));

@@ -101,6 +101,21 @@ final class SpillingTest {
   }
 
   @Test
+  void windowFieldsSpillAndKeepOnlyTheCompiledStage() {
+    String stage =
+        "{$setWindowFields: {sortBy: {k: 1}, output: {r: {$rank: {}}, all: {$sum: '$d'}, near: {$max: '$d', window: {documents: [-9, 9]}}}}}";
+    run("{$match: {_id: -1}}, " + stage, memory).close();
+    long compiled = memory.held();
+    memory.close();
+    try (Stream<BsonDocument> results = run(stage, memory)) {
+      assertTrue(disk.reserved() > 0);
+      assertEquals(inMemory(stage), results.toList());
+    }
+    assertEquals(0, disk.reserved());
+    assertEquals(compiled, memory.held());
+  }
+
+  @Test
   void filesAreRemovedWithTheStreamOrTheBudget() throws IOException {
     long before = openFiles();
     try (Stream<BsonDocument> results = run("{$sort: {k: 1}}, {$unwind: '$a'}", memory)) {
