@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -15,6 +16,9 @@ import org.junit.platform.launcher.TestIdentifier;
 
 /// Collects the result of one class, and prints each test's duration and stack trace to its log.
 final class ResultListener implements TestExecutionListener {
+  /// Matches the line that is printed after each test.
+  static final Pattern FINISHED = Pattern.compile("^--- [A-Z]+ \\d+ ms ");
+
   private static final int LINE_MAX = 300;
 
   private final String simpleName;

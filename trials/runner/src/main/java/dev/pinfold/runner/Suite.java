@@ -74,8 +74,8 @@ enum Suite {
     };
   }
 
-  /// Returns the time after which a class's JVM is killed. JUnit's own timeout is shorter, but it
-  /// only interrupts, and does not cover jqwik or tests in a ZFS guest.
+  /// Returns the time without a finished test after which a class's JVM is killed. JUnit's own
+  /// timeout is shorter, but it only interrupts, and does not cover jqwik or tests in a ZFS guest.
   Duration classTimeout() {
     return this == SOAK ? Duration.ofHours(24) : Duration.ofMinutes(20);
   }

@@ -13,6 +13,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A child JVM that runs classes of one module and suite, one at a time.
@@ -31,6 +33,8 @@ final class Worker {
   /// Linux shares the processors evenly between sessions. In its own session, a class with many
   /// busy threads cannot starve another class's servers.
   private static final Path SETSID = Path.of("/usr/bin/setsid");
+
+  private static final int CHECKS_PER_TIMEOUT = 10;
 
   private final Job first;
   private final Path directory = Files.createTempDirectory("pinfold-worker");
@@ -75,14 +79,16 @@ final class Worker {
     return first.sharesJvmWith(job) && process.isAlive();
   }
 
-  /// Runs a class and writes its output to `log`. A timeout or an exit of the JVM is a failure.
+  /// Runs a class and writes its output to `log`. An exit of the JVM is a failure.
+  ///
+  /// @param timeout the time after which the JVM is killed if no test has finished
   Result run(String className, Duration timeout, Path log)
       throws IOException, InterruptedException {
     FutureTask<Result> reply = new FutureTask<>(() -> exchange(className));
     Thread reader = Thread.ofVirtual().start(reply);
     var _ = process.onExit().thenRun(reader::interrupt);
     try {
-      return reply.get(timeout.toMillis(), MILLISECONDS);
+      return awaitWithProgress(reply, timeout);
     } catch (TimeoutException _) {
       dumpThreads();
       kill();
@@ -96,6 +102,30 @@ final class Worker {
     } finally {
       Files.createDirectories(log.resolve("..").normalize());
       Files.copy(output, log, StandardCopyOption.REPLACE_EXISTING);
+    }
+  }
+
+  private Result awaitWithProgress(FutureTask<Result> reply, Duration timeout)
+      throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    long finished = finishedTests();
+    for (int idleChecks = 1; ; idleChecks++) {
+      try {
+        return reply.get(timeout.toMillis() / CHECKS_PER_TIMEOUT, MILLISECONDS);
+      } catch (TimeoutException e) {
+        long now = finishedTests();
+        if (now > finished) {
+          finished = now;
+          idleChecks = 0;
+        } else if (idleChecks == CHECKS_PER_TIMEOUT) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private long finishedTests() throws IOException {
+    try (Stream<String> lines = Files.lines(outputFile, StandardCharsets.ISO_8859_1)) {
+      return lines.filter(ResultListener.FINISHED.asPredicate()).count();
     }
   }
 

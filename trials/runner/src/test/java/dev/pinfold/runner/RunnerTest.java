@@ -104,6 +104,8 @@ class RunnerTest {
     Worker worker = new Worker(job, List.of());
     try {
       assertEquals(1, worker.run(PREFIX + "TaggedTest", Duration.ofMinutes(5), log).passed());
+      // This class takes longer than its timeout, but its tests keep finishing.
+      assertEquals(150, worker.run(PREFIX + "SlowTest", Duration.ofSeconds(6), log).passed());
       Result result = worker.run(job.className(), Duration.ofSeconds(1), log);
       assertTrue(result.failures().getFirst().reason().startsWith("timed out"));
       assertTrue(Files.readString(log).contains("WorkerMain.main"));

@@ -9,6 +9,7 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -78,6 +79,13 @@ final class Samples {
     @Test
     void hangs() {
       new Semaphore(0).acquireUninterruptibly();
+    }
+  }
+
+  static class SlowTest {
+    @RepeatedTest(150)
+    void waits() throws InterruptedException {
+      Thread.sleep(50);
     }
   }
 
