@@ -25,7 +25,8 @@ class FleetTest {
   static final Path SEQUENCES = Path.of("src/test/sequences");
 
   private static final int SEEDS =
-      Scale.of(Boolean.getBoolean("tests.atLength") ? 1_500 : 120, 10_000);
+      Scale.of(Boolean.getBoolean("tests.atLength") ? 1_500 : 40, 10_000);
+  private static final int SCHEDULES = Scale.of(Boolean.getBoolean("tests.atLength") ? 3 : 1, 3);
   private static final Simulator SIMULATOR = new Simulator();
 
   @Test
@@ -49,7 +50,7 @@ class FleetTest {
   @ParameterizedTest
   @MethodSource("sequences")
   void storedSequenceKeepsAllInvariants(Path file) throws IOException {
-    Scenario.parse(Files.readString(file)).schedules(3).forEach(FleetTest::assertPasses);
+    Scenario.parse(Files.readString(file)).schedules(SCHEDULES).forEach(FleetTest::assertPasses);
   }
 
   private static void assertPasses(Scenario scenario) {
