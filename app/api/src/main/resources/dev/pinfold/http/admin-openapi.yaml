@@ -3809,7 +3809,7 @@ paths:
       security: []
       responses:
         "204":
-          description: The headers `Tus-Version`, `Tus-Extension` and `Tus-Max-Size`.
+          description: The headers `Tus-Version`, `Tus-Extension` and `Tus-Max-Size`. `Pinfold-Affinity` is set if all requests of an upload must reach the same server.
         default:
           $ref: "#/components/responses/Problem"
   /v1/uploads/{secret}:

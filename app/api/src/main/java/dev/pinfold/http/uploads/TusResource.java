@@ -67,6 +67,9 @@ final class TusResource {
     exchange.setHeader("Tus-Version", VERSION);
     exchange.setHeader("Tus-Extension", "creation,expiration,termination");
     exchange.setHeader("Tus-Max-Size", Long.toString(Math.min(bytesMax, uploads.lengthMax())));
+    if (links.needsAffinity()) {
+      exchange.setHeader("Pinfold-Affinity", "required");
+    }
     exchange.empty(204);
   }
 

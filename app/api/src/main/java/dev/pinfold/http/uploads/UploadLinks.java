@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param gateway the base URL of links to the content; null for no links
 /// @param ports the listeners, by the names of their APIs
-public record UploadLinks(@Nullable URI gateway, Map<String, Port> ports) {
+/// @param needsAffinity whether an upload's URL works only on the server that has its bytes
+public record UploadLinks(@Nullable URI gateway, Map<String, Port> ports, boolean needsAffinity) {
 
   private static final Pattern HOST = Pattern.compile("[\\w.:\\[\\]-]{1,260}");
   private static final Pattern SCHEME = Pattern.compile("https?");

@@ -163,7 +163,7 @@ final class TestServer implements AutoCloseable {
             null,
             MemoryPool.ofProcess());
     return new UploadsResource(
-        services, handler, resumable, new UploadLinks(null, Map.of()), "cluster");
+        services, handler, resumable, new UploadLinks(null, Map.of(), false), "cluster");
   }
 
   void serve(Checkpoints given) {

@@ -87,7 +87,8 @@ abstract class UploadFixture extends KuboFixture {
         new ResumableUploads(
             services, handler, spool, new PartDirectory(data), members, MemoryPool.ofProcess());
     uploads.sweep();
-    UploadLinks links = new UploadLinks(null, Map.of("admin", new UploadLinks.Port(null, false)));
+    UploadLinks links =
+        new UploadLinks(null, Map.of("admin", new UploadLinks.Port(null, false)), false);
     api =
         Api.named("admin")
             .router(

@@ -67,10 +67,16 @@ public final class TusClient {
   /// Uploads a form.
   ///
   /// @param query the parameters of `POST /v1/uploads`, with the question mark
+  /// @param hasAffinity whether all requests reach the same server, which servers on CQL require
   /// @return the server's result, or null if the form must be sent in one request instead
   /// @throws IOException if the form cannot be read
-  public @Nullable JsonNode upload(String query, Form form) throws IOException {
-    if (send(new Request("OPTIONS", PATH), response -> response.header("Tus-Version")) == null) {
+  public @Nullable JsonNode upload(String query, Form form, boolean hasAffinity)
+      throws IOException {
+    Reader<Boolean> resumes =
+        response ->
+            response.header("Tus-Version") != null
+                && (hasAffinity || response.header("Pinfold-Affinity") == null);
+    if (!Objects.requireNonNull(send(new Request("OPTIONS", PATH), resumes))) {
       return null;
     }
     String upload = null;

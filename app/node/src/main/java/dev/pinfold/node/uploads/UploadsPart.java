@@ -10,6 +10,7 @@ import dev.pinfold.http.uploads.ResumableUploads;
 import dev.pinfold.http.uploads.UploadLinks;
 import dev.pinfold.http.uploads.UploadsResource;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.doctor.Finding;
 import dev.pinfold.node.doctor.RunningServer;
 import dev.pinfold.node.documents.PinReader;
@@ -72,7 +73,8 @@ public record UploadsPart(@Nullable RemoteParts members) implements Part {
                 new UploadLinks.Port(config.admin().url(), config.admin().endpoint().tls() != null),
                 "pinning",
                 new UploadLinks.Port(
-                    config.pinning().url(), config.pinning().endpoint().tls() != null)));
+                    config.pinning().url(), config.pinning().endpoint().tls() != null)),
+            config.store() == StoreKind.CQL);
     return new Running(
         UploadsResource.ROUTES.bind(
             new UploadsResource(services, handler, resumable, links, config.cluster().owner())),

@@ -108,8 +108,8 @@ public final class AddCommand implements Callable<Integer> {
       paramLabel = "TIME",
       description =
           "How long to keep resuming an interrupted upload of 8 MiB or more. 0s sends each path"
-              + " in one request (default: 5m).")
-  String resumeTimeout = "5m";
+              + " in one request (default: 5m, and 0s if the server uses the CQL store).")
+  @Nullable String resumeTimeout;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -117,7 +117,7 @@ public final class AddCommand implements Callable<Integer> {
     if (longest == null) {
       throw common.usage("--wait-timeout must be a duration such as 30s or 5m");
     }
-    Duration resuming = DurationText.parse(resumeTimeout);
+    Duration resuming = DurationText.parse(resumeTimeout == null ? "5m" : resumeTimeout);
     if (resuming == null) {
       throw common.usage("--resume-timeout must be a duration such as 30s or 5m");
     }
@@ -167,7 +167,7 @@ public final class AddCommand implements Callable<Integer> {
       if (form.length() >= RESUMABLE_BYTES_MIN && !resuming.isZero()) {
         JsonNode result =
             new TusClient(admin, common.interruption(), resuming, common.output()::note)
-                .upload(PinPaths.query(query) + "&file-names=encoded", form);
+                .upload(PinPaths.query(query) + "&file-names=encoded", form, resumeTimeout != null);
         if (result != null) {
           return result;
         }
