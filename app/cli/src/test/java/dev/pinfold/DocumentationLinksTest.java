@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -32,8 +33,9 @@ class DocumentationLinksTest {
   private static final Pattern HEADING = Pattern.compile("(?m)^#{1,6} +(.+)$");
   private static final Pattern DOCS_PATH =
       Pattern.compile("(?<![\\w/-])docs/[\\w./-]+\\.md(?:#[\\w-]+)?");
+  private static final Pattern TEST_METHOD = Pattern.compile("`(\\w+#\\w+)`");
   private static final Pattern SOURCE_FILE =
-      Pattern.compile(".*\\.(java|js|yaml|xml|sh|cql|vcl|service)|dev|pinfold");
+      Pattern.compile(".*\\.(java|js|ya?ml|xml|sh|cql|vcl|service)|dev|pinfold");
 
   @Test
   @DisplayName("relative links in Markdown files point to existing files and headings")
@@ -79,6 +81,23 @@ class DocumentationLinksTest {
     assertEquals(
         List.of(),
         pages().stream().filter(page -> page.startsWith(DOCS) && !listed.contains(page)).toList());
+  }
+
+  @Test
+  void securityPage_namedTests_exist() throws IOException {
+    Set<String> missing =
+        new TreeSet<>(matches(TEST_METHOD, 1, Files.readString(ROOT.resolve("SECURITY.md"))));
+    assertFalse(missing.isEmpty(), "the page names no test");
+    for (Path file : files()) {
+      String prefix = file.getFileName().toString().replace(".java", "#");
+      for (String test : List.copyOf(missing)) {
+        if (test.startsWith(prefix)
+            && Files.readString(file).contains(" " + test.substring(prefix.length()) + "(")) {
+          missing.remove(test);
+        }
+      }
+    }
+    assertEquals(Set.of(), missing);
   }
 
   private static boolean resolves(Path page, String link) throws IOException {
