@@ -33,6 +33,10 @@ enum Suite {
 
   private static final String OPTIMIZING_COMPILER = "-XX:TieredStopAtLevel=4";
 
+  /// Some scenarios start a dozen servers, and share the processors with two other classes.
+  private static final String LONG_SCENARIO_TIMEOUT =
+      "-Djunit.jupiter.execution.timeout.default=18m";
+
   static Suite named(String name) {
     return valueOf(name.toUpperCase(Locale.ROOT));
   }
@@ -70,6 +74,7 @@ enum Suite {
               OPTIMIZING_COMPILER,
               "-Dtests.soak=true",
               "-Djunit.jupiter.execution.timeout.default=12h");
+      case SHARDS, PACKAGES, CONSOLE -> List.of(LONG_SCENARIO_TIMEOUT);
       default -> List.of();
     };
   }

@@ -28,7 +28,6 @@ import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs three regions of three members, each region in a network namespace. The region `rN` has the
@@ -47,7 +46,6 @@ class HomeRegionsTest {
   private final Map<String, Integer> regions = new HashMap<>();
 
   @Test
-  @Timeout(18 * 60)
   void homes_regionCutOffAndClusterRestored_keepDocumentsInTheirRegions() throws Exception {
     String[] keys = {
       "backup.to=" + directory.resolve("backup"),

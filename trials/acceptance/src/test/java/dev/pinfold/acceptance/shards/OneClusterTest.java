@@ -41,7 +41,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Operates a cluster that stores both pins and documents, with the commands of the manual. Each
@@ -104,7 +103,6 @@ class OneClusterTest {
   }
 
   @Test
-  @Timeout(18 * 60) // It starts members twelve times.
   void rollback_ofEveryMemberToTheLastRelease_keepsPinsAndUniqueIndexes() throws Exception {
     for (int node = 0; node < 3; node++) {
       serveReleased(ReleasedBuild.R_A89AA045, node, member(node, 0, 1, 2));
