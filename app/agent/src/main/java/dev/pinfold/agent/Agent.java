@@ -202,10 +202,10 @@ public final class Agent implements AutoCloseable {
             filter,
             new Restorer(options.peer(), daemon.blocks(), coordinator, disk, damage),
             counters);
-    this.supervisor = new Supervisor(times, daemon, table, outbox, dialer);
     this.swarm =
         new SwarmConnector(
             daemon, watch, times.probe().multipliedBy(PROBES_PER_SWARM_CHECK), heartbeats::hurry);
+    this.supervisor = new Supervisor(times, daemon, table, outbox, dialer, swarm);
     this.verifier =
         new Verifier(
             options,

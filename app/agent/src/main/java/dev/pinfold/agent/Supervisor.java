@@ -34,10 +34,14 @@ final class Supervisor {
   /// The slice of [WorkTable#rebalance] is this fraction of the stall timeout: 10 s by default.
   private static final int SLICES_PER_STALL = 12;
 
+  /// A fetch reconnects to its holders after this fraction of the stall timeout: 30 s by default.
+  private static final int RECONNECT_FRACTION = 4;
+
   /// What has been done for a run.
   private static final class Attention {
     Duration nextReport = Duration.ZERO;
     boolean emptyBlockStored;
+    boolean reconnected;
     List<String> origins;
 
     Attention(Run run) {
@@ -49,6 +53,7 @@ final class Supervisor {
   private final WorkTable table;
   private final Outbox outbox;
   private final OriginDialer dialer;
+  private final SwarmConnector swarm;
   private final Duration reportMax;
   private final Duration tick;
   private final Map<Run, Attention> watched = new HashMap<>();
@@ -59,11 +64,13 @@ final class Supervisor {
       KuboClient daemon,
       WorkTable table,
       Outbox outbox,
-      OriginDialer dialer) {
+      OriginDialer dialer,
+      SwarmConnector swarm) {
     this.daemon = daemon;
     this.table = table;
     this.outbox = outbox;
     this.dialer = dialer;
+    this.swarm = swarm;
     this.reportMax = times.repeat();
     this.tick = Collections.min(List.of(TICK_MAX, times.repeat()));
   }
@@ -89,6 +96,11 @@ final class Supervisor {
         if (fetching && !attention.emptyBlockStored && run.idle().toSeconds() >= 1) {
           attention.emptyBlockStored = true;
           stalledCids.add(run.item.cid());
+        }
+        Duration suspicious = daemon.timeouts().pinStall().dividedBy(RECONNECT_FRACTION);
+        if (fetching && !attention.reconnected && run.idle().compareTo(suspicious) >= 0) {
+          attention.reconnected = true;
+          swarm.reconnect(origins);
         }
       }
       if (!stalledCids.isEmpty()) {

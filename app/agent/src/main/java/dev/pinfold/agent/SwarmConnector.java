@@ -10,7 +10,9 @@ import dev.pinfold.content.kubo.KuboClient;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -20,12 +22,20 @@ final class SwarmConnector {
 
   private static final Logger LOG = System.getLogger(SwarmConnector.class.getName());
 
+  /// Limits the interruptions that a request can cause by naming a neighbor as its origin.
+  private static final Duration RECONNECT_PAUSE = Duration.ofMinutes(10);
+
   private final KuboClient daemon;
   private final DaemonMonitor watch;
   private final Duration interval;
   private final Runnable onChange;
   private final Signal checkNow = new Signal();
   private final Set<String> dialing = ConcurrentHashMap.newKeySet();
+  private final Set<String> suspected = ConcurrentHashMap.newKeySet();
+
+  /// When each neighbor was last disconnected. Only the thread in [#run] uses it.
+  private final Map<String, Long> disconnectedNanos = new HashMap<>();
+
   private final Seldom throttle = new Seldom();
   private volatile Heartbeat.Neighbors neighbors = new Heartbeat.Neighbors("", List.of());
   private volatile List<String> connected = List.of();
@@ -45,6 +55,17 @@ final class SwarmConnector {
   void setNeighbors(Heartbeat.Neighbors changed) {
     neighbors = changed;
     checkNow();
+  }
+
+  /// Replaces the connections to the neighbors among the origins of a stalled fetch. Kubo's Bitswap
+  /// can ignore a peer for the life of a connection that was opened around a daemon's restart.
+  void reconnect(List<String> origins) {
+    for (Heartbeat.Neighbor neighbor : neighbors.peers()) {
+      if (origins.stream().anyMatch(origin -> origin.endsWith("/" + neighbor.id()))) {
+        suspected.add(neighbor.id());
+        checkNow();
+      }
+    }
   }
 
   void checkNow() {
@@ -74,9 +95,29 @@ final class SwarmConnector {
       onChange.run();
     }
     for (Heartbeat.Neighbor neighbor : wanted) {
-      if (!present.contains(neighbor.id()) && dialing.add(neighbor.id())) {
+      boolean isSuspected = suspected.remove(neighbor.id());
+      boolean missing =
+          !present.contains(neighbor.id()) || (isSuspected && disconnect(neighbor.id()));
+      if (missing && dialing.add(neighbor.id())) {
         Thread.ofVirtual().name("pinfold-agent-dial").start(() -> dial(neighbor));
       }
+    }
+  }
+
+  /// Returns false if the neighbor was disconnected recently, or if the daemon rejects the call.
+  private boolean disconnect(String id) {
+    long now = System.nanoTime();
+    disconnectedNanos.values().removeIf(then -> now - then > RECONNECT_PAUSE.toNanos());
+    if (disconnectedNanos.putIfAbsent(id, now) != null) {
+      return false;
+    }
+    LOG.log(Level.INFO, "reconnecting to a peer that does not send its blocks: ipfs_id=" + id);
+    try {
+      daemon.swarmDisconnect(id);
+      return true;
+    } catch (ProblemException e) {
+      LOG.log(Level.DEBUG, "cannot disconnect a neighbor: ipfs_id=" + id, e);
+      return false;
     }
   }
 

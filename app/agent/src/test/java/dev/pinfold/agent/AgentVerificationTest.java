@@ -12,10 +12,13 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Priority;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The agent keeps the server's record of pins and sizes equal to what the daemon has.
@@ -170,6 +173,36 @@ final class AgentVerificationTest extends AgentFixture {
 
     server.check(Map.of(), true);
     Await.until("the other pin is back", () -> pins().contains(lost.get(1)));
+  }
+
+  @Test
+  @Tag("daemons")
+  void fetch_connectedHolderSendsNothing_replacesTheConnection() throws IOException {
+    try (Kubo holder = Kubo.start()) {
+      byte[] content = new byte[] {4, 5, 6};
+      String cid = holder.add(content, "--only-hash");
+      Set<String> afterDisconnect = new CopyOnWriteArraySet<>(Set.of("no disconnect"));
+      // The holder has the block only for a new connection.
+      proxy.script(
+          "swarm/disconnect",
+          exchange -> {
+            daemon.swarmDisconnect(exchange.arg().substring("/p2p/".length()));
+            afterDisconnect.clear();
+            afterDisconnect.addAll(daemon.swarmPeers());
+            holder.add(content);
+            exchange.send(200, "{\"Strings\":[]}");
+          });
+      kubo.connect(holder);
+      server.neighbor(holder.id(), holder.swarmAddress());
+      server.want(
+          new WorkItem(cid, WorkItem.Action.PIN, true, 1, 0, List.of(holder.swarmAddress()), null));
+
+      agent(LIMITS, Duration.ofMinutes(1));
+
+      await(cid, Status.PINNED);
+      assertTrue(pins().contains(cid));
+      assertEquals(Set.of(), afterDisconnect);
+    }
   }
 
   @Test

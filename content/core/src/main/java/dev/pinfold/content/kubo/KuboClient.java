@@ -436,6 +436,12 @@ public final class KuboClient implements AutoCloseable {
         });
   }
 
+  /// Closes all connections to an IPFS peer.
+  public void swarmDisconnect(String id) {
+    rpc.object(
+        RpcCall.of("swarm/disconnect").args(List.of("/p2p/" + id)), Deadline.in(timeouts.quick()));
+  }
+
   /// Returns the ids of the IPFS peers that the daemon is connected to.
   public Set<String> swarmPeers() {
     JsonNode answer =

@@ -113,6 +113,7 @@ public final class RpcHandler {
               "Peers",
               daemon.swarm.neighbors(daemon).map(other -> "{'Peer':'" + other.id() + "'}"));
       case "swarm/connect" -> connect();
+      case "swarm/disconnect" -> json("{'Strings':[]}");
       case "pin/add" -> pin();
       case "pin/rm" -> {
         for (Block root : roots()) {
