@@ -1,8 +1,10 @@
 package dev.pinfold.node;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.Problem;
 import dev.pinfold.gateway.Gateway;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.documents.DocumentsListener;
 import dev.pinfold.node.documents.PinReader;
@@ -17,11 +19,15 @@ import dev.pinfold.node.store.Backends;
 import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.access.ServicesReader;
 import dev.pinfold.pins.egress.EgressBatch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// A server that is the leader of its own store for the life of the process.
 record Standalone(
@@ -36,6 +42,9 @@ record Standalone(
   static Standalone start(
       ServerProcess process, Function<Leader, List<Listener>> listen, Closing closing) {
     NodeConfig config = process.config();
+    if (config.store() == StoreKind.CQL) {
+      createDataDirectory(config.data());
+    }
     Backends backends = new Backends(config, process.metrics(), process.clock());
     AtomicReference<Gateway.@Nullable Fleet> started = new AtomicReference<>();
     Leader leader =
@@ -102,5 +111,18 @@ record Standalone(
   @Override
   public @Nullable Problem failure() {
     return leader.store().failure();
+  }
+
+  /// The embedded store creates the directory itself. A server on CQL needs it only for uploads and
+  /// other working files, so it also starts without one.
+  private static void createDataDirectory(Path data) {
+    try {
+      Files.createDirectories(data.toAbsolutePath().resolve("..").normalize());
+      Disk.makeDirectory(data);
+    } catch (IOException e) {
+      LoggerFactory.getLogger(Standalone.class)
+          .warn(
+              "cannot create the data directory {}, so uploads will fail: {}", data, e.toString());
+    }
   }
 }
