@@ -63,7 +63,18 @@ class NodeOnCqlTest {
   private static final Cid CID =
       Cid.parse("bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy");
   private static final Path DASHBOARD = Path.of("..", "..", "etc", "grafana", "pinfold-cql.json");
-  private static final Pattern METRIC = Pattern.compile("\\b(pinfold|ipfscluster)_[a-z_]+");
+  private static final Pattern METRIC =
+      Pattern.compile("\\b(pinfold|ipfscluster|process|node)_[A-Za-z_]+");
+
+  /// Metrics that the default collectors of the Prometheus node exporter provide on Linux.
+  private static final Set<String> OF_NODE_EXPORTER =
+      Set.of(
+          "node_cpu_seconds_total",
+          "node_disk_io_time_seconds_total",
+          "node_filesystem_avail_bytes",
+          "node_filesystem_size_bytes",
+          "node_memory_MemAvailable_bytes",
+          "node_memory_MemTotal_bytes");
 
   private static NodeConfig config(String keyspace, Map<String, String> more) {
     Map<String, String> keys = new TreeMap<>(more);
@@ -262,6 +273,8 @@ class NodeOnCqlTest {
   @Test
   void eachQueryOfTheDashboardAsksForAFigureThatThereIs() throws IOException {
     Set<String> asked = asked();
+    assertTrue(asked.containsAll(OF_NODE_EXPORTER));
+    asked.removeAll(OF_NODE_EXPORTER);
     assertFalse(asked.isEmpty());
     try (TestNode node = TestNode.start(development("node_dashboard"))) {
       Owner owner = node.leader().services().owners().require("cluster");

@@ -10,6 +10,7 @@ import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.listen.Apis;
 import dev.pinfold.node.log.LineFile;
 import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.metrics.ResourceMetrics;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -37,6 +38,7 @@ public record ServerProcess(
     }
     Clock clock = Clock.systemUTC();
     NodeMetrics metrics = new NodeMetrics();
+    closing.add("resource metrics", metrics.offer(new ResourceMetrics(config.data())));
     CertificateMonitor certificates = CertificateMonitor.start(config, clock, closing);
     closing.add("certificate metrics", metrics.offer(certificates));
     return new ServerProcess(

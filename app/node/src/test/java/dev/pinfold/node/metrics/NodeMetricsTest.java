@@ -13,7 +13,9 @@ import dev.pinfold.node.role.Leader;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Wish;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -125,5 +127,21 @@ class NodeMetricsTest {
             + "status=\"404\"} 2",
         text);
     assertLine("pinfold_http_sent_bytes_total{api=\"cluster\"} 20.0", text);
+  }
+
+  @Test
+  void resources_dataDirectoryAbsentThenPresent_reportsItsFileSystem(@TempDir Path parent)
+      throws IOException {
+    NodeMetrics metrics = new NodeMetrics();
+    metrics.offer(new ResourceMetrics(parent.resolve("data")));
+    assertFalse(text(metrics.scrape(null)).contains("pinfold_server_disk"));
+
+    long size = Files.getFileStore(Files.createDirectory(parent.resolve("data"))).getTotalSpace();
+    String text = text(metrics.scrape(null));
+    assertLine("pinfold_server_disk_size_bytes " + (double) size, text);
+    for (String name : List.of("cpus", "memory_limit_bytes", "disk_free_bytes")) {
+      assertTrue(
+          text.lines().anyMatch(line -> line.matches("pinfold_server_" + name + " [1-9].*")), name);
+    }
   }
 }
