@@ -272,6 +272,7 @@ public final class ErrorCodes {
   public static final String NAME_TOO_LONG = "name_too_long";
   public static final String NAME_TRACKED_ALREADY = "name_tracked_already";
   public static final String NAME_UNRESOLVED = "name_unresolved";
+  public static final String NETWORK_NOT_ALLOWED = "network_not_allowed";
   public static final String NO_BACKUP = "no_backup";
   public static final String NO_COLUMNS = "no_columns";
   public static final String NO_CREDENTIALS = "no_credentials";

@@ -479,7 +479,7 @@ paths:
 
         An owner can create up to 100 tokens (`too_many_tokens`). By default such a token has the
         permission and the expiry of its creator, and it can exceed neither (`right_missing`,
-        `token_outlasts_creator`).
+        `token_outlasts_creator`). The same applies to its networks and storage classes.
       requestBody:
         content:
           application/json:
@@ -495,6 +495,16 @@ paths:
                   enum: [read, pin]
                   default: pin
                   description: The token's permission. `pin` includes `read`.
+                networks:
+                  $ref: "#/components/schemas/TokenNetworks"
+                classes:
+                  type: array
+                  minItems: 1
+                  maxItems: 32
+                  items: {type: string}
+                  description: |-
+                    The only storage classes whose requests the token may create, change and remove
+                    (`class_not_allowed`). By default, those of the owner's token that creates it, or all.
                 expires_at:
                   type: string
                   format: date-time
@@ -1079,6 +1089,8 @@ paths:
                     `read` allows reading, `pin` allows changing pins, and `administer` allows managing
                     owners, tokens and the server. Each includes the ones before it. `peer` allows only the
                     agent routes of one peer, and `join` allows only enrolling new peers.
+                networks:
+                  $ref: "#/components/schemas/TokenNetworks"
                 expires_at:
                   type: string
                   format: date-time
@@ -2297,8 +2309,8 @@ paths:
       tags: [pins]
       summary: List the events of a CID, newest first
       description: |-
-        Events are retained for a while after the pin is removed. Imports are recorded in `/v1/events`
-        instead.
+        Events are retained for a while after the pin is removed. The creation of an imported request
+        is listed last, with the time that it had in the imported list.
       parameters:
         - $ref: "#/components/parameters/limit"
       responses:
@@ -5182,6 +5194,14 @@ components:
         label: {type: string}
         right:
           enum: [read, pin, administer]
+        networks:
+          type: array
+          items: {type: string}
+          description: The token's source networks. Empty if it works from any address.
+        classes:
+          type: array
+          items: {type: string}
+          description: The storage classes to which the token's changes are limited. Empty for no limit.
         created: {type: string, format: date-time}
         expires_at:
           type: [string, "null"]
@@ -5207,6 +5227,15 @@ components:
         path:
           type: string
           description: The path of the listing in the Pinning Service API.
+    TokenNetworks:
+      type: array
+      minItems: 1
+      maxItems: 32
+      items: {type: string}
+      description: |-
+        The IPv4 and IPv6 addresses and CIDR ranges from which the token is accepted
+        (`network_not_allowed`). A peer's token cannot have this limit.
+      examples: [[192.0.2.0/24, "2001:db8::/32"]]
     ServerToken:
       type: object
       required: [id, owner, label, right, created, expires_at]
@@ -5220,6 +5249,14 @@ components:
         label: {type: string}
         right:
           enum: [read, pin, administer, peer, join]
+        networks:
+          type: array
+          items: {type: string}
+          description: The token's source networks. Empty if it works from any address.
+        classes:
+          type: array
+          items: {type: string}
+          description: Always empty, because only an owner's token can be limited to storage classes.
         created: {type: string, format: date-time}
         expires_at:
           type: [string, "null"]
@@ -5784,6 +5821,15 @@ components:
         peer:
           type: [string, "null"]
           description: The peer on which the event occurred.
+        request:
+          type: [string, "null"]
+          description: The ID of the pin request that was created, changed or removed.
+        actor:
+          type: [string, "null"]
+          description: |-
+            The origin of the change: `token:ID`, `user:NAME`, `import:NUMBER`, `job:ID`,
+            `tracked-name:ID`, `tiers`, `expiry` or `server`. Null for the events of peers, and for
+            events that an earlier release recorded.
         details: {type: string}
     ChangeKind:
       enum:

@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.access.TrustedProxies;
 import dev.pinfold.http.auth.Authentication;
 import dev.pinfold.http.auth.Authenticator;
 import dev.pinfold.http.auth.Principal;
@@ -18,6 +19,7 @@ import dev.pinfold.http.limit.RequestsInFlight;
 import dev.pinfold.http.limit.TimeLimit;
 import dev.pinfold.http.transport.Header;
 import dev.pinfold.http.transport.Transport;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -45,6 +47,7 @@ public final class Api {
   private final Authenticator authenticator;
   private final Cors cors;
   private final PageRules pages;
+  private final TrustedProxies proxies;
   private final RequestsInFlight inFlight;
   private final AdmissionQueue admission;
   private final Duration queueTimeout;
@@ -68,6 +71,7 @@ public final class Api {
     this.authenticator = authenticator;
     this.cors = from.cors;
     this.pages = new PageRules(from.cors, from.hostNames);
+    this.proxies = from.proxies;
     this.inFlight = from.inFlight;
     this.admission = from.admission;
     this.queueTimeout = from.queueTimeout;
@@ -199,6 +203,7 @@ public final class Api {
           return;
         }
       }
+      checkNetwork(transport, progress, principal);
       checkRate(progress, principal);
     }
     if (segments == null) {
@@ -243,6 +248,28 @@ public final class Api {
     }
   }
 
+  private void checkNetwork(Transport transport, Progress progress, Principal principal) {
+    if (principal.limits().networks().isEmpty()) {
+      return;
+    }
+    String remote = transport.remoteAddress();
+    InetAddress client =
+        proxies.client(
+            remote.substring(0, Math.max(0, remote.lastIndexOf(':'))),
+            transport.requestHeaders().stream().map(Header::name),
+            transport.headers(TrustedProxies.FORWARDED_FOR));
+    if (!principal.limits().allows(client)) {
+      progress.owner = principal.owner();
+      throw Failure.of(
+              403,
+              ErrorCodes.NETWORK_NOT_ALLOWED,
+              "The token is limited to other source networks. Behind a proxy, the client's address"
+                  + " is known only if the server lists the proxy in trusted-proxies.")
+          .with("address", client == null ? "unknown" : client.getHostAddress())
+          .raise();
+    }
+  }
+
   private void checkRate(Progress progress, Principal principal) {
     progress.owner = principal.owner();
     long seconds = rateLimit == null ? 0 : rateLimit.secondsUntilAllowed(principal);
@@ -263,7 +290,9 @@ public final class Api {
         new Exchange(
             name, transport, progress.requestId, Query.parse(transport.rawQuery()), permit);
     exchange.matched(match.path(), match.route().body());
-    exchange.sharedFor(sharedFor);
+    // A shared cache would serve the response to any network.
+    boolean local = principal != null && !principal.limits().networks().isEmpty();
+    exchange.sharedFor(local ? Duration.ZERO : sharedFor);
     try (TimeLimit limit = TimeLimit.of(transport.header(TimeLimit.HEADER))) {
       try {
         if (principal != null) {
@@ -272,6 +301,7 @@ public final class Api {
         } else {
           exchange.admittedBy(
               caller -> {
+                checkNetwork(transport, progress, caller);
                 checkRate(progress, caller);
                 permit.chargeTo(sharer(caller, match.path()));
                 permit.enter();
@@ -288,7 +318,11 @@ public final class Api {
                   if (principal != null && !match.route().access().admitsPeers()) {
                     permit.admit(admission, queueTimeout(transport, match.route()));
                   }
-                  match.handler().handle(exchange);
+                  if (principal == null) {
+                    match.handler().handle(exchange);
+                  } else {
+                    principal.actor().run(() -> match.handler().handle(exchange));
+                  }
                 });
       } catch (RuntimeException e) {
         throw limit.told(e);
@@ -463,6 +497,7 @@ public final class Api {
     private @Nullable Authenticator authenticator;
     private Cors cors = Cors.NONE;
     private @Nullable Set<String> hostNames;
+    private TrustedProxies proxies = TrustedProxies.NONE;
     private RequestsInFlight inFlight = new RequestsInFlight(IN_FLIGHT_MAX);
     private AdmissionQueue admission = new AdmissionQueue();
     private Duration queueTimeout = Duration.ZERO;
@@ -507,6 +542,12 @@ public final class Api {
     /// `localhost`, while authentication is disabled. By default all names are accepted.
     public Builder hostNames(Set<String> value) {
       hostNames = Set.copyOf(value);
+      return this;
+    }
+
+    /// Sets the proxies that may report a client's address. By default there is none.
+    public Builder trustedProxies(TrustedProxies value) {
+      proxies = value;
       return this;
     }
 

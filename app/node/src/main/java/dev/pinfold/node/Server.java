@@ -57,6 +57,7 @@ public final class Server implements AutoCloseable {
           "cluster.credentials",
           "cluster.credentials-file",
           "cluster.owner",
+          "cluster.read-only-users",
           "cluster.shared-owner",
           "pinning.credentials-file",
           "admin.token-file",

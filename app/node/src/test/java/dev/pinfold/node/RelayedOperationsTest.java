@@ -1,6 +1,7 @@
 package dev.pinfold.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.pinfold.http.Api;
@@ -12,7 +13,10 @@ import dev.pinfold.http.server.Exposure;
 import dev.pinfold.http.server.HttpListener;
 import dev.pinfold.http.server.ListenerConfig;
 import dev.pinfold.http.transport.Transport;
+import dev.pinfold.model.Cid;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.pins.EventDetails;
+import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinStore;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -23,6 +27,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +71,14 @@ class RelayedOperationsTest {
       String pin = "{\"cid\":\"" + CID + "\"}";
       String made = twice("pinning", "POST", "/pins", pin);
       twice("pinning", "DELETE", pathOf(twice("pinning", "POST", pathOf(made), pin)), "");
+
+      Set<String> actors = new TreeSet<>();
+      for (PinEvent event : node.leader().services().store().events(Cid.parse(CID), 50)) {
+        assertNotNull(EventDetails.of(event).request(), event::toString);
+        actors.add(EventDetails.of(event).actor());
+      }
+      String id = node.leader().services().owners().tokens().authenticate(token).id();
+      assertEquals(Set.of("token:" + id, "user:cluster", "user:operator"), actors);
     }
   }
 

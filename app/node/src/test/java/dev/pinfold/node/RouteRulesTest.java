@@ -74,6 +74,9 @@ class RouteRulesTest {
         admin POST /v1/owners/{owner}/bulk/status
         admin POST /v1/session
         cluster POST /token
+        ipfs-proxy POST /api/v0/pin/ls
+        ipfs-proxy POST /api/v0/pin/ls/{arg...}
+        ipfs-proxy POST /api/v0/version
         pinning POST /bulk/statuses
         pinning POST /token
         """,
@@ -207,6 +210,7 @@ class RouteRulesTest {
         ipfs-proxy POST /api/v0/pin/update WHOLE 0 0
         ipfs-proxy POST /api/v0/pin/update/{arg...} WHOLE 0 0
         ipfs-proxy POST /api/v0/repo/stat STREAMED 0 0
+        ipfs-proxy POST /api/v0/version STREAMED 0 0
         pinning POST /bulk/pins LINES 65536 0
         pinning POST /bulk/statuses LINES 65536 0
         pinning POST /bulk/unpins LINES 65536 0

@@ -1,5 +1,6 @@
 package dev.pinfold.contentbackup;
 
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.contentbackup.archive.ContentArchive;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -119,7 +120,7 @@ final class RestorePlanner {
         inFlight++;
       }
     }
-    failed.forEach((peer, pins) -> services.pins().recover(pins, peer));
+    Actor.SERVER.run(() -> failed.forEach((peer, pins) -> services.pins().recover(pins, peer)));
     if (!stranded.isEmpty()) {
       inFlight += services.work().substitute(stranded);
     }

@@ -3,6 +3,7 @@ package dev.pinfold.gateway;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
+import dev.pinfold.base.access.TrustedProxies;
 import dev.pinfold.content.blocks.DagScope;
 import dev.pinfold.gateway.holders.Holder;
 import dev.pinfold.gateway.holders.Holders;
@@ -48,7 +49,8 @@ public final class Gateway implements AutoCloseable {
       long memoryBytes,
       int connectionsMax,
       Duration holderTimeout,
-      Duration writeTimeout) {}
+      Duration writeTimeout,
+      TrustedProxies proxies) {}
 
   /// The components that depend on an open store.
   ///
@@ -155,7 +157,7 @@ public final class Gateway implements AutoCloseable {
     }
     requireAllowed(target.root(), target.below(0));
     Grant grant =
-        switch (request.decide(access)) {
+        switch (request.decide(access, settings.proxies())) {
           case Grant granted -> granted;
           case Refusal refusal -> throw rejection(refusal);
         };

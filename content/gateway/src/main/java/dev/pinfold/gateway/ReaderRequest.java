@@ -1,10 +1,12 @@
 package dev.pinfold.gateway;
 
+import dev.pinfold.base.access.TrustedProxies;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.access.AccessDecision;
 import dev.pinfold.pins.access.GatewayAccess;
 import dev.pinfold.pins.access.GatewayHost;
 import dev.pinfold.pins.access.SignedLink;
+import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.eclipse.jetty.http.HttpDateTime;
+import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
@@ -159,7 +162,7 @@ record ReaderRequest(
   }
 
   /// Asks for the current access decision.
-  AccessDecision decide(GatewayAccess access) {
+  AccessDecision decide(GatewayAccess access, TrustedProxies proxies) {
     String authorization = header(HttpHeader.AUTHORIZATION);
     boolean bearer = authorization.regionMatches(true, 0, BEARER, 0, BEARER.length());
     return access.admit(
@@ -167,7 +170,15 @@ record ReaderRequest(
         target.root(),
         target.segments(),
         bearer ? authorization.substring(BEARER.length()).strip() : null,
-        link);
+        link,
+        limits -> limits.allows(client(proxies)));
+  }
+
+  private @Nullable InetAddress client(TrustedProxies proxies) {
+    return proxies.client(
+        Request.getRemoteAddr(http),
+        http.getHeaders().stream().map(HttpField::getName),
+        http.getHeaders().getValuesList(TrustedProxies.FORWARDED_FOR));
   }
 
   /// Returns the request for a daemon. It is never conditional, because Kubo's 304 omits the CIDs

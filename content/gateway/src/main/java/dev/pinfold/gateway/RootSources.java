@@ -32,7 +32,7 @@ final class RootSources implements Retrieval.Sources {
     // The replicas may have moved since the request began.
     if (placed == null
         && !pins.isEmpty()
-        && request.decide(gateway.access) instanceof Grant current) {
+        && request.decide(gateway.access, gateway.settings.proxies()) instanceof Grant current) {
       pins = current.pins();
       placed = first(holders.of(pins), tried);
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.Placement;
+import dev.pinfold.pins.EventDetails;
 import dev.pinfold.pins.PinEvent;
 import java.io.IOException;
 import java.util.List;
@@ -79,7 +80,7 @@ public record PinRow(
                   "kind", Column.Type.TEXT, event -> event.kind().name().toLowerCase(Locale.ROOT)),
               Column.of("owner_id", Column.Type.INT, PinEvent::owner),
               Column.of("peer", Column.Type.TEXT, PinEvent::peer),
-              Column.of("details", Column.Type.TEXT, PinEvent::details)),
+              Column.of("details", Column.Type.TEXT, event -> EventDetails.of(event).text())),
           PinRow::events);
 
   private static final int PART_BYTES = 200;

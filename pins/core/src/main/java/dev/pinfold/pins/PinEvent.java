@@ -7,7 +7,8 @@ import java.time.Instant;
 /// @param owner the number of the owner who caused the event, or 0
 /// @param peer the peer on which the event occurred, or an empty string
 /// @param details an error, a description of the change, or the id of a released or expired
-///     request; may be empty
+///     request; may be empty. The server appends the request and the actor of a command, each after
+///     a tab
 public record PinEvent(Instant at, Kind kind, int owner, String peer, String details) {
 
   /// The details of an `UNASSIGNED` event for a removed peer that held the content. For a

@@ -36,6 +36,7 @@ class ArchitectureTest {
                 PINS + ".rules",
                 "dev.pinfold.model",
                 "dev.pinfold.base",
+                "dev.pinfold.base.access",
                 "java.lang..",
                 "java.util",
                 "java.util.function",

@@ -297,7 +297,9 @@ public final class AdminApi {
     this.retrying = new RetryingResource(services);
     this.owned = new OwnedPinsResource(service, store, services.peers(), ownerList, clock);
     this.bulk = new BulkResource(service, store, services.peers(), ownerList, clock);
-    this.imports = new ImportResource(service, store, ownerList, importOwner, clock, audit);
+    this.imports =
+        new ImportResource(
+            service, store, services.registry(), ownerList, importOwner, clock, audit);
     this.exports = new ExportResource(store);
     this.changes = new ChangesResource(store, ownerList);
     this.state = new StateResource(mover.serving(), clock);

@@ -2,6 +2,7 @@ package dev.pinfold.http.proxy;
 
 import static dev.pinfold.http.Access.ADMINISTER;
 import static dev.pinfold.http.Access.OPEN;
+import static dev.pinfold.http.Access.READ;
 import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.OPERATION;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
@@ -9,6 +10,7 @@ import static dev.pinfold.http.limit.BodyLimit.CONFIGURED;
 import static dev.pinfold.http.limit.BodyLimit.NONE;
 import static dev.pinfold.http.limit.BodyLimit.STREAM;
 
+import dev.pinfold.http.Access;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.ForwardingPolicy;
 import dev.pinfold.http.Handler;
@@ -64,13 +66,18 @@ public final class IpfsProxy {
 
   private static Routes<IpfsProxy> routes() {
     Routes<IpfsProxy> routes = new Routes<>();
-    routes = withPinCommand(routes, "POST /api/v0/pin/add", OPERATION, PinCommands::add);
-    routes = withPinCommand(routes, "POST /api/v0/pin/rm", OPERATION, PinCommands::remove);
-    routes = withPinCommand(routes, "POST /api/v0/pin/ls", RETRY, PinCommands::list);
-    routes = withPinCommand(routes, "POST /api/v0/pin/update", ONCE, PinCommands::update);
+    routes =
+        withPinCommand(routes, "POST /api/v0/pin/add", ADMINISTER, OPERATION, PinCommands::add);
+    routes =
+        withPinCommand(routes, "POST /api/v0/pin/rm", ADMINISTER, OPERATION, PinCommands::remove);
+    routes = withPinCommand(routes, "POST /api/v0/pin/ls", READ, RETRY, PinCommands::list);
+    routes =
+        withPinCommand(routes, "POST /api/v0/pin/update", ADMINISTER, ONCE, PinCommands::update);
     return routes
         // Served on every API, so that probes can recognize Pinfold.
         .add("GET /health/live", OPEN, ONCE, _ -> exchange -> exchange.empty(204))
+        // The `ipfs` command asks for the version before any other command.
+        .add("POST /api/v0/version", READ, ONCE, STREAM, a -> a.content::other)
         .add("POST /api/v0/add", ADMINISTER, ONCE, STREAM, a -> a.changing(a.content::add))
         .add(
             "POST /api/v0/block/put",
@@ -113,10 +120,14 @@ public final class IpfsProxy {
 
   /// Declares a pin command, whose first argument may be part of the URL path.
   private static Routes<IpfsProxy> withPinCommand(
-      Routes<IpfsProxy> routes, String name, ForwardingPolicy policy, PinCommand command) {
+      Routes<IpfsProxy> routes,
+      String name,
+      Access access,
+      ForwardingPolicy policy,
+      PinCommand command) {
     return routes
-        .add(name, ADMINISTER, policy, CONFIGURED, a -> a.pinCommand(command, false))
-        .add(name + "/{arg...}", ADMINISTER, policy, CONFIGURED, a -> a.pinCommand(command, true));
+        .add(name, access, policy, CONFIGURED, a -> a.pinCommand(command, false))
+        .add(name + "/{arg...}", access, policy, CONFIGURED, a -> a.pinCommand(command, true));
   }
 
   private Handler pinCommand(PinCommand command, boolean inPath) {

@@ -65,6 +65,10 @@ final class UploadCompletion implements UploadSource {
   ///
   /// @throws RuntimeException if a later attempt may succeed
   UploadRecord.State run(UploadHandler handler) {
+    return record.grant().principal().actor().call(() -> complete(handler));
+  }
+
+  private UploadRecord.State complete(UploadHandler handler) {
     try {
       if (record.state() instanceof UploadRecord.Pinning earlier) {
         if (earlier.roots().stream().allMatch(root -> isRequested(root.cid()))) {

@@ -1,7 +1,9 @@
 package dev.pinfold.http.uploads;
 
+import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
+import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.pins.service.Owner;
@@ -16,15 +18,18 @@ import org.jspecify.annotations.Nullable;
 /// @param confined whether the creator is the owner, and not an operator
 /// @param token the hash of the creator's token; empty for credentials that are not stored
 /// @param query see [UploadSettings#parse]
-record UploadGrant(int owner, String caller, boolean confined, String token, String query) {
+/// @param limits the limits of the creator's token
+record UploadGrant(
+    int owner, String caller, boolean confined, String token, String query, TokenLimits limits) {
 
   static UploadGrant of(Principal creator, Owner owner, String query) {
     String token = Objects.requireNonNullElse(creator.tokenHash(), "");
-    return new UploadGrant(owner.number(), creator.owner(), creator.confined(), token, query);
+    return new UploadGrant(
+        owner.number(), creator.owner(), creator.confined(), token, query, creator.limits());
   }
 
   Principal principal() {
-    return new Principal(caller, Right.PIN, confined);
+    return new Principal(caller, Right.PIN, confined, null, token.isEmpty() ? null : token, limits);
   }
 
   UploadSettings settings() {
@@ -54,15 +59,18 @@ record UploadGrant(int owner, String caller, boolean confined, String token, Str
         .text("caller", caller)
         .bool("confined", confined)
         .text("token", token)
-        .text("query", query);
+        .text("query", query)
+        .text("limits", limits.suffix());
   }
 
   static UploadGrant read(JsonObject json) {
+    JsonValue limits = json.optional("limits");
     return new UploadGrant(
         (int) json.required("owner").asLong(),
         json.required("caller").asText(),
         json.required("confined").asBool(),
         json.required("token").asText(),
-        json.required("query").asText());
+        json.required("query").asText(),
+        TokenLimits.of(limits == null ? null : limits.asText()));
   }
 }

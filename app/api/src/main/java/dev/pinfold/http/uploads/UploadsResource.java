@@ -245,7 +245,8 @@ public final class UploadsResource {
           () -> urls.remove(url.id()));
       return;
     }
-    List<Root> roots = new SignedForm(exchange, url, services).upload(handler);
+    SignedForm form = new SignedForm(exchange, url, services);
+    List<Root> roots = exchange.principal().actor().call(() -> form.upload(handler));
     urls.remove(url.id());
     respond(exchange, roots);
   }

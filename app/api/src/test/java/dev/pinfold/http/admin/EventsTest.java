@@ -89,6 +89,7 @@ class EventsTest {
     assertEquals(List.of(), told(""));
     server.post("/v1/import", pins + LINE.formatted("x"));
     assertEquals(
-        List.of("import_begun cluster ", "import_ended cluster 2 imported, 1 rejected"), told(""));
+        List.of("import_begun cluster import:1", "import_ended cluster 2 imported, 1 rejected"),
+        told(""));
   }
 }

@@ -9,12 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.http.cluster.Multipart;
 import dev.pinfold.http.cluster.TestCluster;
 import dev.pinfold.http.cluster.UploadHandler;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.pins.EventDetails;
+import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Quota;
@@ -325,7 +328,7 @@ class ResumableUploadsTest extends UploadFixture {
     Wish same = Wish.of(Cid.parse(cluster.pinned().getFirst()), PinSpec.DEFAULT, true);
     Owner bob = services.owners().create("bob", Quota.UNLIMITED);
     services.byteQuotas().set(bob, 1_000_000);
-    UploadGrant grant = new UploadGrant(bob.number(), "bob", true, "", "");
+    UploadGrant grant = new UploadGrant(bob.number(), "bob", true, "", "", TokenLimits.NONE);
     UploadRecord reserving =
         uploads.create(bob.number() + "-" + UploadSecrets.random(), grant, "secret", 400_000, "");
 
@@ -462,5 +465,22 @@ class ResumableUploadsTest extends UploadFixture {
 
     assertEquals(List.of(own), partFiles());
     assertEquals(300_000, offset(upload));
+  }
+
+  @Test
+  void patch_tokenLimitedToANetwork_isAcceptedOnlyFromThereAndNamesTheToken() throws IOException {
+    limits = new TokenLimits(List.of("192.0.2.0/24"), List.of());
+    restart("a", null);
+    byte[] content = random(100);
+    String upload = create(content.length);
+
+    expect(
+        403,
+        "network_not_allowed",
+        send(patch(upload, content, 0, content.length).with("Via", "1.1 proxy").finish()));
+    finishAndCheck(upload, content, 0);
+    PinEvent created =
+        services.store().events(Cid.parse(cluster.pinned().getFirst()), 50).getLast();
+    assertEquals("token:" + token.id(), EventDetails.of(created).actor());
   }
 }

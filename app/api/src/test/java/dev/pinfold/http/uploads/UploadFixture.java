@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
+import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.http.auth.OpenAccess;
@@ -52,6 +53,10 @@ abstract class UploadFixture extends KuboFixture {
   Services services;
   Owner alice;
   Token token;
+
+  /// The limits of the token, from the next restart on.
+  TokenLimits limits = TokenLimits.NONE;
+
   Spool spool;
   ResumableUploads uploads;
   private Api api;
@@ -96,7 +101,7 @@ abstract class UploadFixture extends KuboFixture {
                     new UploadsResource(services, handler, uploads, links, "cluster")))
             .errors(ErrorShape.problemDetails())
             .authenticator(
-                new OpenAccess(new Principal("alice", Right.PIN, true, null, token.hash())))
+                new OpenAccess(new Principal("alice", Right.PIN, true, null, token.hash(), limits)))
             .build();
   }
 

@@ -79,7 +79,8 @@ const eventTable = ({ events }) => table(events, [
   [t('when'), event => time(event.at)],
   [t('what'), event => word('event', event.kind)],
   [t('who'), event => ownerLink(event.owner) ?? peerLink(event.peer)],
-  [t('details'), event => text(event.details), 'wide']
+  [t('event.actor'), event => text(event.actor ?? '')],
+  [t('details'), event => text(event.details || event.request || ''), 'wide']
 ])
 
 export default ({ cid }) => html`

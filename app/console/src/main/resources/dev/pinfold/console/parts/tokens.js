@@ -21,17 +21,22 @@ async function howToUse ({ token, right }, owner) {
   ]
 }
 
+/** Splits a typed list. An empty field sets no limit. */
+const limit = typed => typed?.match(/[^\s,]+/g) ?? undefined
+
 async function create (owner) {
   const rights = owner ? ['pin', 'read'].filter(may) : ['read', 'pin', 'administer', 'join', 'peer']
   let made
   await dialog(t('token.create'), [
     field('label', t('token.label'), '', { required: !owner }),
     choice('right', t('token.right'), rights[0], rights.map(right => [right, word('right', right)])),
-    field('expires', t('expires'), '', { type: 'datetime-local', hint: isOperator() ? undefined : t('token.limits') })
+    field('expires', t('expires'), '', { type: 'datetime-local', hint: isOperator() ? undefined : t('token.limits') }),
+    field('networks', t('token.networks'), '', { hint: t('token.networks.hint') }),
+    owner ? field('classes', t('classes'), '', { hint: t('token.classes.hint') }) : ''
   ], {
     label: t('create'),
-    async act ({ label, right, expires }) {
-      made = await change('POST', targetOf(owner), { label, right, expires_at: instant(expires) })
+    async act ({ label, right, expires, networks, classes }) {
+      made = await change('POST', targetOf(owner), { label, right, expires_at: instant(expires), networks: limit(networks), classes: limit(classes) })
     }
   })
   if (made) await dialog(t('token'), html`<p>${t('token.once')}</p>${copyable(made.token)}${await howToUse(made, owner)}`)
@@ -66,10 +71,13 @@ function revoke (token, tokens) {
 
 const creator = ({ created_by: id }, tokens) => id ? nameOf(tokens.find(one => one.id === id) ?? { id }) : t('token.by_operator')
 
+const limitsOf = ({ networks = [], classes = [] }) => [...networks, ...classes].join(', ')
+
 const list = ({ tokens }) => sortable(tokens.toSorted((a, b) => Date.parse(b.created) - Date.parse(a.created)), [
   [t('token.label'), token => html`${text(token.label)} <code class="quiet">${token.id}</code>
     ${isCurrent(token) ? html`<span class="chip">${t('token.current')}</span>` : ''}`, 'wide', ['label', token => token.label ?? '']],
   [t('token.right'), token => word('right', token.right), '', ['right', token => word('right', token.right)]],
+  tokens.some(token => limitsOf(token)) && [t('token.limited'), token => text(limitsOf(token))],
   tokens.some(token => token.created_by) && [t('token.creator'), token => creator(token, tokens)],
   [t('created'), token => time(token.created), '', ['created', token => Date.parse(token.created)]],
   [t('expires'), token => token.expires_at ? time(token.expires_at) : t('token.never'), '', ['expires', token => Date.parse(token.expires_at) || Number.MAX_VALUE]],

@@ -1,6 +1,6 @@
 package dev.pinfold.http.auth;
 
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Accepts basic authentication or a JWT signed with the password, like IPFS Cluster.
@@ -12,17 +12,20 @@ public final class PasswordAuthenticator implements Authenticator {
   private final Passwords passwords;
   private final SignedTokens tokens;
   private final Challenges challenges;
-  private final UnaryOperator<String> owners;
+  private final Function<String, Principal> principals;
 
   /// @param realm the realm announced in 401 responses
   public PasswordAuthenticator(Passwords passwords, SignedTokens tokens, String realm) {
-    this(passwords, tokens, realm, UnaryOperator.identity());
+    this(passwords, tokens, realm, user -> new Principal(user, Right.ADMINISTER, false, user));
   }
 
-  /// @param owners maps a user to the owner that it acts as
+  /// @param principals maps a user to its owner and permission
   public PasswordAuthenticator(
-      Passwords passwords, SignedTokens tokens, String realm, UnaryOperator<String> owners) {
-    this.owners = owners;
+      Passwords passwords,
+      SignedTokens tokens,
+      String realm,
+      Function<String, Principal> principals) {
+    this.principals = principals;
     this.passwords = passwords;
     this.tokens = tokens;
     this.challenges = new Challenges(realm);
@@ -44,8 +47,7 @@ public final class PasswordAuthenticator implements Authenticator {
   }
 
   private Authentication granted(String user) {
-    return new Authentication.Granted(
-        new Principal(owners.apply(user), Right.ADMINISTER, false, user));
+    return new Authentication.Granted(principals.apply(user));
   }
 
   @Override

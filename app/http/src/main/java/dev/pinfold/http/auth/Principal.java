@@ -1,5 +1,7 @@
 package dev.pinfold.http.auth;
 
+import dev.pinfold.base.access.Actor;
+import dev.pinfold.base.access.TokenLimits;
 import org.jspecify.annotations.Nullable;
 
 /// An authenticated caller.
@@ -10,12 +12,14 @@ import org.jspecify.annotations.Nullable;
 /// @param tokenHash the hash of the stored token that authenticated the request, directly or
 /// through
 ///     a session; null for any other credentials
+/// @param limits the limits of the token, also for a signed URL that was created with it
 public record Principal(
     String owner,
     Right right,
     boolean confined,
     @Nullable String user,
-    @Nullable String tokenHash) {
+    @Nullable String tokenHash,
+    TokenLimits limits) {
 
   /// @throws IllegalArgumentException if the owner name is empty
   public Principal {
@@ -24,9 +28,18 @@ public record Principal(
     }
   }
 
+  /// Returns the actor of the changes that this caller makes.
+  public Actor actor() {
+    String name =
+        tokenHash != null
+            ? Actor.TOKEN + tokenHash.substring(0, 12)
+            : "user:" + (user == null ? owner : user);
+    return new Actor(name, limits.classes());
+  }
+
   /// Creates a principal that has no stored token.
   public Principal(String owner, Right right, boolean confined, @Nullable String user) {
-    this(owner, right, confined, user, null);
+    this(owner, right, confined, user, null, TokenLimits.NONE);
   }
 
   /// Creates a principal that has no password and no stored token.

@@ -17,11 +17,13 @@ public record ClusterConfig(
     @Nullable Map<String, Secret> credentials,
     String owner,
     boolean sharedOwner,
+    List<String> readOnlyUsers,
     List<String> corsOrigins,
     List<String> corsMethods,
     List<String> corsHeaders) {
 
   public ClusterConfig {
+    readOnlyUsers = List.copyOf(readOnlyUsers);
     corsOrigins = List.copyOf(corsOrigins);
     corsMethods = List.copyOf(corsMethods);
     corsHeaders = List.copyOf(corsHeaders);
@@ -39,11 +41,23 @@ public record ClusterConfig(
     if (credentials != null) {
       reader.isSecret(Settings.CLUSTER_CREDENTIALS);
     }
+    Map<String, Secret> users = credentials == null ? fromFile : credentials;
+    List<String> readOnly = reader.get(Settings.CLUSTER_READ_ONLY_USERS);
+    for (String user : readOnly) {
+      // A misspelled name would leave the user with every permission.
+      if (users == null || !users.containsKey(user)) {
+        reader.wrong(
+            Settings.CLUSTER_READ_ONLY_USERS,
+            "names the unknown user " + user,
+            "users in cluster.credentials or cluster.credentials-file");
+      }
+    }
     return new ClusterConfig(
         Endpoint.read(reader, Settings.CLUSTER),
-        credentials == null ? fromFile : credentials,
+        users,
         reader.get(Settings.CLUSTER_OWNER),
         reader.get(Settings.CLUSTER_SHARED_OWNER),
+        readOnly,
         reader.get(Settings.CLUSTER_CORS_ORIGINS),
         reader.get(Settings.CLUSTER_CORS_METHODS),
         reader.get(Settings.CLUSTER_CORS_HEADERS));

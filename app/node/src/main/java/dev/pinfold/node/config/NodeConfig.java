@@ -3,6 +3,7 @@ package dev.pinfold.node.config;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.access.TrustedProxies;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.storage.StoreOptions;
 import dev.pinfold.documents.transaction.EngineOptions;
@@ -66,6 +67,7 @@ public record NodeConfig(
     GatewayConfig gateway,
     boolean openToNetwork,
     List<String> hostNames,
+    TrustedProxies trustedProxies,
     ServiceSettings service,
     AllocationConfig allocation,
     RetryPolicy retry,
@@ -200,6 +202,7 @@ public record NodeConfig(
             GatewayConfig.read(reader),
             reader.get(Settings.OPEN_TO_NETWORK),
             reader.get(Settings.HOST_NAMES),
+            new TrustedProxies(reader.get(Settings.TRUSTED_PROXIES)),
             BehaviourConfig.service(reader),
             AllocationConfig.read(reader),
             BehaviourConfig.retry(reader),

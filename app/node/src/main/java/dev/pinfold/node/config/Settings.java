@@ -1,5 +1,6 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.base.access.Network;
 import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.model.Priority;
 import dev.pinfold.node.config.value.ClassesType;
@@ -21,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -128,6 +130,14 @@ final class Settings {
           "false",
           "Let every user with a password act as cluster.owner, so that all users share one"
               + " pinset, as in IPFS Cluster.");
+
+  static final Setting<List<String>> CLUSTER_READ_ONLY_USERS =
+      KEYS.define(
+          "cluster.read-only-users",
+          ValueTypes.list(ValueTypes.matching(Pattern.compile(".+"), "a user name", "a user name")),
+          "[]",
+          "Users of the IPFS Cluster API who may only read, also on the IPFS proxy and the Pinning"
+              + " Service API.");
 
   static final Setting<List<String>> CLUSTER_CORS_ORIGINS =
       KEYS.define(
@@ -262,6 +272,14 @@ final class Settings {
           "Host names that an unauthenticated API on a loopback address accepts in addition"
               + " to IP addresses and localhost, such as the names that a reverse proxy"
               + " forwards. Other names are rejected to prevent DNS rebinding attacks.");
+
+  static final Setting<List<Network>> TRUSTED_PROXIES =
+      KEYS.define(
+          "trusted-proxies",
+          ValueTypes.list(ValueTypes.network()),
+          "[]",
+          "Reverse proxies whose X-Forwarded-For header gives the client's address, for tokens that"
+              + " are limited to source networks.");
 
   // ---- behaviour
 

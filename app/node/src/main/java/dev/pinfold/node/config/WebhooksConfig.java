@@ -1,12 +1,11 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.base.access.Network;
 import dev.pinfold.feeds.webhooks.DeliveryPolicy;
-import dev.pinfold.node.config.value.Network;
 import dev.pinfold.node.config.value.Setting;
 import dev.pinfold.node.config.value.ValueTypes;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The configuration of webhook deliveries.
 /// @param allowedNetworks the non-public addresses that webhooks may reach
@@ -16,11 +15,7 @@ public record WebhooksConfig(
   private static final Setting<List<Network>> ALLOWED_NETWORKS =
       new Setting<>(
           "webhooks.allowed-networks",
-          ValueTypes.list(
-              ValueTypes.scalar(
-                  "a network",
-                  "an IP address or a range such as 10.1.0.0/16",
-                  (text, _) -> network(text))),
+          ValueTypes.list(ValueTypes.network()),
           "[]",
           "Loopback, private and other non-public addresses that the webhooks of all owners may"
               + " reach.");
@@ -44,14 +39,6 @@ public record WebhooksConfig(
           "Number of messages per webhook above which the oldest are dropped.");
 
   static final List<Setting<?>> ALL = List.of(ALLOWED_NETWORKS, TIMEOUT, RETRIES, QUEUE_MAX);
-
-  private static @Nullable Network network(String text) {
-    try {
-      return Network.parse(text);
-    } catch (IllegalArgumentException _) {
-      return null;
-    }
-  }
 
   static WebhooksConfig read(ConfigReader reader) {
     return new WebhooksConfig(

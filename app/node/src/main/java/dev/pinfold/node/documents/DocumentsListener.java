@@ -1,6 +1,7 @@
 package dev.pinfold.node.documents;
 
 import dev.pinfold.base.Problem;
+import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.base.tls.PemContext;
 import dev.pinfold.documents.Database;
 import dev.pinfold.http.auth.Right;
@@ -75,9 +76,13 @@ public final class DocumentsListener implements AutoCloseable {
     return config.admin().token() == null ? null : config.admin().token().text();
   }
 
-  /// Maps a token to an account. Only administrator tokens may access more than the pins.
+  /// Maps a token to an account. Only administrator tokens may access more than the pins. The
+  /// listener does not report the client's address, so a token with source networks is rejected.
   static @Nullable Account account(@Nullable Token token) {
-    if (token == null || !Right.ofToken(token.right(), token.owner() != null).isGeneral()) {
+    if (token == null
+        || !TokenLimits.of(token.right()).networks().isEmpty()
+        || !Right.ofToken(TokenLimits.permission(token.right()), token.owner() != null)
+            .isGeneral()) {
       return null;
     }
     String name = "token " + token.id();

@@ -101,7 +101,8 @@ public final class GatewayStartup {
         pool / 2,
         SocketListener.connections(config),
         gateway.holderTimeout(),
-        config.limits().writeTimeout());
+        config.limits().writeTimeout(),
+        config.trustedProxies());
   }
 
   /// The logged path starts with the host name, which can select the root.

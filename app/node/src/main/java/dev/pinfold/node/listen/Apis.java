@@ -6,6 +6,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.Cors;
 import dev.pinfold.http.Exchange;
@@ -138,7 +139,12 @@ public final class Apis {
     SignedTokens tokens = new SignedTokens(passwords, clock);
     clusterTokens = tokens;
     return new PasswordAuthenticator(
-        passwords, tokens, PasswordAuthenticator.CLUSTER_REALM, cluster::ownerOf);
+        passwords, tokens, PasswordAuthenticator.CLUSTER_REALM, user -> user(cluster, user));
+  }
+
+  private static Principal user(ClusterConfig cluster, String user) {
+    Right right = cluster.readOnlyUsers().contains(user) ? Right.READ : Right.ADMINISTER;
+    return new Principal(cluster.ownerOf(user), right, false, user);
   }
 
   private Authenticator pinningUsers(NodeConfig current) {
@@ -151,7 +157,8 @@ public final class Apis {
       SignedTokens tokens = new SignedTokens(passwords, clock);
       pinningTokens = tokens;
       Authenticator users =
-          new PasswordAuthenticator(passwords, tokens, PINNING_REALM, current.cluster()::ownerOf);
+          new PasswordAuthenticator(
+              passwords, tokens, PINNING_REALM, user -> user(current.cluster(), user));
       accepted = new EitherAuthenticator(users, accepted);
     }
     // Only a restart can disable authentication, so this reads the initial configuration.
@@ -268,10 +275,11 @@ public final class Apis {
   }
 
   private static @Nullable Principal holder(Token token, boolean confined) {
-    Right right = Right.ofToken(token.right(), token.owner() != null);
+    Right right = Right.ofToken(TokenLimits.permission(token.right()), token.owner() != null);
     return right == Right.NONE
         ? null
-        : new Principal(token.caller(), right, confined, null, token.hash());
+        : new Principal(
+            token.caller(), right, confined, null, token.hash(), TokenLimits.of(token.right()));
   }
 
   public Api admin(Router routes) {
@@ -315,6 +323,7 @@ public final class Apis {
     return api.router(routes)
         .errors(errors)
         .authenticator(authenticator)
+        .trustedProxies(config.trustedProxies())
         .inFlight(new RequestsInFlight(config.limits().requestsInFlight()))
         .admission(admission, config.limits().queueTimeout())
         .memory(memory)

@@ -1,6 +1,6 @@
 package dev.pinfold.node.webhooks;
 
-import dev.pinfold.node.config.value.Network;
+import dev.pinfold.base.access.Network;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;

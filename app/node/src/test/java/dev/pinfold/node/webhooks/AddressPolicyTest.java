@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.access.Network;
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.node.config.value.Network;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.pinfold.base.access.Network;
 import dev.pinfold.base.tls.Authority;
 import dev.pinfold.base.tls.PemContext;
 import dev.pinfold.feeds.webhooks.Transport.Response;
-import dev.pinfold.node.config.value.Network;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.webhooks;
 
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
@@ -8,6 +9,7 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.EventDetails;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinEvent.Kind;
 import dev.pinfold.pins.rules.OverQuota;
@@ -40,19 +42,25 @@ final class PinEvents {
   /// Returns the events that occurred at `from` or later.
   ///
   /// @param pin null if the pin is gone
-  /// @param history newest first
-  static List<Event> of(Cid cid, @Nullable Pin pin, List<PinEvent> history, Instant from) {
+  /// @param stored the history, newest first
+  static List<Event> of(Cid cid, @Nullable Pin pin, List<PinEvent> stored, Instant from) {
+    // A change of tier is not an edit that could decide the status.
+    List<PinEvent> history =
+        stored.stream()
+            .filter(entry -> !Actor.TIERS.name().equals(EventDetails.of(entry).actor()))
+            .toList();
     List<PinEvent> recent =
         history.reversed().stream().filter(entry -> !entry.at().isBefore(from)).toList();
     List<Event> events = new ArrayList<>();
     for (PinEvent entry : recent) {
       if (entry.kind() == Kind.RELEASED || entry.kind() == Kind.EXPIRED) {
+        EventDetails details = EventDetails.of(entry);
         events.add(
             new Event(
                 entry.kind() == Kind.EXPIRED ? EventType.EXPIRED : EventType.REMOVED,
                 entry.owner(),
-                RequestId.parse(entry.details()).orElse(null),
-                cid + " " + entry.details() + " " + entry.at().toEpochMilli(),
+                details.request(),
+                cid + " " + details.text() + " " + entry.at().toEpochMilli(),
                 entry.at(),
                 ""));
       }

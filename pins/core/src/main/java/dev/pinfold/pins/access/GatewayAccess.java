@@ -2,6 +2,7 @@ package dev.pinfold.pins.access;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.access.AccessDecision.Grant;
@@ -21,6 +22,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a reader may have a root, and which owner pays.
@@ -93,17 +95,29 @@ public final class GatewayAccess {
                 }));
   }
 
-  /// Decides one request.
-  ///
-  /// @param path the decoded, non-empty segments below the root
-  /// @param token the bearer token, or null
-  /// @param link the value of the query parameter [SignedLink#PARAMETER], or null
+  /// Decides one request from an unknown address.
   public AccessDecision admit(
       GatewayHost host,
       Cid root,
       List<String> path,
       @Nullable String token,
       @Nullable String link) {
+    return admit(host, root, path, token, link, limits -> limits.networks().isEmpty());
+  }
+
+  /// Decides one request.
+  ///
+  /// @param path the decoded, non-empty segments below the root
+  /// @param token the bearer token, or null
+  /// @param link the value of the query parameter [SignedLink#PARAMETER], or null
+  /// @param reachable returns whether a token's limits allow the reader's address
+  public AccessDecision admit(
+      GatewayHost host,
+      Cid root,
+      List<String> path,
+      @Nullable String token,
+      @Nullable String link,
+      Predicate<TokenLimits> reachable) {
     boolean anyBlock = open && host.owner() == 0;
     RootPins found = host.pinsOf(root);
     if (found == null) {
@@ -112,7 +126,7 @@ public final class GatewayAccess {
     if (anyBlock && found.claims().isEmpty()) {
       return new Grant(found.pins(), 0, false, false, 0);
     }
-    int tokenOwner = token == null ? 0 : ownerOf(token);
+    int tokenOwner = token == null ? 0 : ownerOf(token, reachable);
     SignedLink signed = link == null ? null : SignedLink.parse(link);
     List<Claim> candidates =
         host.owner() == 0
@@ -205,12 +219,16 @@ public final class GatewayAccess {
         : found;
   }
 
-  private int ownerOf(String secret) {
+  private int ownerOf(String secret, Predicate<TokenLimits> reachable) {
     return store.read(
         services -> {
           Token token = services.owners().tokens().authenticate(secret);
           Owner owner =
-              token == null || token.owner() == null ? null : services.owners().find(token.owner());
+              token == null
+                      || token.owner() == null
+                      || !reachable.test(TokenLimits.of(token.right()))
+                  ? null
+                  : services.owners().find(token.owner());
           return owner == null ? 0 : owner.number();
         });
   }

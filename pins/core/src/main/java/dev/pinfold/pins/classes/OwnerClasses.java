@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.ClassLabel;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
@@ -17,6 +18,7 @@ import dev.pinfold.pins.classes.ClassRecords.Setting;
 import dev.pinfold.pins.records.RecordCache;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.requests.SpecRules;
+import dev.pinfold.pins.rules.ActorRules;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -193,6 +195,17 @@ public final class OwnerClasses {
                   ErrorCodes.CLASS_NOT_ALLOWED,
                   "the owner may not use this storage class; the allowed classes are: " + allowed)
               .with("class", name));
+    }
+  }
+
+  /// Checks that the current actor may use the class that a request names, or else its owner's
+  /// class. The store checks this too, but only when the request is written.
+  ///
+  /// @throws ProblemException `class_not_allowed`
+  public void checkActor(int owner, String named) {
+    Actor actor = Actor.current();
+    if (ActorRules.isLimited(actor)) {
+      ActorRules.checkClass(actor, named.isEmpty() ? of(owner).storageClass() : named);
     }
   }
 

@@ -5,6 +5,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
 import dev.pinfold.base.Threads;
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
@@ -211,7 +212,8 @@ public final class Jobs implements AutoCloseable {
     }
     Job.Progress progress;
     try {
-      progress = new JobPage(services, job, StateJson.read(order, Order.class)).run();
+      JobPage page = new JobPage(services, job, StateJson.read(order, Order.class));
+      progress = Actor.named("job:" + job.id()).call(page::run);
     } catch (ProblemException e) {
       if (JobPage.passes(e.problem())) {
         throw e;

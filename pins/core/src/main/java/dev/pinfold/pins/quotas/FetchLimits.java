@@ -1,5 +1,6 @@
 package dev.pinfold.pins.quotas;
 
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Pin;
@@ -10,6 +11,7 @@ import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Acknowledge;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.EventDetails;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinEvent;
@@ -303,7 +305,7 @@ public final class FetchLimits {
   }
 
   /// Returns whether requests were imported from a system that had accepted them before their quota
-  /// was set. Content that a daemon has for them is already stored. An import records no events.
+  /// was set. Content that a daemon has for them is already stored. An import records no creation.
   private boolean wasImportedBeforeTheQuota(Pin pin, List<RequestRef> requests) {
     if (requests.stream()
         .anyMatch(ref -> ref.id().millis() >= quotas.limit(ref.id().payer()).sinceMillis())) {
@@ -312,7 +314,13 @@ public final class FetchLimits {
     // A long history may have lost the event of the request.
     List<PinEvent> history = store.events(pin.cid(), IMPORT_EVENTS_MAX);
     return history.size() < IMPORT_EVENTS_MAX
-        && history.stream().map(PinEvent::kind).noneMatch(CLIENT_EVENTS::contains);
+        && history.stream().noneMatch(FetchLimits::isFromClient);
+  }
+
+  private static boolean isFromClient(PinEvent event) {
+    String actor = event.kind() == PinEvent.Kind.CHANGED ? EventDetails.of(event).actor() : null;
+    return CLIENT_EVENTS.contains(event.kind())
+        && (actor == null || !(actor.startsWith(Actor.IMPORT) || actor.equals(Actor.TIERS.name())));
   }
 
   private static boolean isCurrent(Acknowledge report, Pin pin) {

@@ -69,6 +69,7 @@ public enum RecordKind {
       "LedgerRecords",
       "Rebalance",
       "PendingDocuments",
+      "PinImport",
       "PolicyWatch",
       "RestoreMark",
       "SearchIndex",

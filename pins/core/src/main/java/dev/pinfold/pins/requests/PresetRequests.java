@@ -19,6 +19,11 @@ public interface PresetRequests {
   /// @throws dev.pinfold.base.ProblemException the reason for which it would be rejected
   void check(int owner, PinSpec spec);
 
+  /// Checks that the current actor may use the storage class of a request with these options.
+  ///
+  /// @throws dev.pinfold.base.ProblemException `class_not_allowed`
+  void checkActor(int owner, PinSpec spec);
+
   /// Retains the root of `holder` for a request that need not exist yet. The retention ends at once
   /// unless the successor exists or a tracked name needs it.
   void retain(PinRequest holder, Cid cid, RequestId successor);

@@ -47,7 +47,13 @@ public final class RequestIds {
         last.updateAndGet(
             owner & (STRIPES - 1),
             before -> Math.min(Math.max(now, before + 1), now + LEAD_MAX_MILLIS));
-    return RequestId.of(millis, owner, random.nextLong());
+    return RequestId.of(millis, owner, random.nextLong() | PinImport.NOT_IMPORTED);
+  }
+
+  /// Returns the 42 bits that distinguish an owner's IDs of one millisecond.
+  public static long tie(RequestId id) {
+    return (id.uuid().getMostSignificantBits() & 0xFFF) << 30
+        | (id.uuid().getLeastSignificantBits() & 0x3FFF_FFFF);
   }
 
   /// An id for a request that was made before. IPFS Cluster stores whole seconds, in which hundreds
@@ -58,7 +64,11 @@ public final class RequestIds {
       millis += Math.floorMod(cid.hashCode(), 1_000);
     }
     millis = Math.clamp(millis, 0, MILLIS_MAX);
+    PinImport running = PinImport.current();
+    if (running != null) {
+      return running.nextId(owner, millis);
+    }
     long before = imported.getAndIncrement((int) millis & (IMPORT_STRIPES - 1));
-    return RequestId.of(millis, owner, firstTie + before);
+    return RequestId.of(millis, owner, (firstTie + before) | PinImport.NOT_IMPORTED);
   }
 }

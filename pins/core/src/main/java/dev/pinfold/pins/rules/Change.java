@@ -46,6 +46,10 @@ public record Change(
         nextOutcome);
   }
 
+  Change withEvents(List<PinEvent> stored) {
+    return new Change(before, after, put, removed, stored, outcome);
+  }
+
   /// True if the pin changes.
   @SuppressWarnings("ReferenceEquality") // The rules give back the very pin if nothing changes.
   public boolean changesPin() {

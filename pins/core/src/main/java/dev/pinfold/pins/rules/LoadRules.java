@@ -1,5 +1,6 @@
 package dev.pinfold.pins.rules;
 
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestRef;
@@ -26,6 +27,9 @@ public final class LoadRules {
   /// @throws IllegalArgumentException unless it is a [Command.Want] without an operation
   public Change apply(Submission submission, Instant now, long version) {
     Change change = rules.apply(null, want(submission), _ -> null, now, version);
+    if (submission.audited()) {
+      change = ActorRules.apply(change, submission, Actor.current(), _ -> null);
+    }
     Pin made = change.after();
     if (made == null || !pinned) {
       return change;

@@ -3,6 +3,7 @@ package dev.pinfold.pins.service;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
 import dev.pinfold.base.Threads;
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
 import java.lang.System.Logger;
@@ -196,7 +197,7 @@ public final class Housekeeping implements AutoCloseable {
   /// even the log may fail.
   private boolean step(BooleanSupplier step) {
     try {
-      return step.getAsBoolean();
+      return Actor.SERVER.call(step::getAsBoolean);
     } catch (RuntimeException | Error e) {
       try {
         String kind = e instanceof ProblemException known ? known.problem().code() : e.toString();

@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Sha256;
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
@@ -36,6 +37,7 @@ import dev.pinfold.pins.requests.PresetRequests;
 import dev.pinfold.pins.requests.RequestIds;
 import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.requests.SpecRules;
+import dev.pinfold.pins.rules.ActorRules;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.rules.Texts;
@@ -238,6 +240,7 @@ public final class PinService {
   /// @throws ProblemException `unknown_class`, `class_not_allowed`
   public void checkClass(Owner owner, String name) {
     classes.checkAllowed(owner.number(), name);
+    classes.checkActor(owner.number(), name);
   }
 
   private ProblemException pinQuotaExceeded(Owner owner) {
@@ -601,6 +604,8 @@ public final class PinService {
       return before.orThrow();
     }
     ShardedContent.checkReplaceable(existing.spec());
+    // The store would reject only the removal, after the new request exists.
+    ActorRules.checkClass(Actor.current(), existing);
     byteQuotas.checkOverlapIsFree(owner, existing, cid, spec.mode());
     // All writes are part of the admission, so that no size is checked before the retention exists.
     Outcome.Done done =
@@ -672,6 +677,12 @@ public final class PinService {
     @Override
     public void check(int owner, PinSpec spec) {
       Texts.check(complete(owner, spec));
+      checkActor(owner, spec);
+    }
+
+    @Override
+    public void checkActor(int owner, PinSpec spec) {
+      classes.checkActor(owner, PlacementNotes.namedClass(spec));
     }
 
     private PinSpec complete(int owner, PinSpec spec) {

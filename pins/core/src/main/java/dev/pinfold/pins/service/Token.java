@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 /// @param hash the SHA-256 hash of the token, in hexadecimal
 /// @param owner the owner that the token acts as; null for an admin API token
 /// @param label the owner's description of the token, or the user name of an admin API token
-/// @param right the name of the token's permission; null for all permissions of an owner
+/// @param right the name of the token's permission; null for all permissions of an owner. If the
+///     token is limited to networks or storage classes, the limits follow the name after a
+/// semicolon
 /// @param expires when the token expires; null for never
 public record Token(
     String hash,

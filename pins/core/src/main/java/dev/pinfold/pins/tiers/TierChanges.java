@@ -1,5 +1,6 @@
 package dev.pinfold.pins.tiers;
 
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
@@ -237,7 +238,7 @@ public final class TierChanges {
           moves.subList(from, Math.min(moves.size(), from + WRITES_MAX)).stream()
               .flatMap(move -> Stream.ofNullable(submission(move)))
               .toList();
-      List<Outcome> outcomes = writer.write(batch);
+      List<Outcome> outcomes = Actor.TIERS.call(() -> writer.write(batch));
       for (int i = 0; i < batch.size(); i++) {
         Cid cid = batch.get(i).command().cid();
         written.add(cid);
@@ -260,7 +261,6 @@ public final class TierChanges {
     }
     TierLabel label = classes.tierLabel(move.from().owner(), move.setting(), move.to());
     PinSpec spec = PlacementNotes.withTier(request.spec(), label);
-    // An event would count as an edit by the owner, which repeats the request's webhook.
     return new Submission(ClassChanges.relabelling(request, spec, candidates.get()), null, false);
   }
 }

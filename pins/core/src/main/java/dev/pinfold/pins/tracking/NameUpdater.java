@@ -72,7 +72,7 @@ record NameUpdater(Services services, NameRecords records) {
         && target != null
         && target.cid().equals(request.cid())
         && !services.pins().isDenied(request.cid())) {
-      services.pins().recover(request.cid(), null);
+      VersionWriter.actor(name).run(() -> services.pins().recover(request.cid(), null));
     }
   }
 }

@@ -184,6 +184,7 @@ public final class TrackedNames {
 
   private TrackedName update(TrackedName name, UnaryOperator<TrackedName> change) {
     services.owners().require(name.owner()).checkMayWrite();
+    services.presetRequests().checkActor(name.owner(), name.settings().spec());
     TrackedName changed = records.update(name.id(), stored -> change.apply(stored));
     if (changed == null) {
       throw notFound();

@@ -2,6 +2,7 @@ package dev.pinfold.pins.tracking;
 
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
@@ -41,6 +42,15 @@ record VersionWriter(Services services, NameRecords records) {
   ///
   /// @return the name's new state, or null if it no longer exists
   @Nullable TrackedName settle(TrackedName start) {
+    return actor(start).<@Nullable TrackedName>call(() -> runSteps(start));
+  }
+
+  /// Returns the actor of the changes that follow from tracking a name.
+  static Actor actor(TrackedName name) {
+    return Actor.named("tracked-name:" + name.id());
+  }
+
+  private @Nullable TrackedName runSteps(TrackedName start) {
     TrackedName name = start;
     Creation unlisted = null;
     while (name != null) {

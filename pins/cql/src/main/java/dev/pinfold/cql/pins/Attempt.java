@@ -154,7 +154,7 @@ final class Attempt {
 
   /// The events to keep of the planned change.
   List<PinEvent> events() {
-    return proposal.isAudited() ? Events.kept(plan().change().events()) : List.of();
+    return Events.kept(plan().change().events());
   }
 
   /// Requires another request to be read.

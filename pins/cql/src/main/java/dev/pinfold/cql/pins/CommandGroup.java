@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins;
 
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
@@ -73,10 +74,9 @@ final class CommandGroup {
   }
 
   /// Starts an attempt to apply all commands.
-  Attempt attempt(PinRules rules) {
+  Attempt attempt(PinRules rules, @Nullable Actor actor) {
     if (places.size() == 1) {
-      return new Attempt(
-          new CommandProposal(rules, first.command(), first.audited()), first.operation());
+      return new Attempt(new CommandProposal(rules, first, actor), first.operation());
     }
     JointAcknowledgement proposal = new JointAcknowledgement(rules, reports);
     joint = proposal;

@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins;
 
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -7,6 +8,8 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.rules.ActorRules;
 import dev.pinfold.pins.rules.Change;
 import dev.pinfold.pins.rules.PinRules;
 import java.time.Instant;
@@ -17,11 +20,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A proposal that applies a command through the pin rules.
-record CommandProposal(PinRules rules, Command command, boolean isAudited) implements Proposal {
+record CommandProposal(PinRules rules, Submission submission, @Nullable Actor actor)
+    implements Proposal {
+
+  private Command command() {
+    return submission.command();
+  }
 
   @Override
   public Cid cid() {
-    return command.cid();
+    return command().cid();
   }
 
   @Override
@@ -30,7 +38,7 @@ record CommandProposal(PinRules rules, Command command, boolean isAudited) imple
     if (pin == null) {
       return needs;
     }
-    switch (command) {
+    switch (command()) {
       case Command.Want want -> {
         for (RequestRef ref : pin.requests()) {
           if (ref.id().equals(want.id())
@@ -74,7 +82,7 @@ record CommandProposal(PinRules rules, Command command, boolean isAudited) imple
   @Override
   public Set<RequestId> makes(@Nullable Pin pin) {
     RequestId made =
-        switch (command) {
+        switch (command()) {
           case Command.Want want -> want.id();
           case Command.HandOver over -> over.id().of(over.to());
           case Command.Release _,
@@ -93,7 +101,8 @@ record CommandProposal(PinRules rules, Command command, boolean isAudited) imple
       Function<RequestId, @Nullable PinRequest> requests,
       Instant now,
       long version) {
-    return rules.apply(stored.pin(), command, requests, now, version);
+    Change change = rules.apply(stored.pin(), command(), requests, now, version);
+    return ActorRules.apply(change, submission, actor, requests);
   }
 
   @Override

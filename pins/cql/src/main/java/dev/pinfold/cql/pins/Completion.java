@@ -105,7 +105,7 @@ final class Completion {
 
   private void trim(List<Attempt> attempts) {
     for (Attempt attempt : attempts) {
-      if (attempt.proposal.isAudited() && Events.trims(attempt.plan().number())) {
+      if (!attempt.events().isEmpty() && Events.trims(attempt.plan().number())) {
         cql.write(events.trimming(attempt.cid, attempt.plan().number()));
       }
     }

@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.cql.pins.changes.ChangeLog;
 import dev.pinfold.cql.pins.changes.Events;
 import dev.pinfold.cql.pins.changes.FeedReader;
@@ -311,13 +312,15 @@ public final class CqlPinStore implements MovablePinStore {
   public List<Outcome> apply(List<Submission> batch) {
     Rounds.checkSize(batch.size(), "commands");
     List<CommandGroup> groups = CommandGroup.of(batch);
+    Actor actor = Actor.current();
     return CommandGroup.outcomes(
         groups,
         Rounds.applyCommands(
             groups,
             CommandGroup::command,
             ROUND_MAX,
-            round -> writing.apply(round.stream().map(group -> group.attempt(rules)).toList())));
+            round ->
+                writing.apply(round.stream().map(group -> group.attempt(rules, actor)).toList())));
   }
 
   @Override

@@ -76,11 +76,6 @@ record Installed(PinImage image) implements Proposal {
   }
 
   @Override
-  public boolean isAudited() {
-    return !image.events().isEmpty();
-  }
-
-  @Override
   public boolean replacesEvents() {
     return true;
   }

@@ -87,11 +87,6 @@ final class JointAcknowledgement implements Proposal {
   }
 
   @Override
-  public boolean isAudited() {
-    return true;
-  }
-
-  @Override
   public boolean replacesEvents() {
     return false;
   }

@@ -35,9 +35,6 @@ interface Proposal {
   /// @param version as given to [#change]
   long version(long version);
 
-  /// Returns whether events are kept.
-  boolean isAudited();
-
   /// Returns whether the new events replace all events of the CID.
   boolean replacesEvents();
 }

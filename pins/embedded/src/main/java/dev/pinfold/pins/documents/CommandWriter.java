@@ -3,6 +3,7 @@ package dev.pinfold.pins.documents;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.documents.Access;
 import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.value.Path;
@@ -17,6 +18,7 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.rules.ActorRules;
 import dev.pinfold.pins.rules.Change;
 import dev.pinfold.pins.rules.PinRules;
 import java.time.Clock;
@@ -27,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Applies commands inside transactions: reads a pin, applies the rules, writes the result.
@@ -136,11 +139,15 @@ final class CommandWriter {
     Pin pin = document == null ? null : PinDocument.decode(cid, document, aliases);
     long version = versions.next();
     Instant now = Instant.ofEpochMilli(clock.millis());
+    Function<RequestId, @Nullable PinRequest> requests = wanted -> request(transaction, wanted);
     Change change =
-        rules.apply(
-            pin, submission.command(), wanted -> request(transaction, wanted), now, version);
+        ActorRules.apply(
+            rules.apply(pin, submission.command(), requests, now, version),
+            submission,
+            Actor.current(),
+            requests);
     if (!change.isEmpty()) {
-      write(transaction, counting, id, change, EventLog.in(document), submission.audited());
+      write(transaction, counting, id, change, EventLog.in(document));
       counting.usage(change.before(), change.after(), now);
       written.add(change);
     }
@@ -164,13 +171,11 @@ final class CommandWriter {
       CounterDeltas counting,
       String id,
       Change change,
-      String recent,
-      boolean audited) {
+      String recent) {
     Pin before = change.before();
     Pin after = change.after();
     String log =
-        EventsDocument.append(
-            transaction, id, recent, audited ? change.events() : List.of(), after == null, aliases);
+        EventsDocument.append(transaction, id, recent, change.events(), after == null, aliases);
     if (after == null) {
       transaction.delete(DocumentPinStore.PINS, id);
     } else if (change.changesPin() || !log.equals(recent)) {

@@ -3,6 +3,7 @@ package dev.pinfold.pins.documents;
 import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.documents.value.ValueWriter;
+import dev.pinfold.pins.EventDetails;
 import dev.pinfold.pins.PinEvent;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// log       the events as an EventLog, in format 5
 /// gone      the time of the last event, if it removed the pin
 /// ```
+///
+/// In format 4, the [request and actor][EventDetails] are a sixth element, which earlier releases
+/// ignore.
 ///
 /// In format 5, the newest events are in the pin's own document, which a command writes anyway.
 /// They move here when they outgrow [#RECENT_CHARS_MAX], and when the pin is removed.
@@ -99,7 +103,11 @@ final class EventsDocument {
       out.integer(event.kind().number());
       out.integer(event.owner());
       out.string(event.peer());
-      out.string(event.details());
+      String text = EventDetails.of(event).text();
+      out.string(text);
+      if (text.length() < event.details().length()) {
+        out.string(event.details().substring(text.length()));
+      }
       out.end();
     }
     out.end();
@@ -135,7 +143,7 @@ final class EventsDocument {
                   PinEvent.Kind.of((int) next(parts).integer()),
                   (int) next(parts).integer(),
                   next(parts).string(),
-                  next(parts).string()));
+                  next(parts).string() + (parts.next() ? parts.string() : "")));
         }
       }
     }

@@ -94,8 +94,7 @@ final class ImageInstaller {
               List.of(),
               new Outcome.Done(after, null, false)),
           // The events of an image replace the history.
-          image.events().isEmpty() ? EventLog.in(document) : "",
-          false);
+          image.events().isEmpty() ? EventLog.in(document) : "");
       counting.usage(before, after, null);
     }
     if (!image.events().isEmpty()) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
@@ -418,5 +419,37 @@ abstract class ClassesContract extends ContractSection {
             .flatMap(List::stream)
             .map(each -> each.byteSeconds().longValueExact())
             .toList());
+  }
+
+  @Test
+  void actorLimitedToOneClass_writesOutsideIt_areRejectedAndChangeNothing() {
+    Actor us = new Actor("token:3fa1c09b77d2", List.of("us"));
+    PinRequest inEurope = want(alice, A, PinSpec.DEFAULT);
+    run();
+    long version = pin(A).version();
+
+    List<Runnable> writes =
+        List.of(
+            () -> want(alice, B, PinSpec.DEFAULT),
+            () -> want(alice, B, named("eu")),
+            () -> want(alice, A, named("us")),
+            () -> services.pins().release(alice, A),
+            () -> services.pins().replace(alice, inEurope.id(), B, named("us"), null),
+            () -> services.pins().checkClass(alice, ""),
+            () -> services.presetRequests().check(alice.number(), PinSpec.DEFAULT));
+    for (Runnable write : writes) {
+      ProblemException e = assertThrows(ProblemException.class, () -> us.run(write));
+      assertEquals("class_not_allowed", e.problem().code());
+    }
+    assertEquals(version, pin(A).version());
+    assertNull(store.pin(B));
+
+    PinRequest own = us.call(() -> want(alice, B, named("us")));
+    run();
+    assertEquals(Set.of("us1"), holders(B));
+    us.run(() -> services.pins().replace(alice, own.id(), A, PinSpec.DEFAULT, null));
+    run();
+    assertEquals(Set.of("eu1", "eu2", "us1"), holders(A));
+    assertEquals(Set.of(), holders(B));
   }
 }

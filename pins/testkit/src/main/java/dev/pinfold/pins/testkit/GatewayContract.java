@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinRequest;
@@ -32,6 +33,7 @@ import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.UsageLedger;
 import dev.pinfold.pins.service.Wish;
+import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -40,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -340,5 +343,22 @@ abstract class GatewayContract extends ContractSection {
     assertEquals(0, counts.of(B).reads());
     assertEquals(new AccessCounts.Count(1, clock.instant()), counts.of(C));
     assertEquals(version, pin(C).version());
+  }
+
+  @Test
+  void admit_tokenLimitedToANetwork_opensRestrictedContentOnlyFromThere() {
+    pinned(ALICE, A);
+    set(ALICE, RESTRICTED);
+    String token =
+        services.owners().tokens().issue("alice", "", "read;networks=192.0.2.0/24", null).text();
+    Predicate<@Nullable InetAddress> granted =
+        client ->
+            access.admit(
+                    GatewayHost.COMMON, A, List.of(), token, null, limits -> limits.allows(client))
+                instanceof Grant;
+
+    assertTrue(granted.test(InetAddress.ofLiteral("192.0.2.9")));
+    assertFalse(granted.test(InetAddress.ofLiteral("192.0.3.9")));
+    assertFalse(granted.test(null));
   }
 }

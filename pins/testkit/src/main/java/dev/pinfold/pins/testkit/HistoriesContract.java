@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.EventDetails;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinEvent.Kind;
@@ -212,5 +215,58 @@ abstract class HistoriesContract extends ContractSection {
     }
     assertEquals(cids, told);
     assertNull(store.pin(Samples.v1(size)));
+  }
+
+  // ---- actors
+
+  private List<EventDetails> details(Cid cid) {
+    return store.events(cid, 1_000).reversed().stream()
+        .filter(event -> EventDetails.hasActor(event.kind()))
+        .map(EventDetails::of)
+        .toList();
+  }
+
+  @Test
+  void commands_ofSeveralActors_nameTheirRequestAndActorAfterTheRemoval() {
+    Actor token = Actor.named("token:00a1c09b77ff");
+    Actor user = Actor.named("user:ä\t*0:<1");
+    RequestId id = token.call(() -> made(keyed(ALICE, CID, ONE, ON_A))).id();
+    clock.advance(Duration.ofSeconds(1));
+    user.run(() -> done(keyed(ALICE, CID, ONE, ON_A)));
+    token.run(
+        () -> done(new Command.Acknowledge(CID, "a", epoch(), Observation.FAILED, "a\tb\tc", 0)));
+    user.run(() -> done(new Command.Recover(CID, null)));
+    Actor.SERVER.run(() -> done(new Command.HandOver(CID, id, BOB)));
+    token.run(() -> done(release(BOB, CID, ON_A)));
+    List<EventDetails> expected =
+        List.of(
+            new EventDetails("", id, token.name()),
+            new EventDetails("", id, user.name()),
+            new EventDetails("", null, user.name()),
+            new EventDetails("handed over", id.of(BOB), "server"),
+            new EventDetails(id.of(BOB).toString(), id.of(BOB), token.name()));
+    assertEquals(expected, details(CID));
+
+    settle(CID);
+    reopen();
+    assertEquals(expected, details(CID));
+    assertEquals(
+        List.of(new EventDetails("a\tb\tc", null, null)),
+        store.events(CID, 1_000).stream()
+            .filter(event -> event.kind() == Kind.FAILED)
+            .map(EventDetails::of)
+            .toList());
+  }
+
+  @Test
+  void unauditedCommand_ofAnActor_recordsOnlyAnAlteredRequest() {
+    Actor importing = Actor.named("import:1");
+    for (PinSpec spec : List.of(ONE, ONE, ONE.toBuilder().name("new").build())) {
+      assertEquals(List.of(), kinds(CID));
+      importing.run(
+          () -> store.apply(new Submission(keyed(ALICE, CID, spec, ON_A), null, false)).orThrow());
+    }
+    assertEquals(List.of(Kind.CHANGED), kinds(CID));
+    assertEquals(List.of(new EventDetails("", pin(CID).lead(), "import:1")), details(CID));
   }
 }

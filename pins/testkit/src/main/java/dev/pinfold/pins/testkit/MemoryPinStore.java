@@ -1,5 +1,6 @@
 package dev.pinfold.pins.testkit;
 
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinDigests;
@@ -16,6 +17,7 @@ import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.rules.ActorRules;
 import dev.pinfold.pins.rules.Change;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.usage.PeerBytes;
@@ -96,7 +98,11 @@ public final class MemoryPinStore implements PinStore {
     }
     Pin pin = pins.get(submission.command().cid());
     Change change =
-        rules.apply(pin, submission.command(), requests::get, clock.instant(), ++version);
+        ActorRules.apply(
+            rules.apply(pin, submission.command(), requests::get, clock.instant(), ++version),
+            submission,
+            Actor.current(),
+            requests::get);
     Pin after = change.after();
     if (after == null) {
       pins.remove(submission.command().cid());

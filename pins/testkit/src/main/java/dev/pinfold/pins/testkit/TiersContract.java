@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.Tier;
+import dev.pinfold.pins.EventDetails;
 import dev.pinfold.pins.TierPolicy;
 import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.classes.ClassRecords;
@@ -71,6 +72,9 @@ abstract class TiersContract extends FleetSection {
     setPolicy(fleet.owner, Tier.HOT, Duration.ofMinutes(1));
     fleet.failOver();
     awaitOn(cid, "cold");
+    assertTrue(
+        store.events(cid, 100).stream()
+            .anyMatch(event -> "tiers".equals(EventDetails.of(event).actor())));
     long version = pin(cid).version();
     read(reader, cid, 2);
     assertEquals(version, pin(cid).version());

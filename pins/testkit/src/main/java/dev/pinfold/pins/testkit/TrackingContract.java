@@ -3,13 +3,17 @@ package dev.pinfold.pins.testkit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.pins.EventDetails;
 import dev.pinfold.pins.ForwardingPinStore;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
@@ -289,8 +293,12 @@ abstract class TrackingContract extends ContractSection {
     awaitOnly(B, C);
     assertEquals(List.of(C, B), complete(name));
 
+    Actor limited = new Actor("token:3fa1c09b77d2", List.of("eu"));
+    assertThrows(ProblemException.class, () -> limited.run(() -> names.untrack(name, true)));
     names.change(name, old -> new TrackedName.Settings(old.interval(), 1, old.spec()));
     awaitOnly(C);
+    assertEquals(
+        "tracked-name:" + name.id(), EventDetails.of(store.events(C, 100).getLast()).actor());
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.pinfold.pins.testkit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.ReadView;
@@ -17,6 +18,8 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
+import dev.pinfold.pins.EventDetails;
+import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.rules.PinRules;
@@ -38,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StoreFormatTest {
   private static final String FIRST = "12D3KooWGHTKzeT4KaLGLrbKKyT8zKrBPXAUBRzCAN6ZMDMo4M6M";
   private static final String SECOND = "12D3KooWBq2ZpLzXGBbRjVNVRzY6NTW3DPNDtiiaF8Yf7R8FwE3W";
+  private static final Actor CLIENT = Actor.named("token:3fa1c09b77d2");
   private static final int PINS = 12;
   private static final int OWNERS = 3;
 
@@ -91,7 +95,7 @@ class StoreFormatTest {
                     "",
                     step < 3 ? 4_096 : 0);
           };
-      store.apply(command).orThrow();
+      CLIENT.run(() -> store.apply(command).orThrow());
     }
   }
 
@@ -219,7 +223,9 @@ class StoreFormatTest {
         Invariants.check(store);
       }
       live(store, i, 1 + i % 6, 6);
-      assertEquals(10, store.events(Samples.v1(i), 50).size());
+      List<PinEvent> events = store.events(Samples.v1(i), 50);
+      assertEquals(10, events.size());
+      assertEquals(CLIENT.name(), EventDetails.of(events.getLast()).actor());
     }
     store.usage().forget(UsageChange.dayOf(clock.instant()));
     List<String> counters = new ArrayList<>();

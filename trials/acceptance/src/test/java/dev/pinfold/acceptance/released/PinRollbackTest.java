@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.net.URLConnection;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -47,7 +48,11 @@ class PinRollbackTest {
       pin(first);
       pin(first);
     }
+    String unlimited;
+    String limited;
     try (ServerProcess upgraded = ServerProcess.start(LOG, data, DERIVED)) {
+      unlimited = token(upgraded, "{}");
+      limited = token(upgraded, "{\"networks\":[\"127.0.0.1\"]}");
       upgraded.admin().send("PATCH", "/v1/owners/cluster", "{\"class\":\"any\"}").expect(200);
       pin(upgraded);
       check(upgraded);
@@ -59,6 +64,11 @@ class PinRollbackTest {
     } else {
       try (ServerProcess rolledBack = ServerProcess.start(release, LOG, data)) {
         assertEquals(ledger.keySet(), Pinset.of(rolledBack).cids());
+        rolledBack.pinning(unlimited).get("/pins").expect(200);
+        rolledBack.pinning(limited).get("/pins").expect(401);
+        JsonNode events =
+            rolledBack.admin().get("/v1/pins/" + ledger.lastEntry().getKey() + "/events").json();
+        assertEquals(List.of("", "", ""), events.findValuesAsText("details"));
         // The numbers of requests and replicas stay the same, and only the bytes change.
         pin(rolledBack);
         String oldest = ledger.pollFirstEntry().getKey();
@@ -68,8 +78,19 @@ class PinRollbackTest {
     }
     try (ServerProcess upgraded = ServerProcess.start(LOG, data, DERIVED)) {
       check(upgraded);
+      upgraded.pinning(limited).get("/pins").expect(200);
     }
     PinfoldCommand.run("db", "check", "--db=" + data.resolve("pins")).orFail();
+  }
+
+  private static String token(ServerProcess server, String body) throws Exception {
+    return server
+        .admin()
+        .post("/v1/owners/cluster/tokens", body)
+        .expect(201)
+        .json()
+        .path("token")
+        .asText();
   }
 
   private void pin(ServerProcess server) throws Exception {

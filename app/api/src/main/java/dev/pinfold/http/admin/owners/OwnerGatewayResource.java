@@ -128,6 +128,14 @@ public final class OwnerGatewayResource {
 
   public void createLink(Exchange exchange) {
     Owner owner = writable(exchange);
+    if (!exchange.principal().limits().networks().isEmpty()) {
+      throw Failure.of(
+              403,
+              ErrorCodes.RIGHT_MISSING,
+              "A token that is limited to source networks cannot create a signed link, because the"
+                  + " link would be valid from any network.")
+          .raise();
+    }
     Members body = Members.body(exchange).only("path", "expires_at", "expires_in");
     String target = body.required("path", TEXT_CHARS_MAX);
     List<String> segments =

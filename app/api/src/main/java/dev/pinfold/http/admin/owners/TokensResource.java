@@ -1,6 +1,7 @@
 package dev.pinfold.http.admin.owners;
 
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.peers.PeersResource;
 import dev.pinfold.http.admin.support.Audit;
@@ -12,11 +13,13 @@ import dev.pinfold.http.auth.Right;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.error.FailureException;
 import dev.pinfold.http.json.Json;
+import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
+import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Token;
 import dev.pinfold.pins.service.Tokens;
@@ -26,6 +29,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,12 +40,15 @@ import org.jspecify.annotations.Nullable;
 public final class TokensResource {
 
   private static final int LABEL_CHARS_MAX = 255;
+  private static final int LIMIT_ENTRIES_MAX = 32;
+  private static final int LIMIT_CHARS_MAX = 64;
   private static final List<Right> OF_OWNERS = List.of(Right.READ, Right.PIN);
   private static final List<Right> OF_SERVER =
       List.of(Right.READ, Right.PIN, Right.ADMINISTER, Right.PEER, Right.JOIN);
   private static final Pattern ID = Pattern.compile("[0-9a-f]{6,64}");
 
   private final Owners owners;
+  private final PinService pins;
   private final Tokens tokens;
   private final DerivedTokens derived;
   private final Clock clock;
@@ -49,6 +56,7 @@ public final class TokensResource {
 
   public TokensResource(Services services, Audit audit) {
     this.owners = services.owners();
+    this.pins = services.pins();
     this.tokens = owners.tokens();
     this.derived = new DerivedTokens(tokens, services.registry());
     this.clock = services.clock();
@@ -58,13 +66,26 @@ public final class TokensResource {
   public void issue(Exchange exchange) {
     Owner owner = Scope.of(exchange, owners).owner(exchange.path("name"));
     Members body = Members.optionalBody(exchange.bytes());
-    body.only("label", "right", "expires_at", "expires_in");
+    body.only("label", "right", "expires_at", "expires_in", "networks", "classes");
     String label = body.text("label", "", LABEL_CHARS_MAX);
     String right = body.has("right") ? right(body, OF_OWNERS) : null;
     Instant expires = body.end("expires_at", "expires_in", clock);
     Principal caller = exchange.principal();
+    TokenLimits limits = limits(body);
+    if (caller.confined() && caller.limits().excludesAnyOf(limits)) {
+      throw Failure.of(
+              403,
+              ErrorCodes.RIGHT_MISSING,
+              "A token cannot create a token for a network or storage class that it may not use.")
+          .raise();
+    }
+    limits.classes().forEach(name -> pins.checkClass(owner, name));
     if (!caller.confined()) {
-      issued(exchange, tokens.issue(owner.name(), label, right, expires), null);
+      String stored =
+          limits.equals(TokenLimits.NONE)
+              ? right
+              : Objects.requireNonNullElse(right, Right.PIN.word()) + limits.suffix();
+      issued(exchange, tokens.issue(owner.name(), label, stored, expires), null);
       return;
     }
     owner.checkMayWrite();
@@ -74,7 +95,37 @@ public final class TokensResource {
       throw needsPin("A token cannot create a token with a higher permission than its own.");
     }
     Token creator = tokens.require(Objects.requireNonNull(caller.tokenHash()), owner.name());
-    issued(exchange, derived.issue(creator, label, asked.word(), expires), creator.hash());
+    String stored = asked.word() + limits.inherit(caller.limits()).suffix();
+    issued(exchange, derived.issue(creator, label, stored, expires), creator.hash());
+  }
+
+  private static TokenLimits limits(Members body) {
+    return new TokenLimits(
+        limit(
+            body,
+            "networks",
+            TokenLimits::isNetwork,
+            "an IP address or a range such as 10.1.0.0/16"),
+        limit(body, "classes", name -> !name.isEmpty(), "the name of a storage class"));
+  }
+
+  /// Rejects an empty list, because its sender may expect that it allows nothing.
+  private static List<String> limit(
+      Members body, String field, Predicate<String> valid, String allowed) {
+    if (!body.has(field)) {
+      return List.of();
+    }
+    List<JsonValue> values = body.object().required(field).asElements();
+    if (values.isEmpty() || values.size() > LIMIT_ENTRIES_MAX) {
+      throw Members.invalid(
+          "$." + field, values.size() + " elements", "1 to " + LIMIT_ENTRIES_MAX + " elements");
+    }
+    for (JsonValue value : values) {
+      if (!valid.test(Members.bounded(value, LIMIT_CHARS_MAX))) {
+        throw Members.invalid(value.place(), value.asText(), allowed);
+      }
+    }
+    return values.stream().map(JsonValue::asText).distinct().toList();
   }
 
   private static FailureException needsPin(String message) {
@@ -86,15 +137,19 @@ public final class TokensResource {
 
   public void issueForServer(Exchange exchange) {
     Members body = Members.body(exchange);
-    body.only("label", "right", "expires_at", "expires_in");
+    body.only("label", "right", "expires_at", "expires_in", "networks");
     String label = body.required("label", LABEL_CHARS_MAX);
     String right = right(body, OF_SERVER);
     Instant expires = body.end("expires_at", "expires_in", clock);
+    TokenLimits limits = limits(body);
+    if (right.equals(Token.PEER) && body.has("networks")) {
+      throw Members.invalid("$.right", right, "another permission for a token with networks");
+    }
     issued(
         exchange,
         right.equals(Token.PEER)
             ? tokens.issueForPeer(label, expires)
-            : tokens.issueForServer(label, right, expires),
+            : tokens.issueForServer(label, right + limits.suffix(), expires),
         null);
   }
 
@@ -172,6 +227,15 @@ public final class TokensResource {
     if (own != null && caller.right() == Right.READ && !derived.descendsFrom(token, own)) {
       throw needsPin("A read-only token can revoke only itself and the tokens created with it.");
     }
+    if (own != null
+        && !caller.limits().equals(TokenLimits.NONE)
+        && !derived.descendsFrom(token, own)) {
+      throw Failure.of(
+              403,
+              ErrorCodes.RIGHT_MISSING,
+              "A limited token can revoke only itself and the tokens created with it.")
+          .raise();
+    }
     for (Token revoked : derived.revoke(token, own)) {
       audit.note(exchange, AuditEvent.Kind.TOKEN_REVOKED, revoked.owner(), named(revoked));
     }
@@ -192,10 +256,15 @@ public final class TokensResource {
 
   private static JsonWriter print(Token token, @Nullable String creator, JsonWriter json) {
     Instant expires = token.expires();
+    TokenLimits limits = TokenLimits.of(token.right());
     return json.text("id", token.id())
         .text("owner", token.owner())
         .text("label", token.label())
-        .text("right", token.right() == null ? Right.PIN.word() : token.right())
+        .text(
+            "right",
+            Objects.requireNonNullElse(TokenLimits.permission(token.right()), Right.PIN.word()))
+        .texts("networks", limits.networks())
+        .texts("classes", limits.classes())
         .text("created", Rfc3339.format(token.created()))
         .text("created_by", id(creator))
         .text("expires_at", expires == null ? null : Rfc3339.format(expires));

@@ -1,19 +1,15 @@
 package dev.pinfold.http.admin.peers;
 
+import dev.pinfold.base.access.TrustedProxies;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.pins.hosts.PeerGateways;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the `gateway` field of a heartbeat, and adds the origin of the connection.
 final class GatewayReports {
-  /// Their values are never used, because an agent could forge them.
-  private static final Pattern PROXY_HEADER =
-      Pattern.compile("(?i)via|forwarded|x-forwarded-.*|x-real-ip");
-
   private GatewayReports() {}
 
   /// Returns null if the agent has not read its daemon's settings yet.
@@ -38,10 +34,12 @@ final class GatewayReports {
             addresses, source(exchange), Members.of(gateway.asObject()).bool("no_fetch", false));
   }
 
-  /// A request that a follower has relayed keeps the agent's address and headers.
+  /// A request that a follower has relayed keeps the agent's address and headers. The values of
+  /// proxy
+  /// headers are never used, because an agent could forge them.
   private static String source(Exchange exchange) {
     if (exchange.headers().stream()
-        .anyMatch(header -> PROXY_HEADER.matcher(header.name()).matches())) {
+        .anyMatch(header -> TrustedProxies.isProxyHeader(header.name()))) {
       return "";
     }
     String remote = exchange.remoteAddress();

@@ -33,6 +33,13 @@ public record JobsResource(Jobs jobs, Owners owners, EditJson edits, Audit audit
     if (only != null) {
       only.checkMayWrite();
     }
+    if (!exchange.principal().limits().classes().isEmpty()) {
+      throw Failure.of(
+              403,
+              ErrorCodes.RIGHT_MISSING,
+              "A token that is limited to storage classes cannot start a bulk job.")
+          .raise();
+    }
     Members body = Members.body(exchange);
     Order order = new OrderJson(body, scope, edits).read();
     if (body.bool("dry_run", false)) {

@@ -18,10 +18,12 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.RequestPage;
 import dev.pinfold.pins.PinStore.Tally;
 import dev.pinfold.pins.ReadCache;
+import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.egress.AccessCounts;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.requests.PinImport;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.PinRecovery;
 import dev.pinfold.pins.service.RequestSearch;
@@ -50,6 +52,7 @@ public final class PinsResource {
   private final PinRecovery recovery;
   private final RequestSearch search;
   private final PinStore store;
+  private final Registry registry;
   private final AccessCounts accessCounts;
   private final Owners owners;
   private final PinJson pins;
@@ -60,6 +63,7 @@ public final class PinsResource {
     this.recovery = new PinRecovery(services.pins(), services.peers());
     this.search = services.search();
     this.store = services.store();
+    this.registry = services.registry();
     this.owners = services.owners();
     this.pins = new PinJson(services.store(), services.peers(), owners);
     this.accessCounts = new AccessCounts(store, services.registry());
@@ -200,9 +204,15 @@ public final class PinsResource {
     int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
     Cid cid = cid(exchange);
     Scope scope = Scope.of(exchange, owners);
-    Pin stored = scope.only() == null ? null : store.pin(cid);
+    Pin pin = store.pin(cid);
+    Pin stored = scope.only() == null ? null : pin;
     Pin visible = pins.withinClasses(stored, scope);
-    List<PinEvent> events = new ArrayList<>(scope.view(store.events(cid, limit), () -> stored));
+    List<PinEvent> history = store.events(cid, limit);
+    if (history.size() < limit) {
+      history =
+          PinImport.withCreations(registry, history, pin == null ? List.of() : pin.requests());
+    }
+    List<PinEvent> events = new ArrayList<>(scope.view(history, () -> stored));
     if (visible != null && !visible.equals(stored)) {
       events.removeIf(
           event -> !event.peer().isEmpty() && !visible.placements().containsKey(event.peer()));
@@ -211,7 +221,7 @@ public final class PinsResource {
         Json.document(
             json -> {
               json.beginObject().beginArray("events");
-              events.forEach(event -> pins.event(event, json));
+              events.stream().limit(limit).forEach(event -> pins.event(event, scope, json));
               json.endArray().endObject();
             }));
   }

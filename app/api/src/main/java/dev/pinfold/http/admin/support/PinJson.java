@@ -14,6 +14,7 @@ import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.model.Tier;
+import dev.pinfold.pins.EventDetails;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinStore;
@@ -279,13 +280,18 @@ public final class PinJson {
     json.endObject();
   }
 
-  public void event(PinEvent event, JsonWriter json) {
+  /// Writes an event. An owner does not see the actor of an event that all owners share.
+  public void event(PinEvent event, Scope scope, JsonWriter json) {
+    EventDetails details = EventDetails.of(event);
+    String actor = event.kind() == PinEvent.Kind.EXPIRED ? "expiry" : details.actor();
     json.beginObject()
         .text("at", Rfc3339.format(event.at()))
         .text("kind", event.kind().name().toLowerCase(Locale.ROOT))
         .text("owner", event.owner() == 0 ? null : owners.nameOf(event.owner()))
         .text("peer", event.peer().isEmpty() ? null : event.peer())
-        .text("details", event.details())
+        .text("request", Objects.toString(details.request(), null))
+        .text("actor", scope.has(event.owner()) ? actor : null)
+        .text("details", details.text())
         .endObject();
   }
 

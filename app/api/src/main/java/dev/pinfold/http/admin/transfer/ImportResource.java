@@ -14,6 +14,7 @@ import dev.pinfold.http.exchange.ClusterLine;
 import dev.pinfold.http.exchange.PinLists;
 import dev.pinfold.http.limit.FairShareLimiter;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.PinService;
@@ -33,6 +34,7 @@ public final class ImportResource {
 
   private final PinService service;
   private final PinStore store;
+  private final Registry registry;
   private final Owners owners;
   private final @Nullable String defaultOwner;
   private final Clock clock;
@@ -44,12 +46,14 @@ public final class ImportResource {
   public ImportResource(
       PinService service,
       PinStore store,
+      Registry registry,
       Owners owners,
       @Nullable String defaultOwner,
       Clock clock,
       Audit audit) {
     this.service = service;
     this.store = store;
+    this.registry = registry;
     this.owners = owners;
     this.defaultOwner = defaultOwner;
     this.clock = clock;
@@ -100,6 +104,7 @@ public final class ImportResource {
           new ImportStep(
               service,
               store,
+              registry,
               () -> owner == null ? null : owners.require(owner.name()),
               dryRun,
               clock);

@@ -245,7 +245,7 @@ final class ImportRun {
       batch.run();
       begun = !await(batch).pins().isEmpty();
       if (begun) {
-        witness.told(AuditEvent.Kind.IMPORT_BEGUN, "");
+        witness.told(AuditEvent.Kind.IMPORT_BEGUN, step.begin());
       }
     }
     List<Running> earlier = List.copyOf(inFlight);

@@ -14,11 +14,14 @@ import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.requests.PinImport;
 import dev.pinfold.pins.service.AdmissionPreview;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.PinService.Imported;
 import dev.pinfold.pins.service.Withdrawal;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,6 +44,8 @@ final class ImportStep {
   private final boolean dryRun;
   private final AdmissionPreview preview;
   private final Clock clock;
+  private final Registry registry;
+  private volatile @Nullable PinImport running;
 
   /// @param owner supplies the current state of the owner; null in a dry run if it does not exist
   ///     yet
@@ -48,11 +53,13 @@ final class ImportStep {
   ImportStep(
       PinService service,
       PinStore store,
+      Registry registry,
       Supplier<@Nullable Owner> owner,
       boolean dryRun,
       Clock clock) {
     this.service = service;
     this.store = store;
+    this.registry = registry;
     this.owner = owner;
     this.dryRun = dryRun;
     this.preview = service.preview();
@@ -97,9 +104,26 @@ final class ImportStep {
         : store.requestCounts(whose.number()).values().stream().mapToLong(Long::longValue).sum();
   }
 
+  /// Assigns the import its number, before the first pin is applied.
+  ///
+  /// @return the actor name of the import; empty in a dry run
+  String begin() {
+    if (dryRun) {
+      return "";
+    }
+    PinImport begun = PinImport.begin(registry, new SecureRandom());
+    running = begun;
+    return begun.name();
+  }
+
   /// Applies pin and change entries.
   /// @return one result per entry, in order
   List<Result> apply(List<Listed> entries) throws InterruptedException {
+    PinImport current = running;
+    return current == null ? applyAll(entries) : current.call(() -> applyAll(entries));
+  }
+
+  private List<Result> applyAll(List<Listed> entries) throws InterruptedException {
     Result[] results = new Result[entries.size()];
     List<Integer> restored = new ArrayList<>();
     List<Integer> mirrored = new ArrayList<>();

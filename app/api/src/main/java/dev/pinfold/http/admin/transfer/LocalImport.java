@@ -19,7 +19,13 @@ public record LocalImport(
   /// @param answer receives the lines that the route would send
   public void run(InputStream in, long skip, Runnable permission, ItemSink answer) {
     new ImportRun(
-            new ImportStep(services.pins(), services.store(), () -> owner, false, services.clock()),
+            new ImportStep(
+                services.pins(),
+                services.store(),
+                services.registry(),
+                () -> owner,
+                false,
+                services.clock()),
             skip,
             answer,
             (kind, details) -> services.audit().add(kind, "command", "load", owner.name(), details),

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -62,6 +63,7 @@ public final class TokenCommand {
         "Examples:",
         "  pinfold token create alice --label laptop --expire-in 720h",
         "  pinfold token create alice --right read",
+        "  pinfold token create alice --network 192.0.2.0/24 --class eu",
         "  pinfold token create --join --expire-in 24h --to join.token",
         "  pinfold token create --peer 12D3KooW... --to agent.token"
       })
@@ -112,6 +114,21 @@ public final class TokenCommand {
     @Nullable String expireIn;
 
     @Option(
+        names = "--network",
+        paramLabel = "CIDR",
+        split = ",",
+        description = "Accept the token only from these IPv4 or IPv6 addresses and ranges.")
+    @Nullable List<String> networks;
+
+    @Option(
+        names = "--class",
+        paramLabel = "CLASS",
+        split = ",",
+        description =
+            "Let an owner's token create, change and remove only requests of these storage classes.")
+    @Nullable List<String> classes;
+
+    @Option(
         names = "--to",
         paramLabel = "FILE",
         description =
@@ -149,6 +166,12 @@ public final class TokenCommand {
       String time = expireIn;
       if (time != null) {
         body.put("expires_in", time);
+      }
+      if (networks != null) {
+        body.put("networks", networks);
+      }
+      if (classes != null) {
+        body.put("classes", classes);
       }
       JsonNode token = server.admin().ask("POST", tokens(owner), Json.text(body));
       Output output = common.output();
@@ -197,7 +220,9 @@ public final class TokenCommand {
               Column.whole("PERMISSION"),
               Column.whole("CREATED"),
               Column.whole("EXPIRES"),
-              Column.text("LABEL", LABEL_LEAST))) {
+              Column.text("LABEL", LABEL_LEAST),
+              Column.whole("NETWORKS").wide(),
+              Column.whole("CLASSES").wide())) {
         if (found != null) {
           found.path("tokens").forEach(token -> row(table, token, output));
         }
@@ -214,7 +239,13 @@ public final class TokenCommand {
           token.path("expires_at").isTextual()
               ? output.time(token.path("expires_at").asText())
               : "never",
-          token.path("label").asText());
+          token.path("label").asText(),
+          joined(token.path("networks")),
+          joined(token.path("classes")));
+    }
+
+    private static String joined(JsonNode list) {
+      return list.valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
     }
   }
 

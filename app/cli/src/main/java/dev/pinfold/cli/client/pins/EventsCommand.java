@@ -35,6 +35,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold events --kind owner_changed,token_created --caller operator",
       "  pinfold events CID",
       "  pinfold events c8f684019fae",
+      "  pinfold events import:7",
       "Kinds: owner_created, owner_changed, owner_removed, owner_handed_over,",
       "token_created, token_revoked, import_begun, import_ended, settings_changed,",
       "peer_removed, store_moved, checkpoint_made, unpins_released, cluster_changed,",
@@ -49,6 +50,9 @@ public final class EventsCommand implements Callable<Integer> {
   /// Matches a request ID from the `X-Request-Id` header, or a prefix of one. No CID matches.
   private static final Pattern REQUEST = Pattern.compile("[0-9a-f]{6,24}");
 
+  /// Matches the actors of pin events that the audit log describes.
+  private static final Pattern ACTOR = Pattern.compile("(token|job|import):[0-9a-f]+");
+
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ServerOptions server = new ServerOptions();
 
@@ -56,8 +60,9 @@ public final class EventsCommand implements Callable<Integer> {
       paramLabel = "CID",
       arity = "0..1",
       description =
-          "A CID, to show its history, or a request ID (X-Request-Id), to show the changes made"
-              + " by that request.")
+          "A CID, to show its history; a request ID (X-Request-Id), to show the changes made by"
+              + " that request; or token:ID, job:ID or import:NUMBER from a pin's history, to show"
+              + " who created it.")
   @Nullable String cid;
 
   @Mixin Watching watching = new Watching();
@@ -107,7 +112,10 @@ public final class EventsCommand implements Callable<Integer> {
       throw common.usage("--limit must be at least 1");
     }
     ApiClient admin = server.admin();
-    String request = cid != null && REQUEST.matcher(cid).matches() ? cid : null;
+    String request =
+        cid != null && (REQUEST.matcher(cid).matches() || ACTOR.matcher(cid).matches())
+            ? cid
+            : null;
     String pin = cid == null || request != null ? null : PinArguments.cid(cid, server);
     if (pin != null && !conditions().values().stream().allMatch(Objects::isNull)) {
       throw common.usage("a CID cannot be combined with filter options");
@@ -138,8 +146,7 @@ public final class EventsCommand implements Callable<Integer> {
           break;
         }
         for (JsonNode event : page.path("events")) {
-          if (left > 0
-              && (request == null || event.path("request_id").asText().startsWith(request))) {
+          if (left > 0 && (request == null || matches(event, request))) {
             row(events, event, output);
             left--;
           }
@@ -147,6 +154,18 @@ public final class EventsCommand implements Callable<Integer> {
         query.put("cursor", page.path("next").textValue());
       } while (query.get("cursor") != null && left > 0);
     }
+  }
+
+  /// @param wanted an HTTP request ID or an actor
+  private static boolean matches(JsonNode event, String wanted) {
+    int colon = wanted.indexOf(':');
+    if (colon < 0) {
+      return event.path("request_id").asText().startsWith(wanted);
+    }
+    String details = event.path("details").asText();
+    return event.path("kind").asText().startsWith(wanted.substring(0, colon))
+        && (details.equals(wanted)
+            || details.split("[ :]", 2)[0].equals(wanted.substring(colon + 1)));
   }
 
   private static Table table(Output output) {
@@ -165,11 +184,11 @@ public final class EventsCommand implements Callable<Integer> {
         event,
         output.time(event.path("at").asText()),
         event.path("kind").asText(),
-        event.path("caller").asText(""),
+        event.path("caller").asText(event.path("actor").asText("")),
         event.path("owner").asText(""),
         event.path("peer").asText(""),
         event.path("details").asText(""),
-        event.path("request_id").asText(""));
+        event.path("request_id").asText(event.path("request").asText("")));
   }
 
   /// Converts an age to a timestamp. Any other value is passed through.

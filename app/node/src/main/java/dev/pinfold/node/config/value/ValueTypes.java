@@ -3,6 +3,7 @@ package dev.pinfold.node.config.value;
 import dev.pinfold.base.DurationText;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.SizeText;
+import dev.pinfold.base.access.Network;
 import dev.pinfold.model.Multiaddr;
 import dev.pinfold.pins.service.Peer;
 import java.net.URI;
@@ -262,6 +263,21 @@ public final class ValueTypes {
   }
 
   /// A file system path, which need not exist.
+  public static ValueType<Network> network() {
+    return scalar(
+        "a network",
+        "an IP address or a range such as 10.1.0.0/16",
+        (text, _) -> parseNetwork(text));
+  }
+
+  private static @Nullable Network parseNetwork(String text) {
+    try {
+      return Network.parse(text);
+    } catch (IllegalArgumentException _) {
+      return null;
+    }
+  }
+
   public static ValueType<Path> path() {
     return scalar("a path", "a path", ValueTypes::resolve);
   }

@@ -1,4 +1,4 @@
-package dev.pinfold.node.config.value;
+package dev.pinfold.base.access;
 
 import java.math.BigInteger;
 import java.net.InetAddress;
