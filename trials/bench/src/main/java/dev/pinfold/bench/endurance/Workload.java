@@ -1,7 +1,6 @@
 package dev.pinfold.bench.endurance;
 
 import dev.pinfold.bench.PinLines;
-import dev.pinfold.bench.Zipf;
 import dev.pinfold.bench.endurance.Account.Holding;
 import dev.pinfold.bench.endurance.Account.Time;
 import dev.pinfold.bench.served.harness.Client;
@@ -9,6 +8,7 @@ import dev.pinfold.bench.served.harness.PinSets;
 import dev.pinfold.bench.served.harness.RawHttp;
 import dev.pinfold.bench.served.harness.ServerProcess;
 import dev.pinfold.bench.served.harness.SimulatedPeers;
+import dev.pinfold.systems.Zipf;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package dev.pinfold.bench.locks;
 
 import dev.pinfold.bench.Crew;
 import dev.pinfold.bench.InTurn;
-import dev.pinfold.bench.Zipf;
 import dev.pinfold.bench.locks.EngineScheme.Locking;
+import dev.pinfold.systems.Zipf;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.pinfold.bench.tiers;
 
-import dev.pinfold.bench.Zipf;
 import dev.pinfold.model.Tier;
 import dev.pinfold.pins.RecentReads;
 import dev.pinfold.pins.TierPolicy;
+import dev.pinfold.systems.Zipf;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package dev.pinfold.bench;
+package dev.pinfold.systems;
 
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
