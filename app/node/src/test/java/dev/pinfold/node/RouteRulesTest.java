@@ -160,6 +160,7 @@ class RouteRulesTest {
         admin PATCH /v1/owners/{name}/gateway WHOLE 16384 0
         admin PATCH /v1/owners/{name}/webhooks/{id} WHOLE 16384 0
         admin PATCH /v1/requests/{id} WHOLE 262144 0
+        admin PATCH /v1/shards/homes/{name} WHOLE 16384 0
         admin PATCH /v1/tracked-names/{id} WHOLE 16384 0
         admin PATCH /v1/uploads/{secret} STREAMED 0 0
         admin POST /v1/denylist/removals WHOLE 131072 0
@@ -180,6 +181,7 @@ class RouteRulesTest {
         admin POST /v1/peers/{peer}/enrollment WHOLE 4096 0
         admin POST /v1/peers/{peer}/exports/{id} STREAMED 0 0
         admin POST /v1/requests WHOLE 262144 0
+        admin POST /v1/shards/homes/{name}/moves WHOLE 16384 0
         admin POST /v1/tokens WHOLE 16384 0
         admin POST /v1/tracked-names WHOLE 16384 0
         admin POST /v1/upload-urls WHOLE 16384 0
@@ -194,6 +196,8 @@ class RouteRulesTest {
         admin PUT /v1/peers/{peer}/scrub WHOLE 262144 0
         admin PUT /v1/publications/{name} WHOLE 4096 0
         admin PUT /v1/rebalance WHOLE 4096 0
+        admin PUT /v1/shards/homes/{name} WHOLE 16384 0
+        admin PUT /v1/shards/shares WHOLE 16384 0
         cluster POST /add STREAMED 0 0
         cluster POST /peers WHOLE 65536 0
         ipfs-proxy * * STREAMED 0 0
