@@ -4637,6 +4637,7 @@ components:
                     bytes: {type: integer}
                     requests_per_second: {type: integer}
                     bytes_per_day: {type: integer}
+                    active_users: {type: integer, description: Estimated distinct hash tags accessed in the last day. Absent if the leader does not report it.}
               next: {type: integer, description: The `from` value for the next page.}
               alerts: {type: object, additionalProperties: {type: string}}
     Regions:

@@ -152,10 +152,15 @@ public abstract class Collection {
         }
       }
     }
+    afterDeleteAll();
+    return deleted;
+  }
+
+  /// Resets the schema if [#deleteAll] has left the collection empty.
+  protected void afterDeleteAll() {
     if (count() == 0) {
       emptied();
     }
-    return deleted;
   }
 
   /// Deletes those documents that still satisfy the filter.

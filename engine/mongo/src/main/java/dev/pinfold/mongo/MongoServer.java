@@ -38,6 +38,7 @@ public final class MongoServer implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(MongoServer.class.getName());
   private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(10);
   private static final Duration SWEEP = Duration.ofSeconds(1);
+  private static final Duration MAINTENANCE = Duration.ofSeconds(10);
 
   /// The configuration of a server.
   ///
@@ -84,6 +85,11 @@ public final class MongoServer implements AutoCloseable {
           Thread.ofPlatform().name("mongodb-expiry").daemon(),
           this::sweep,
           e -> failed("cannot expire MongoDB cursors and sessions", e, SWEEP));
+  private final PeriodicTask maintainer =
+      new PeriodicTask(
+          Thread.ofPlatform().name("mongodb-shards").daemon(),
+          this::maintain,
+          e -> failed("cannot maintain the MongoDB records on the shards", e, MAINTENANCE));
   private volatile @Nullable SSLContext tls;
 
   private MongoServer(Database database, Options options) throws IOException {
@@ -117,6 +123,9 @@ public final class MongoServer implements AutoCloseable {
       MongoServer server = new MongoServer(database, options);
       server.acceptor.start();
       server.sweeper.startAfter(SWEEP);
+      if (database.isSharded()) {
+        server.maintainer.start();
+      }
       return server;
     } catch (IOException e) {
       throw new ProblemException(
@@ -181,6 +190,23 @@ public final class MongoServer implements AutoCloseable {
     return SWEEP;
   }
 
+  private Duration maintain() {
+    Duration pause = MAINTENANCE;
+    for (Runnable task : commands.shardMaintenance()) {
+      try {
+        task.run();
+      } catch (ProblemException e) {
+        // The cluster's own alerts report unavailable shards and unfinished restores.
+        if (e.problem().kind() != Problem.Kind.UNAVAILABLE) {
+          throw e;
+        }
+        LOG.log(System.Logger.Level.DEBUG, () -> "shard maintenance will be retried: " + e);
+        pause = SWEEP;
+      }
+    }
+    return pause;
+  }
+
   private Duration accept() throws IOException {
     Client client =
         new Client(
@@ -223,6 +249,7 @@ public final class MongoServer implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    maintainer.close();
     acceptor.join();
     sweeper.join();
     Map<Client, Thread> open = clients.all();

@@ -136,6 +136,11 @@ final class ReplicaManager implements AutoCloseable {
     }
   }
 
+  /// Returns the estimated number of active users of each shard that this node leads.
+  Map<Integer, Long> activeUsers() {
+    return node.host().tally().activeUsers.byShard();
+  }
+
   /// Returns the load of each shard that this node leads.
   List<Load> loads() {
     return running.values().stream()

@@ -82,7 +82,8 @@ final class RequestDispatcher implements AutoCloseable {
         case Request.Probe probe ->
             caller.reply(
                 new Reply.Probed(
-                    copies.leader(probe.shard()) != null, map.since(probe.since()), true));
+                    copies.leader(probe.shard()) != null, map.since(probe.since()), true, true));
+        case Request.CountUsers _ -> caller.reply(new Reply.ActiveUsers(copies.activeUsers()));
         case Request.ToDirectory _ -> leader(Shard.DIRECTORY).answer(request, caller);
         case Request.ToShard to -> leader(to.shard()).answer(request, caller);
         case Request.End _ -> {}

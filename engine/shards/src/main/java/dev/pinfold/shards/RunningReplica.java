@@ -12,6 +12,7 @@ import dev.pinfold.replication.Tenure;
 import dev.pinfold.replication.link.Link;
 import dev.pinfold.shards.leader.DirectoryLeader;
 import dev.pinfold.shards.leader.Leader;
+import dev.pinfold.shards.leader.MirrorServer;
 import dev.pinfold.shards.leader.ShardLeader;
 import dev.pinfold.shards.map.Copy;
 import dev.pinfold.shards.map.Shard;
@@ -134,13 +135,15 @@ final class RunningReplica implements Tenant, AutoCloseable {
       case Leadership leading -> {
         Leader begun =
             shard == Shard.DIRECTORY
-                ? new DirectoryLeader(
-                    node.options().self().name(),
-                    node.host().router().map(),
-                    node.options().steering(),
-                    node.seeds(),
-                    member,
-                    leading)
+                ? new MirrorServer(
+                    leading,
+                    new DirectoryLeader(
+                        node.options().self().name(),
+                        node.host().router().map(),
+                        node.options().steering(),
+                        node.seeds(),
+                        member,
+                        leading))
                 : new ShardLeader(shard, node.host(), member, leading, () -> readership);
         leader = begun;
         yield begun::close;

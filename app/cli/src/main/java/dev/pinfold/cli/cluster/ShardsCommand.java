@@ -100,6 +100,7 @@ final class ShardsCommand implements Callable<Integer> {
             Column.number("DOCUMENTS"),
             Column.number("SIZE"),
             Column.number("REQ/S"),
+            Column.number("USERS"),
             Column.number("GROWTH/DAY").wide(),
             Column.whole("REGION").wide(),
             Column.whole("TIER").wide())) {
@@ -128,6 +129,7 @@ final class ShardsCommand implements Callable<Integer> {
               shard.path("documents").asText(),
               size(shard.path("bytes")),
               shard.path("requests_per_second").asText(),
+              shard.path("active_users").asText(),
               size(shard.path("bytes_per_day")),
               shard.path("region").asText(),
               shard.path("tier").asText());

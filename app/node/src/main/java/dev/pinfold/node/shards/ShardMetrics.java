@@ -74,6 +74,12 @@ public record ShardMetrics(Supplier<ShardNode.Status> node) implements MultiColl
         "Growth of each shard that this node leads, in bytes per day.",
         "shard",
         byShard(status, Load::growth));
+    scrape.gauges(
+        "pinfold_shard_active_users",
+        "Estimated distinct hash tags accessed in the last day, for each shard that this node leads.",
+        "shard",
+        status.tally().activeUsers.byShard().entrySet().stream()
+            .collect(Collectors.toMap(each -> each.getKey().toString(), Map.Entry::getValue)));
     return scrape.build();
   }
 

@@ -9,7 +9,9 @@ import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.plan.Load;
 import dev.pinfold.shards.plan.Overview;
 import dev.pinfold.shards.plan.Plan;
+import dev.pinfold.shards.router.ShardedDatabase;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ record ShardsPort(ShardNode node) implements Shards {
   @Override
   public Consumer<JsonWriter> status(int from, int limit) {
     Overview all = node.cluster().overview(from, limit);
+    Map<Integer, Long> users = ((ShardedDatabase) node.cluster().database()).activeUsers(all);
     return json -> {
       json.beginObject()
           .number("epoch", all.epoch())
@@ -27,7 +30,7 @@ record ShardsPort(ShardNode node) implements Shards {
           .beginArray("nodes");
       all.nodes().forEach(seen -> print(seen, json));
       json.endArray().beginArray("shards");
-      all.shards().forEach(seen -> print(seen, json));
+      all.shards().forEach(seen -> print(seen, users.get(seen.shard().id()), json));
       json.endArray();
       if (all.next() != null) {
         json.number("next", all.next());
@@ -49,7 +52,7 @@ record ShardsPort(ShardNode node) implements Shards {
         .endObject();
   }
 
-  private static void print(Overview.ShardSeen seen, JsonWriter json) {
+  private static void print(Overview.ShardSeen seen, @Nullable Long users, JsonWriter json) {
     Shard shard = seen.shard();
     Load load = seen.load();
     json.beginObject()
@@ -71,6 +74,9 @@ record ShardsPort(ShardNode node) implements Shards {
           .number("bytes", load.allBytes())
           .number("requests_per_second", Math.round(load.rate()))
           .number("bytes_per_day", load.growth());
+    }
+    if (users != null) {
+      json.number("active_users", users);
     }
     json.endObject();
   }

@@ -139,10 +139,16 @@ public final class TextPattern {
         prefix.setLength(Math.max(0, prefix.length() - 1));
         break;
       }
+      if (regex.startsWith("\\Q", i)) {
+        int end = regex.indexOf("\\E", i + 2);
+        prefix.append(regex, i + 2, end < 0 ? regex.length() : end);
+        i = end < 0 ? regex.length() : end + 1;
+        continue;
+      }
       boolean escaped = c == '\\' && i + 1 < regex.length() && isMark(regex.charAt(i + 1));
       if (escaped) {
         c = regex.charAt(++i);
-      } else if (isMark(c) && "-_/ :,;@#%&=~'\"<>!`".indexOf(c) < 0) {
+      } else if (isMark(c) && "-_/ :,;@#%&=~'\"<>!`}".indexOf(c) < 0) {
         break;
       }
       prefix.append(c);

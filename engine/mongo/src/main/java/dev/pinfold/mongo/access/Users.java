@@ -43,6 +43,11 @@ public final class Users {
     }
   }
 
+  /// See [KnownRecords#maintain].
+  public void maintain() {
+    users.maintain();
+  }
+
   private @Nullable User find(String name) {
     return name.equals(ROOT) ? root : users.all().get(name);
   }

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
@@ -214,7 +215,7 @@ public final class Commands implements AutoCloseable {
       store.catalog().refresh();
     }
     BsonDocument answer = entry.run().apply(request);
-    request.sync();
+    request.finishWrites();
     return answer;
   }
 
@@ -242,6 +243,12 @@ public final class Commands implements AutoCloseable {
             || !reading.text("level").equals("snapshot")
             || request.isInTransaction(),
         "read concern snapshot is supported only in transactions");
+  }
+
+  /// See [Store#shardMaintenance].
+  public List<Runnable> shardMaintenance() {
+    return Stream.concat(Stream.<Runnable>of(users::maintain), store.shardMaintenance().stream())
+        .toList();
   }
 
   /// Closes expired cursors, transactions and sessions.

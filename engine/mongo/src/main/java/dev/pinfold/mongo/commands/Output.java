@@ -46,7 +46,7 @@ record Output(Request request, Pipeline pipeline) {
     request.catalog().views().reject(into);
     Consumer<Change> check = Statements.validator(request, into, pipeline.context());
     try (Transaction transaction =
-        new Transaction(request.server.store, request.server.memoryBudget(request.account))) {
+        new Transaction(request.server.store, request.server.memoryBudget(request.account), true)) {
       if (!merges) {
         transaction
             .candidates(

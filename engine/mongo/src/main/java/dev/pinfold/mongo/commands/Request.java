@@ -186,7 +186,9 @@ final class Request implements AutoCloseable {
         : find(namespace().collection(), selection);
   }
 
-  void sync() {
+  /// Completes the writes of a command outside a transaction.
+  void finishWrites() {
+    autoCommit.requireFirstAttempt();
     autoCommit.sync();
   }
 

@@ -75,7 +75,10 @@ final class Sessions {
     }
     Store.Receipt receipt =
         new Store.Receipt(
-            id(request, command.value("lsid")), Numbers.count(command.value("txnNumber")));
+            id(request, command.value("lsid")),
+            Numbers.count(command.value("txnNumber")),
+            request.server.database.isSharded() ? ReceiptTags.of(command) : null,
+            command.has("autocommit"));
     while (true) {
       Session session =
           sessions.computeIfAbsent(
@@ -158,6 +161,15 @@ final class Sessions {
     private @Nullable Transaction transaction;
     private @Nullable SoftReference<BsonDocument> answer;
 
+    /// Whether the next transaction starts with a snapshot of all shards, so that a retry cannot
+    /// fail in the same way again.
+    private boolean wide;
+
+    /// Whether the hash tag of the ended transaction's receipt is known, and that tag or null.
+    private boolean knowsTag;
+
+    private @Nullable String tag;
+
     /// @param number the transaction number of the session's last durable write
     Session(long number, Instant now, String client) {
       this.client = client;
@@ -175,6 +187,7 @@ final class Sessions {
         number = receipt.number();
         begun = request.server.clock.instant();
         committed = false;
+        knowsTag = false;
         answer = null;
       }
       if (!request.command.has("autocommit")) {
@@ -183,7 +196,8 @@ final class Sessions {
       if (isNew && request.command.flag("startTransaction")) {
         MemoryBudget memory = request.server.memoryBudget(request.account);
         memory.retain();
-        transaction = new Transaction(request.server.store, memory);
+        transaction = new Transaction(request.server.store, memory, wide);
+        wide = false;
       }
       try {
         return inTransaction(request, receipt, work);
@@ -216,7 +230,7 @@ final class Sessions {
         return new BsonDocument();
       }
       Transaction open = transaction;
-      if (open == null && commits && request.server.store.isCommittedElsewhere(receipt)) {
+      if (open == null && commits && isCommittedElsewhere(request, receipt)) {
         committed = true;
         return new BsonDocument();
       }
@@ -229,8 +243,11 @@ final class Sessions {
           name + " cannot be used in a transaction");
       request.within(open);
       BsonDocument result = work.get();
+      if (request.server.database.isSharded() && open.hasRead() && !ENDINGS.contains(name)) {
+        ReceiptTags.addToken(result, number, open.receiptTag());
+      }
       if (commits) {
-        open.commit(receipt);
+        open.commit(receipt.withTag(open.receiptTag()));
         committed = true;
       }
       if (ENDINGS.contains(name) || result.containsKey("writeErrors")) {
@@ -239,8 +256,22 @@ final class Sessions {
       return result;
     }
 
+    private boolean isCommittedElsewhere(Request request, Store.Receipt receipt) {
+      if (!knowsTag && ReceiptTags.hasToken(request.command, number)) {
+        knowsTag = true;
+        tag = receipt.tag();
+      }
+      Store store = request.server.store;
+      return knowsTag
+          ? store.isCommittedElsewhere(receipt.withTag(tag))
+          : store.isCommittedWithAnyTag(receipt);
+    }
+
     void endTransaction() {
       if (transaction != null) {
+        wide = transaction.outgrewTag();
+        knowsTag = true;
+        tag = transaction.receiptTag();
         transaction.close();
         transaction = null;
       }

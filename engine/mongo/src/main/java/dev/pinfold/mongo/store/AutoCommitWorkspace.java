@@ -192,6 +192,13 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
     return commits > 0;
   }
 
+  /// Fails if a retryable write changed nothing only because another server had processed it.
+  public void requireFirstAttempt() {
+    if (receipt != null) {
+      store.receipts().requireNew(receipt);
+    }
+  }
+
   /// Makes all writes durable.
   public void sync() {
     if (commits > 1) {

@@ -70,6 +70,10 @@ public final class Catalog {
     views.refresh();
   }
 
+  void maintainNotes() {
+    notes.maintain();
+  }
+
   public Views views() {
     return views;
   }

@@ -50,6 +50,11 @@ public final class ChangeLog {
     period.refresh();
   }
 
+  void maintain() {
+    period.maintain();
+    events.letEndIfUsed();
+  }
+
   void record(DatabaseTransaction transaction, List<Supplier<BsonDocument>> made) {
     if (period.isRunning()) {
       made.forEach(event -> put(transaction, event.get()));

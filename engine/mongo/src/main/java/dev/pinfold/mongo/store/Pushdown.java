@@ -53,9 +53,6 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
   /// Above this, an equal double and long may have different encodings.
   static final double EXACT_MAX = 0x1p53;
 
-  /// The start of a regular expression that matches only ids with a hash tag.
-  private static final Pattern PLACED = Pattern.compile("\\^\\\\\\{\\w");
-
   private static final Pattern ID = Pattern.compile("^\\$id");
 
   /// Returns the only ids that the filter can match, or null if it does not restrict them.
@@ -68,30 +65,6 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
             ids ->
                 selection.context().collation().equals(Collation.SIMPLE)
                     || ids.stream().noneMatch(id -> id.isString() || id.isDocument()))
-        .findFirst()
-        .orElse(null);
-  }
-
-  /// Returns an engine filter on ids with the hash tag that all matches share, or null if they
-  /// share none.
-  static @Nullable Filter placement(Selection selection) {
-    return Filters.conjuncts(selection.filter())
-        .filter(condition -> condition.getKey().equals("_id"))
-        .map(
-            condition ->
-                condition.getValue() instanceof BsonDocument operators && operators.size() == 1
-                    ? operators.get("$regex", Values.MISSING)
-                    : condition.getValue() instanceof BsonRegularExpression regex
-                        ? regex
-                        : Values.MISSING)
-        .flatMap(
-            given ->
-                Stream.ofNullable(
-                    given instanceof BsonRegularExpression regex && regex.getOptions().isEmpty()
-                        ? regex.getPattern()
-                        : given.isString() ? Values.text(given) : null))
-        .filter(pattern -> PLACED.matcher(pattern).lookingAt() && !pattern.contains("|"))
-        .<Filter>map(pattern -> new Filter.Regex(Path.of("_id"), TextPattern.parse(pattern, "")))
         .findFirst()
         .orElse(null);
   }

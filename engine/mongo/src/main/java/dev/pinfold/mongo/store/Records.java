@@ -7,7 +7,12 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.query.Filter;
 import dev.pinfold.documents.query.IndexRule;
+import dev.pinfold.documents.query.Query;
+import dev.pinfold.documents.query.Rows;
+import dev.pinfold.documents.query.Sort;
+import dev.pinfold.documents.query.TextPattern;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.mongo.values.Values;
 import java.nio.ByteBuffer;
@@ -18,6 +23,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.bson.BsonDocument;
 import org.bson.RawBsonDocument;
 import org.bson.codecs.BsonDocumentCodec;
@@ -82,6 +89,28 @@ public final class Records {
     return all;
   }
 
+  /// Returns whether a record was ever stored.
+  boolean exists() {
+    return database.collectionNumber(name) >= 0;
+  }
+
+  /// Scans for a record that satisfies a condition and whose id has a suffix. Returns null if there
+  /// is none.
+  @Nullable BsonDocument findBySuffix(String suffix, Predicate<BsonDocument> condition) {
+    Filter ids =
+        new Filter.Regex(Path.of("_id"), TextPattern.parse(Pattern.quote(suffix) + "$", ""));
+    try (ReadView view = database.queryView();
+        Rows rows = view.rows(name, new Query(ids, Sort.NONE, 0, null))) {
+      while (rows.next()) {
+        BsonDocument record = parse(rows.json());
+        if (condition.test(record)) {
+          return record;
+        }
+      }
+      return null;
+    }
+  }
+
   /// Durably stores a record, or removes it if the value is null.
   public void put(String id, @Nullable BsonDocument value) {
     database.transact(transaction -> put(transaction, id, value));
@@ -98,7 +127,7 @@ public final class Records {
     return json == null ? null : parse(json);
   }
 
-  /// Stores a record that expires. Call [#letEnd] first.
+  /// Stores a record that expires once [#letEnd] has been called.
   void put(DatabaseTransaction transaction, String id, BsonDocument value, Instant until) {
     // Round up to the hour, so that the TTL index entry rarely changes.
     transaction.put(
@@ -112,6 +141,13 @@ public final class Records {
     return StoredJson.write(
         Values.document(
             "bson", UTF_8.decode(Base64.getEncoder().encode(bson)).toString(), "until", until));
+  }
+
+  /// Creates the TTL index if a record was ever stored.
+  void letEndIfUsed() {
+    if (!indexed && exists()) {
+      letEnd();
+    }
   }
 
   /// Creates the TTL index if it does not exist. Must not be called in a transaction.

@@ -121,7 +121,10 @@ final class Snapshot implements AutoCloseable {
       return selection.among(ofIds(ids, key -> get(namespace, key)));
     }
     TextQuery text = TextQuery.in(selection.filter());
-    Stream<BsonDocument> searched = text == null ? null : search(namespace, text, selection, plans);
+    Filter placement = sharded ? IdConditions.placement(selection) : null;
+    // The text index would need all shards.
+    Stream<BsonDocument> searched =
+        text == null || placement != null ? null : search(namespace, text, selection, plans);
     if (searched != null) {
       return searched;
     }
@@ -129,7 +132,7 @@ final class Snapshot implements AutoCloseable {
       // The engine cannot sort by the score.
       return selection.among(find(namespace, selection.sorted(null, Selection.ALL), plans));
     }
-    Filter placement = sharded ? Pushdown.placement(selection) : null;
+
     Pushdown pushdown = pushdown(namespace, selection, placement);
     BsonDocument indexable = selection.indexable();
     Stream<BsonDocument> few =

@@ -4,15 +4,14 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Access;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseTransaction;
+import dev.pinfold.documents.ShardIsolation;
 import dev.pinfold.documents.query.Explanation;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.transaction.UniqueValues;
 import dev.pinfold.mongo.language.Selection;
-import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.Values;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,32 +26,32 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Safe for use by many threads.
 public final class Store {
-  /// The retention of receipts, which exceeds the session timeout.
-  private static final Duration RECEIPTS_KEPT = Duration.ofHours(1);
-
   /// A record, committed with a write, of the session and transaction number that made it. It
   /// prevents a retry after a crash from being applied twice.
-  public record Receipt(String session, long number) {}
-
-  /// The field in a receipt that marks its transaction number as aborted.
-  private static final String VOID = "void";
+  ///
+  /// @param tag the hash tag with which a sharded cluster stores the record, or null
+  /// @param ofTransaction whether it is for a transaction rather than a retryable write
+  public record Receipt(String session, long number, @Nullable String tag, boolean ofTransaction) {
+    public Receipt withTag(@Nullable String other) {
+      return new Receipt(session, number, other, ofTransaction);
+    }
+  }
 
   final Database database;
 
   /// The open transaction that has written each document.
   final Map<List<String>, Transaction> claims = new ConcurrentHashMap<>();
 
-  private final Clock clock;
   private final ChangeLog changes;
   private final Catalog catalog;
-  private final Records receipts;
+  private final Receipts receipts;
 
   public Store(Database database, Clock clock) {
     this.database = database;
-    this.clock = clock;
+
     this.changes = new ChangeLog(database, clock);
     this.catalog = new Catalog(database, changes);
-    this.receipts = new Records(database, "sessions");
+    this.receipts = new Receipts(database, clock);
   }
 
   public Catalog catalog() {
@@ -68,34 +67,39 @@ public final class Store {
   }
 
   /// Returns the transaction number of a session's last committed write, or -1 if none is known.
+  /// A sharded cluster always returns -1, and checks the receipt with each write instead.
   public long lastReceipt(String session) {
-    BsonDocument receipt = receipts.get(session);
-    return receipt == null
-        ? -1
-        : receipt.getInt64("n").getValue() - (receipt.containsKey(VOID) ? 1 : 0);
+    return receipts.last(session);
   }
 
   /// Returns whether another server of the sharded cluster has committed a transaction. If not, it
   /// prevents a later commit.
   public boolean isCommittedElsewhere(Receipt receipt) {
-    if (!database.isSharded()) {
-      return false;
-    }
-    receipts.letEnd();
-    return database.transact(
-        database.access().writes(receipts.name(), receipt.session()),
-        transaction -> {
-          BsonDocument last = receipts.get(transaction, receipt.session());
-          if (last != null && last.getInt64("n").getValue() >= receipt.number()) {
-            return last.getInt64("n").getValue() == receipt.number() && !last.containsKey(VOID);
-          }
-          receipts.put(
-              transaction,
-              receipt.session(),
-              Values.document("n", receipt.number(), VOID, true),
-              clock.instant().plus(RECEIPTS_KEPT));
-          return false;
-        });
+    return receipts.isCommittedElsewhere(receipt);
+  }
+
+  /// Does the same as [#isCommittedElsewhere] for a transaction whose hash tag is unknown.
+  ///
+  /// @throws dev.pinfold.mongo.values.CommandException if the outcome cannot be determined
+  public boolean isCommittedWithAnyTag(Receipt receipt) {
+    return receipts.isCommittedWithAnyTag(receipt);
+  }
+
+  Receipts receipts() {
+    return receipts;
+  }
+
+  /// Returns the background tasks that a server of a sharded cluster must run periodically. Each
+  /// may fail on its own while a shard is unavailable.
+  public List<Runnable> shardMaintenance() {
+    return database instanceof ShardIsolation shards
+        ? List.of(
+            catalog::maintainNotes,
+            catalog.views()::maintain,
+            changes::maintain,
+            () -> shards.negotiateIsolation(() -> !receipts.hasEarlierReceipts()),
+            receipts::createTtlIndexes)
+        : List.of();
   }
 
   Snapshot forQuery() {
@@ -131,31 +135,21 @@ public final class Store {
       Durability durability,
       @Nullable Receipt receipt,
       Function<DatabaseTransaction, List<Supplier<BsonDocument>>> body) {
-    if (receipt != null) {
-      receipts.letEnd();
-      access.writes(receipts.name(), receipt.session());
-    }
+    List<Receipts.Location> locations =
+        receipt == null ? List.of() : receipts.declare(receipt, access);
     changes.refresh();
     return database.transact(
         "command",
         access,
         durability,
         transaction -> {
-          if (receipt != null && database.isSharded()) {
-            // A driver may retry a write on another server.
-            BsonDocument last = receipts.get(transaction, receipt.session());
-            Code.INCOMPLETE_TRANSACTION_HISTORY.unless(
-                last == null || last.getInt64("n").getValue() < receipt.number(),
-                "cannot retry the write: another server has already processed it");
+          if (receipt != null) {
+            receipts.requireNew(transaction, receipt, locations);
           }
           List<Supplier<BsonDocument>> made = body.apply(transaction);
           changes.record(transaction, made);
           if (receipt != null && !made.isEmpty()) {
-            receipts.put(
-                transaction,
-                receipt.session(),
-                Values.document("n", receipt.number()),
-                clock.instant().plus(RECEIPTS_KEPT));
+            receipts.put(transaction, receipt, locations, false);
           }
           return !made.isEmpty();
         });

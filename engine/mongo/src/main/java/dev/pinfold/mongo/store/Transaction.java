@@ -1,10 +1,17 @@
 package dev.pinfold.mongo.store;
 
 import dev.pinfold.documents.Access;
+import dev.pinfold.documents.Collection;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.ShardIsolation;
+import dev.pinfold.documents.query.HashTags;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.value.Edit;
+import dev.pinfold.documents.value.Path;
 import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
@@ -18,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -35,9 +43,19 @@ public final class Transaction implements Workspace, AutoCloseable {
   private static final int WRITE_BYTES = 1 << 10;
 
   private final Store store;
-  private final Snapshot snapshot;
+
   private final MemoryBudget memory;
-  private final UniqueKeys unique;
+  /// Null on shards, which check unique indexes only at the commit.
+  private final @Nullable UniqueKeys unique;
+
+  private final boolean wide;
+
+  /// On shards, the first read takes the snapshot.
+  private @Nullable Snapshot snapshot;
+
+  private @Nullable String receiptTag;
+  private boolean outgrewTag;
+
   private final Map<Namespace, Map<String, Change>> written = new LinkedHashMap<>();
 
   /// The change event of each write, in order.
@@ -46,22 +64,57 @@ public final class Transaction implements Workspace, AutoCloseable {
   /// The document versions that events refer to. They stay in memory after a later write.
   private final Set<BsonValue> inEvents = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  public Transaction(Store store, MemoryBudget memory) {
+  /// @param wide whether to take a snapshot of all shards even if the first read has a hash tag
+  public Transaction(Store store, MemoryBudget memory, boolean wide) {
     memory.reserve(TRANSACTION_BYTES);
     this.store = store;
-    this.snapshot =
-        new Snapshot(store.database.readView(), store.catalog(), store.database.isSharded());
     this.memory = memory;
-    this.unique = new UniqueKeys(store, snapshot, memory);
+    this.wide = wide;
+    this.unique =
+        store.database.isSharded() ? null : new UniqueKeys(store, snapshot(() -> null), memory);
+  }
+
+  /// Returns the snapshot, and takes it if this is the first read.
+  ///
+  /// @param readTag returns the hash tag of the read, or null
+  private Snapshot snapshot(Supplier<@Nullable String> readTag) {
+    if (snapshot == null) {
+      Database database = store.database;
+      String tag = readTag.get();
+      receiptTag = tag != null && store.receipts().enableCommitsByTag(tag) ? tag : null;
+      ReadView view =
+          tag != null && !wide && database instanceof ShardIsolation shards
+              ? shards.tagView(tag, () -> outgrewTag = true)
+              : database.readView();
+      snapshot = new Snapshot(view, store.catalog(), database.isSharded());
+    }
+    return snapshot;
+  }
+
+  /// Returns whether the transaction has read, after which [#receiptTag] does not change.
+  public boolean hasRead() {
+    return snapshot != null;
+  }
+
+  /// Returns the hash tag with which the receipt is stored, or null.
+  public @Nullable String receiptTag() {
+    return receiptTag;
+  }
+
+  /// Returns whether the transaction failed because it could not extend its snapshot beyond its
+  /// hash tag.
+  public boolean outgrewTag() {
+    return outgrewTag;
   }
 
   private @Nullable BsonDocument get(Namespace namespace, String key) {
     Change own = written.getOrDefault(namespace, Map.of()).get(key);
-    return own == null ? snapshot.get(namespace, key) : own.after();
+    return own == null ? snapshot(() -> HashTags.of(key)).get(namespace, key) : own.after();
   }
 
   @Override
   public Stream<BsonDocument> find(Namespace namespace, Selection selection) {
+    Snapshot stored = snapshot(() -> IdConditions.tag(selection.filter()));
     List<BsonValue> ids = Pushdown.ids(selection);
     if (ids != null) {
       return selection.among(Snapshot.ofIds(ids, key -> get(namespace, key)));
@@ -70,14 +123,14 @@ public final class Transaction implements Workspace, AutoCloseable {
     selection.context().memory().reserve((long) current.size() * MemoryBudget.FIELD_BYTES / 2);
     Map<String, Change> own = new HashMap<>(current);
     if (own.isEmpty()) {
-      return snapshot.find(namespace, selection, _ -> {});
+      return stored.find(namespace, selection, _ -> {});
     }
     long wanted =
         selection.sorts()
             ? Math.max(selection.wanted(), selection.wanted() + own.size())
             : Selection.ALL;
     Stream<BsonDocument> others =
-        snapshot
+        stored
             .find(
                 namespace,
                 new Selection(
@@ -140,7 +193,7 @@ public final class Transaction implements Workspace, AutoCloseable {
     if (after != null) {
       memory.hold(after);
     }
-    if (!store.database.isSharded() && store.catalog().has(namespace)) {
+    if (unique != null && store.catalog().has(namespace)) {
       if (after != null) {
         new ParallelArrays(store.catalog(), namespace).check(change.before(), after);
       }
@@ -181,8 +234,11 @@ public final class Transaction implements Workspace, AutoCloseable {
                 own.forEach((key, change) -> requireUnchanged(namespace, key, change));
                 List<Map.Entry<String, Change>> changed =
                     own.entrySet().stream().filter(each -> !each.getValue().isNone()).toList();
-                // Delete all documents first, so that they can swap unique values.
-                changed.forEach(each -> transaction.delete(namespace.stored(), each.getKey()));
+                // Delete documents first, so that they can swap unique values. On shards, writing a
+                // value again would need all shards, so a document that keeps its values stays.
+                changed.stream()
+                    .filter(each -> mayReleaseUniqueValues(namespace, each.getValue()))
+                    .forEach(each -> transaction.delete(namespace.stored(), each.getKey()));
                 for (Map.Entry<String, Change> each : changed) {
                   store.write(
                       transaction,
@@ -196,13 +252,41 @@ public final class Transaction implements Workspace, AutoCloseable {
         });
   }
 
+  private boolean mayReleaseUniqueValues(Namespace namespace, Change change) {
+    BsonDocument before = change.before();
+    BsonDocument after = change.after();
+    if (before == null || after == null) {
+      return before != null;
+    }
+    Set<Path.Segment> changed =
+        Stream.concat(before.keySet().stream(), after.keySet().stream())
+            .filter(
+                name ->
+                    !Collation.areIdentical(
+                        before.get(name, Values.MISSING), after.get(name, Values.MISSING)))
+            .map(name -> Ids.path(List.of(name)).segments().getFirst())
+            .collect(Collectors.toSet());
+    Collection collection = store.catalog().require(namespace);
+    return collection.indexes().stream()
+        .filter(index -> collection.rule(index).unique())
+        .flatMap(index -> index.sources().stream())
+        .map(Path::segments)
+        .anyMatch(
+            path ->
+                path.isEmpty()
+                    || !(path.getFirst() instanceof Path.Name)
+                    || changed.contains(path.getFirst()));
+  }
+
   @Override
   public void close() {
     written.forEach(
         (namespace, own) ->
             own.keySet()
                 .forEach(key -> store.claims.remove(List.of(namespace.stored(), key), this)));
-    snapshot.close();
+    if (snapshot != null) {
+      snapshot.close();
+    }
     memory.close();
   }
 }

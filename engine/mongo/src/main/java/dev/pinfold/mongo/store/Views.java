@@ -32,6 +32,10 @@ public final class Views {
             (_, options) -> new Known(new View(options), MemoryBudget.sizeOf(options)));
   }
 
+  void maintain() {
+    records.maintain();
+  }
+
   void refresh() {
     records.refresh();
   }

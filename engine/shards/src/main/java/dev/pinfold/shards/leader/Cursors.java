@@ -4,7 +4,9 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.query.DocumentSource;
+import dev.pinfold.documents.query.HashTags;
 import dev.pinfold.documents.query.IndexDefinition;
+import dev.pinfold.documents.query.Query;
 import dev.pinfold.documents.query.QueryCodec;
 import dev.pinfold.documents.query.Results;
 import dev.pinfold.documents.storage.RecordCursor;
@@ -35,6 +37,11 @@ final class Cursors implements AutoCloseable {
     DocumentSource of(int collection, Slots slots);
   }
 
+  /// Receives the hash tag of each read, or null if it has none.
+  interface Users {
+    void count(int collection, @Nullable String tag);
+  }
+
   /// @param next returns the next item, or null after the last one
   /// @param results the query results, or null if the cursor is not a query
   private record Cursor(
@@ -42,10 +49,12 @@ final class Cursors implements AutoCloseable {
 
   private final Sources sources;
   private final Slots slots;
+  private final Users users;
   private final Map<Integer, Cursor> open = new HashMap<>();
   private @Nullable ReadLimits limits;
 
-  Cursors(Sources sources, Slots slots) {
+  Cursors(Sources sources, Slots slots, Users users) {
+    this.users = users;
     this.sources = sources;
     this.slots = slots;
   }
@@ -64,7 +73,10 @@ final class Cursors implements AutoCloseable {
 
   private Object answer(Request.Reading request) {
     return switch (request) {
-      case Request.Read read -> read(sources.of(read.collection(), slots), read.ids());
+      case Request.Read read -> {
+        read.ids().forEach(id -> users.count(read.collection(), HashTags.of(id)));
+        yield read(sources.of(read.collection(), slots), read.ids());
+      }
       case Request.Open wanted -> {
         close(wanted.cursor());
         open.put(wanted.cursor(), open(wanted.collection(), wanted.scan()));
@@ -99,7 +111,9 @@ final class Cursors implements AutoCloseable {
                 : slots);
     return switch (scan) {
       case Request.OfRows rows -> {
-        Results results = source.query(QueryCodec.decode(rows.query()));
+        Query query = QueryCodec.decode(rows.query());
+        users.count(collection, HashTags.of(query.filter()));
+        Results results = source.query(query);
         yield new Cursor(
             () ->
                 results.next()

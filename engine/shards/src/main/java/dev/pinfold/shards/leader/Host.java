@@ -16,13 +16,14 @@ public record Host(Router router, Supplier<Map<String, Double>> pressures, Tally
     return router.map();
   }
 
-  /// Transaction counters since the node started.
+  /// The node's counters and estimates.
   public static final class Tally {
     public final LongAdder alone = new LongAdder();
     public final LongAdder decided = new LongAdder();
     public final LongAdder orphaned = new LongAdder();
     public final LongAdder gaveWay = new LongAdder();
     public final LongAdder slowed = new LongAdder();
+    public final ActiveUsers activeUsers = new ActiveUsers();
     final Semaphore views = new Semaphore(ViewSession.VIEWS_MAX);
   }
 }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The state that all components of a shard leader share.
@@ -200,11 +201,37 @@ final class LeaderContext {
         .toList();
   }
 
-  /// Waits for the cross-shard transactions that may already be committed on another shard.
-  void awaitPending() {
+  /// Waits for the cross-shard transactions that may already be committed on another shard, except
+  /// for those whose deciding shard is unavailable.
+  ///
+  /// @return the writes of the latter, which the caller must not read
+  InDoubtWrites awaitPending() {
     Set<String> pending = gate.pending();
-    if (!tasks.await(() -> gate.haveLeft(pending), TIMEOUT)) {
-      throw elsewhere("a cross-shard transaction is waiting for its commit decision");
+    if (!tasks.await(
+        () -> gate.pending().stream().allMatch(id -> !pending.contains(id) || inDoubt(id) != null),
+        TIMEOUT)) {
+      throw awaitingDecision();
+    }
+    return new InDoubtWrites(
+        this, pending.stream().flatMap(id -> Stream.ofNullable(inDoubt(id))).toList());
+  }
+
+  private @Nullable Session inDoubt(String transaction) {
+    Session session = sessions.get(transaction);
+    return session != null && session.isInDoubt() ? session : null;
+  }
+
+  ProblemException awaitingDecision() {
+    return elsewhere("a cross-shard transaction is waiting for its commit decision");
+  }
+
+  /// Counts a hash tag as an active user, unless the request is for an internal collection.
+  void countUser(int collection, @Nullable String tag) {
+    if (tag != null) {
+      CollectionInfo listing = host.map().listing(collection);
+      if (listing != null && !listing.name().startsWith("$")) {
+        meter.users.add(tag);
+      }
     }
   }
 

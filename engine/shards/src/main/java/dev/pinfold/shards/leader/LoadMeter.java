@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Measures the size and request rate of a shard, per range of slots.
+/// Measures the size and request rate of a shard, per range of slots, and its active users.
 ///
 /// Safe for use by many threads.
 final class LoadMeter {
@@ -26,6 +26,7 @@ final class LoadMeter {
   private static final Duration RATE_SPAN = Duration.ofSeconds(30);
   private static final Duration GROWTH_SPAN = Duration.ofHours(1);
 
+  final TagSketch users = new TagSketch(System::nanoTime);
   private final AtomicLongArray requests = new AtomicLongArray(Load.PARTS);
   private volatile @Nullable Load load;
   private long measured = System.nanoTime();
@@ -44,6 +45,9 @@ final class LoadMeter {
   /// Takes a measurement if one is due. Only one thread may call this.
   void measure(Engine engine, Shard shard) {
     Load last = load != null && load.slots().equals(shard.slots()) ? load : null;
+    if (last == null && load != null) { // The slots have changed.
+      users.clear();
+    }
     double nanos = (double) (System.nanoTime() - measured);
     if (last != null && nanos < EVERY.toNanos()) {
       return;

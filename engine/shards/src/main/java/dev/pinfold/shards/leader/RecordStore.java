@@ -38,7 +38,15 @@ record RecordStore(Database database, String collection) {
     return parts;
   }
 
-  /// Stores a record that fits in one part.
+  /// Deletes all parts of a record.
+  void delete(DatabaseTransaction transaction, String id) {
+    int part = 0;
+    while (transaction.delete(collection, part(id, part))) {
+      part++;
+    }
+  }
+
+  /// Stores a record. An earlier version with more than one part must be deleted first.
   void put(DatabaseTransaction transaction, String id, Object record) {
     parts(id, record).forEach((name, body) -> transaction.put(collection, name, body));
   }

@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.ShardDatabase;
+import dev.pinfold.documents.query.HashTags;
 import dev.pinfold.documents.transaction.HeldTransaction;
 import dev.pinfold.documents.transaction.Restart;
 import dev.pinfold.documents.value.DocumentBody;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +60,7 @@ final class Session {
   private final Set<Map.Entry<Integer, String>> written = ConcurrentHashMap.newKeySet();
 
   private volatile boolean cancelled;
+  private volatile boolean inDoubt;
 
   /// Null unless the transaction is prepared.
   private volatile @Nullable PreparedTransaction prepared;
@@ -81,7 +84,8 @@ final class Session {
         new Cursors(
             (collection, part) ->
                 transaction.source(context.collection(collection), part.from(), part.to()),
-            slots);
+            slots,
+            context::countUser);
   }
 
   /// Serves a coordinator until the transaction ends.
@@ -157,6 +161,17 @@ final class Session {
   /// committed on another shard.
   boolean isPreparedToWrite(int collection, String document) {
     return prepared != null && written.contains(Map.entry(collection, document));
+  }
+
+  /// Returns whether the transaction is prepared and has failed to reach its deciding shard.
+  boolean isInDoubt() {
+    return inDoubt;
+  }
+
+  /// Returns whether the transaction writes a document whose id satisfies a condition.
+  boolean writes(int collection, Predicate<String> document) {
+    return written.stream()
+        .anyMatch(each -> each.getKey() == collection && document.test(each.getValue()));
   }
 
   private void serve(Request.Step first, Caller caller) {
@@ -250,6 +265,7 @@ final class Session {
     }
     if (operation instanceof Operation.OnDocument on) {
       context.meter.count(slots, context.host.map().slot(on.id()));
+      context.countUser(on.collection(), HashTags.of(on.id()));
     }
     if (operation.grows()) {
       slowDown();
@@ -373,6 +389,7 @@ final class Session {
         if (!RetryableErrors.isRetryable(e)) {
           throw e;
         }
+        inDoubt = true;
         LockSupport.parkNanos(LOOK.toNanos());
       }
     }

@@ -4,6 +4,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.query.HashTags;
 import dev.pinfold.documents.transaction.Expiry;
 import dev.pinfold.documents.transaction.IndexRepair;
 import dev.pinfold.documents.value.Path;
@@ -91,6 +92,7 @@ public final class ShardLeader implements Leader {
         });
     tasks.start("decisions", decisions::sweep);
     tasks.follow(host.map());
+    host.tally().activeUsers.register(id, context.meter.users);
   }
 
   private void start(String name, Predicate<ShardAssignment> task) {
@@ -194,6 +196,7 @@ public final class ShardLeader implements Leader {
 
   private Reply.Done get(Request.Get get) {
     context.meter.count(get.route().slots(), context.host.map().slot(get.id()));
+    context.countUser(get.collection(), HashTags.of(get.id()));
     List<Session> writers =
         context.sessions.values().stream()
             .filter(session -> session.isPreparedToWrite(get.collection(), get.id()))
@@ -203,7 +206,7 @@ public final class ShardLeader implements Leader {
             writers.stream()
                 .noneMatch(session -> session.isPreparedToWrite(get.collection(), get.id())),
         LeaderContext.TIMEOUT)) {
-      throw context.elsewhere("a cross-shard transaction is waiting for its commit decision");
+      throw context.awaitingDecision();
     }
     Collection collection = context.database.collection(context.collection(get.collection()));
     return new Reply.Done(
@@ -214,7 +217,7 @@ public final class ShardLeader implements Leader {
   }
 
   private Reply.Done describe(Request.Describe describe, ShardAssignment assignment) {
-    context.awaitPending();
+    context.awaitPending().check(describe);
     String name = context.collection(describe.collection());
     if (describe.schema()) {
       return new Reply.Done(context.database.collection(name).schema().describe(), 0);
@@ -261,6 +264,7 @@ public final class ShardLeader implements Leader {
 
   @Override
   public void close() {
+    context.host.tally().activeUsers.unregister(context.id, context.meter.users);
     context.tasks.close();
     Expiry running = expiry;
     if (running != null) {

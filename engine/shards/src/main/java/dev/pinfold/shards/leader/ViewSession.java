@@ -11,6 +11,7 @@ import dev.pinfold.shards.wire.Caller;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
@@ -31,6 +32,7 @@ final class ViewSession implements AutoCloseable {
   private final Readership readership;
   private final Route route;
   private final Cursors cursors;
+  private InDoubtWrites inDoubt;
   private ShardDatabase.@Nullable View view;
   private Gate.@Nullable Closure closure;
 
@@ -42,7 +44,9 @@ final class ViewSession implements AutoCloseable {
         new Cursors(
             (collection, slots) ->
                 view().source(CollectionInfo.stored(collection), slots.from(), slots.to()),
-            route.slots());
+            route.slots(),
+            context::countUser);
+    this.inDoubt = new InDoubtWrites(context, List.of());
   }
 
   /// Serves requests until the view ends.
@@ -90,6 +94,7 @@ final class ViewSession implements AutoCloseable {
   }
 
   private Object answer(Request request, Caller caller) {
+    inDoubt.check(request);
     return switch (request) {
       case Request.Look look -> look(look);
       case Request.Confirm _ -> confirm();
@@ -108,7 +113,7 @@ final class ViewSession implements AutoCloseable {
     context.require(route);
     long start = System.nanoTime();
     if (look.alone()) {
-      context.awaitPending();
+      inDoubt = context.awaitPending();
       takeMoment();
       context.confirm(start);
       context.require(route);

@@ -14,6 +14,13 @@ import java.util.concurrent.ThreadLocalRandom;
 final class RetryBackoff {
   private static final Duration PAUSE_MAX = Duration.ofMillis(100);
 
+  /// The detail that marks the failure of a shard that has had no leader for a whole timeout.
+  static final String OUTAGE = "outage";
+
+  /// The timeout during such an outage. Requests that wait longer would use up their client's
+  /// threads and connections, which the requests for other shards need.
+  private static final Duration OUTAGE_LIMIT = Duration.ofSeconds(1);
+
   private final Duration limit;
   private long since;
   private int failures;
@@ -29,7 +36,8 @@ final class RetryBackoff {
   void after(ProblemException failure) {
     if (failures++ == 0) {
       since = System.nanoTime();
-    } else if (System.nanoTime() - since > limit.toNanos()) {
+    } else if (hasWaited(limit)
+        || (failure.problem().details().containsKey(OUTAGE) && hasWaited(OUTAGE_LIMIT))) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
@@ -39,6 +47,10 @@ final class RetryBackoff {
           failure);
     }
     pause(failures - 1);
+  }
+
+  private boolean hasWaited(Duration time) {
+    return System.nanoTime() - since > time.toNanos();
   }
 
   /// Sleeps for a random time whose upper limit grows with the number of attempts.

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Safe for use by many threads.
 public final class Router {
+  private static final System.Logger LOG = System.getLogger(Router.class.getName());
   /// The number of nodes without a replica to probe when no leader is found. Their maps may be
   /// newer.
   private static final int STRANGERS = 3;
@@ -45,7 +47,11 @@ public final class Router {
   private final ShardMap map;
   private final Connections connections;
   private final Duration timeout;
-  private final Map<Integer, String> leaders = new ConcurrentHashMap<>();
+  private final Map<Integer, String> leaders;
+  private final LeaderlessShards leaderless;
+
+  /// The time without a leader after which requests for a shard no longer wait for one.
+  private final Duration outageAfter;
 
   /// The addresses of the nodes that are known to serve change logs.
   private final Set<String> servingChanges = ConcurrentHashMap.newKeySet();
@@ -58,6 +64,23 @@ public final class Router {
     this.map = map;
     this.connections = connections;
     this.timeout = timeout;
+    this.outageAfter = timeout;
+    this.leaders = new ConcurrentHashMap<>();
+    this.leaderless = new LeaderlessShards();
+  }
+
+  /// Creates a router that shares another's state, and has its own timeout.
+  Router(Router other, Duration timeout) {
+    this.map = other.map;
+    this.connections = other.connections;
+    this.timeout = timeout;
+    this.outageAfter = other.outageAfter;
+    this.leaders = other.leaders;
+    this.leaderless = other.leaderless;
+  }
+
+  boolean hasLeaderlessShard() {
+    return !leaderless.isEmpty();
   }
 
   public ShardMap map() {
@@ -168,6 +191,38 @@ public final class Router {
     servingChanges.add(address);
   }
 
+  /// Runs a function for several nodes in parallel, and returns its results by node name. Nodes
+  /// that
+  /// fail or do not respond in time are omitted.
+  <T> Map<String, T> askNodes(List<Node> nodes, Duration wait, Function<Node, T> ask) {
+    Map<String, T> results = new ConcurrentHashMap<>();
+    CountDownLatch ended = new CountDownLatch(nodes.size());
+    for (Node node : nodes) {
+      Thread.startVirtualThread(
+          () -> {
+            try {
+              results.put(node.name(), ask.apply(node));
+            } catch (ProblemException e) {
+              LOG.log(
+                  System.Logger.Level.DEBUG, () -> "no response from " + node.name() + ": " + e);
+            } finally {
+              ended.countDown();
+            }
+          });
+    }
+    try {
+      boolean _ = ended.await(wait.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException _) {
+      throw RetryableErrors.cancelled();
+    }
+    return Map.copyOf(results);
+  }
+
+  /// Sends a request to a node, without retrying.
+  <T> T ask(Node node, Request request, Class<T> reply) {
+    return connections.ask(node.address(), request, reply);
+  }
+
   /// Sends an event to the directory, without retrying, and brings the map up to date.
   ///
   /// @param event the event, or null to only refresh the map
@@ -232,11 +287,16 @@ public final class Router {
       found = firstLeader(others.subList(0, Math.min(STRANGERS, others.size())), id);
     }
     if (found == null) {
-      throw RetryableErrors.elsewhere(
-          (id == Shard.DIRECTORY ? "the shard directory" : "shard " + id)
-              + " has no leader among "
-              + holders.stream().map(Node::name).collect(Collectors.joining(", ")));
+      ProblemException failure =
+          RetryableErrors.elsewhere(
+              (id == Shard.DIRECTORY ? "the shard directory" : "shard " + id)
+                  + " has no leader among "
+                  + holders.stream().map(Node::name).collect(Collectors.joining(", ")));
+      throw id != Shard.DIRECTORY && leaderless.failed(id).compareTo(outageAfter) > 0
+          ? new ProblemException(failure.problem().with(RetryBackoff.OUTAGE, true))
+          : failure;
     }
+    leaderless.found(id);
     leaders.put(id, found);
     return found;
   }

@@ -65,6 +65,10 @@ final class ShardedCollection extends Collection {
   @Override
   protected void emptied() {}
 
+  /// Does nothing, because counting the documents would need all shards.
+  @Override
+  protected void afterDeleteAll() {}
+
   @Override
   public Collection with(Durability other) {
     return this;

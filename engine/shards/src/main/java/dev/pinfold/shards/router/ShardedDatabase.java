@@ -11,6 +11,7 @@ import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.HomeLayout;
 import dev.pinfold.documents.HomeRegions;
 import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.ShardIsolation;
 import dev.pinfold.documents.WriteBatch;
 import dev.pinfold.documents.transaction.Check;
 import dev.pinfold.documents.transaction.Durability;
@@ -20,20 +21,25 @@ import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.plan.Load;
 import dev.pinfold.shards.plan.Overview;
 import dev.pinfold.shards.wire.Request;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Presents the documents of all shards as one database.
 ///
 /// Safe for use by many threads.
-public final class ShardedDatabase extends Database implements HomeRegions {
+public final class ShardedDatabase extends Database implements HomeRegions, ShardIsolation {
   /// The name prefix of the cluster's own collections, which are neither listed nor backed up.
   public static final String INTERNAL = "$cluster.";
+
+  private static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
 
   private final Router router;
   private final Catalog catalog;
@@ -143,6 +149,51 @@ public final class ShardedDatabase extends Database implements HomeRegions {
   @Override
   public ReadView queryView() {
     return new ShardedView(router, catalog, false);
+  }
+
+  @Override
+  public ReadView tagView(String tag, Runnable restarted) {
+    return new ShardedView(catalog, tag, restarted);
+  }
+
+  @Override
+  public Database withShortTimeout() {
+    return new ShardedDatabase(
+        new Catalog(new Router(router, SHORT_TIMEOUT), catalog.restores(), catalog.token()),
+        () -> {});
+  }
+
+  @Override
+  public boolean hasLeaderlessShard() {
+    return router.hasLeaderlessShard();
+  }
+
+  @Override
+  public void updateMirror(String collection, Supplier<String> version) {
+    new Mirrors(catalog).update(collection, version);
+  }
+
+  @Override
+  public Mirror readMirror(String collection, @Nullable String known) {
+    return new Mirrors(catalog).read(collection, known);
+  }
+
+  @Override
+  public boolean isIsolationEnabled() {
+    catalog.requireWhole();
+    return router.map().listing(NodeSurvey.ISOLATION) != null;
+  }
+
+  @Override
+  public void negotiateIsolation(BooleanSupplier ready) {
+    catalog.requireWhole();
+    new NodeSurvey(router).negotiateIsolation(ready);
+  }
+
+  /// Returns the estimated active users of the shards in an overview, by shard id. Omits the shards
+  /// whose leader does not respond or runs an earlier release.
+  public Map<Integer, Long> activeUsers(Overview overview) {
+    return new NodeSurvey(router).activeUsers(overview);
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.pinfold.documents.WriteBatch;
 import dev.pinfold.documents.query.DocumentSource;
 import dev.pinfold.documents.query.Filter;
 import dev.pinfold.documents.query.FilterSlots;
+import dev.pinfold.documents.query.HashTags;
 import dev.pinfold.documents.query.Query;
 import dev.pinfold.documents.query.QueryCodec;
 import dev.pinfold.documents.query.Sort;
@@ -317,8 +318,7 @@ final class ShardedTransaction extends DatabaseTransaction {
   @Override
   public String colocatedId(String neighbor, String unique) {
     Slots slots = coordinator.connection(catalog.slot(neighbor)).route().slots();
-    int end = neighbor.startsWith("{") ? neighbor.indexOf('}') : -1;
-    String id = (end > 1 ? neighbor.substring(0, end + 1) : "{" + neighbor + "}") + unique;
+    String id = Objects.requireNonNullElse(HashTags.of(neighbor), "{" + neighbor + "}") + unique;
     for (int n = 0;
         id.length() > COLOCATED_CHARS_MAX + unique.length() || !slots.has(catalog.slot(id));
         n++) {

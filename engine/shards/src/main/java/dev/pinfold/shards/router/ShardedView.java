@@ -41,26 +41,77 @@ final class ShardedView extends ReadView {
   private final Router router;
   private final Catalog catalog;
 
-  /// Whether the view is one snapshot of all shards. If not, it takes snapshots of shards as they
+  /// Whether all reads are from one snapshot. If not, it takes snapshots of shards as they
   /// are read.
   private final boolean whole;
 
   private final List<ClusterSnapshot> snapshots = new ArrayList<>();
   private final Map<String, Optional<CollectionInfo>> listings = new ConcurrentHashMap<>();
-  private final Shards shards = new Shards();
+  private final Shards shards = new Shards(null);
   private final long age;
+  /// The reads so far, or null unless the view covers only one hash tag.
+  private @Nullable TagReads tagReads;
+
+  private Runnable restarted = () -> {};
   private int cursors;
   private boolean closed;
 
   ShardedView(Router router, Catalog catalog, boolean whole) {
+    this(router, catalog, whole, null);
+  }
+
+  /// See [dev.pinfold.documents.ShardIsolation#tagView].
+  ShardedView(Catalog catalog, String tag, Runnable restarted) {
+    this(catalog.router(), catalog, true, tag);
+    this.restarted = restarted;
+  }
+
+  private ShardedView(Router router, Catalog catalog, boolean whole, @Nullable String tag) {
     catalog.requireWhole();
     this.router = router;
     this.catalog = catalog;
     this.whole = whole;
     this.age = router.age();
-    if (whole) {
-      snapshots.add(router.retry(() -> new ClusterSnapshot(router, router.routes(null), age)));
+    if (tag != null) {
+      int slot = catalog.map().slot(tag);
+      tagReads = new TagReads(slot);
+      snapshots.add(snapshot(Set.of(slot)));
+    } else if (whole) {
+      snapshots.add(snapshot(null));
     }
+  }
+
+  private ClusterSnapshot snapshot(@Nullable Set<Integer> slots) {
+    return router.retry(() -> new ClusterSnapshot(router, router.routes(slots), age));
+  }
+
+  /// Moves from the snapshot of one hash tag to a snapshot of all shards. Open cursors stay on the
+  /// first, where they have the same results.
+  private void widen(TagReads reads) {
+    ClusterSnapshot earlier = snapshots.getFirst();
+    snapshots.addFirst(snapshot(null));
+    tagReads = null;
+    boolean same = false;
+    try {
+      same = reads.areSameIn(new Shards(earlier), shards);
+    } finally {
+      if (!same) {
+        dropSnapshots();
+      }
+    }
+    if (!same) {
+      restarted.run();
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              ErrorCodes.TRANSACTION_RESTARTED,
+              "the transaction cannot extend its snapshot beyond one hash tag, because its earlier reads may have changed: retry it"));
+    }
+  }
+
+  private void dropSnapshots() {
+    snapshots.forEach(ClusterSnapshot::close);
+    snapshots.clear();
   }
 
   private @Nullable CollectionInfo listing(String collection) {
@@ -149,16 +200,25 @@ final class ShardedView extends ReadView {
   @Override
   public synchronized void close() {
     closed = true;
-    snapshots.forEach(ClusterSnapshot::close);
-    snapshots.clear();
+    dropSnapshots();
   }
 
   private final class Shards implements ShardReader {
+    /// The only snapshot to read, or null for the view's current one.
+    private final @Nullable ClusterSnapshot only;
+
+    Shards(@Nullable ClusterSnapshot only) {
+      this.only = only;
+    }
+
     @Override
     public List<ShardConnection> connections(@Nullable Set<Integer> slots) {
       synchronized (ShardedView.this) {
         requireOpen();
-        for (ClusterSnapshot snapshot : snapshots) {
+        if (tagReads != null && !tagReads.covers(slots)) {
+          widen(tagReads);
+        }
+        for (ClusterSnapshot snapshot : only == null ? snapshots : List.of(only)) {
           List<ShardConnection> connections = snapshot.connections(slots);
           if (connections != null) {
             return connections;
@@ -192,14 +252,18 @@ final class ShardedView extends ReadView {
         if (!connections.stream().allMatch(this::isKept)) {
           throw RetryableErrors.elsewhere("the read view has lost its connection to a shard");
         }
+        TagReads reads = tagReads;
         try {
-          return ShardConnection.askAll(connections, request, reply, Operation::check);
+          return ShardConnection.askAll(
+              connections,
+              reads == null ? request : request.andThen(reads::record),
+              reply,
+              Operation::check);
         } catch (RuntimeException e) {
           // Closing the connection of an abandoned request stops its work on the shard.
           if ((e instanceof ProblemException problem && RetryableErrors.isRetryable(problem))
               || connections.stream().anyMatch(each -> each.conversation().awaits())) {
-            snapshots.forEach(ClusterSnapshot::close);
-            snapshots.clear();
+            dropSnapshots();
           }
           throw e;
         }

@@ -17,8 +17,22 @@ public final class Reply {
   /// The response to a probe.
   ///
   /// @param servesChanges null from a release that lacks [Request.ReadChanges]
+  /// @param isolatesShards null from a release that lacks mirrors, receipts by hash tag and
+  ///     [Request.CountUsers]
   public record Probed(
-      boolean leads, List<MapUpdate> amendments, @Nullable Boolean servesChanges) {}
+      boolean leads,
+      List<MapUpdate> amendments,
+      @Nullable Boolean servesChanges,
+      @Nullable Boolean isolatesShards) {}
+
+  /// The estimated number of active users, by shard id.
+  public record ActiveUsers(Map<Integer, Long> byShard) {}
+
+  /// The directory's mirror of a collection.
+  ///
+  /// @param version null if no mirror exists
+  /// @param documents null if they were not requested, or if the collection is too large
+  public record Mirrored(@Nullable String version, @Nullable Map<String, byte[]> documents) {}
 
   /// The updates that the caller's map is missing.
   ///

@@ -22,6 +22,29 @@ public sealed interface Request {
   @JsonTypeName("Probe")
   record Probe(int shard, long since) implements Request {}
 
+  /// Gets the active users of the shards that the node leads: [Reply.ActiveUsers].
+  @JsonTypeName("CountUsers")
+  record CountUsers() implements Request {}
+
+  /// Reads the directory's mirror of a collection: [Reply.Mirrored].
+  ///
+  /// @param documents false to read only the version
+  @JsonTypeName("ReadMirror")
+  record ReadMirror(String collection, boolean documents) implements ToDirectory {}
+
+  /// Replaces the directory's mirror of a collection. The response is false if its version is not
+  /// the expected one.
+  ///
+  /// @param expected null if no mirror is expected
+  /// @param documents null if the collection is too large for a mirror
+  @JsonTypeName("WriteMirror")
+  record WriteMirror(
+      String collection,
+      @Nullable String expected,
+      String version,
+      @Nullable Map<String, byte[]> documents)
+      implements ToDirectory {}
+
   /// A request to the directory leader.
   sealed interface ToDirectory extends Request {}
 

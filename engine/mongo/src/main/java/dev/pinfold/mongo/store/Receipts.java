@@ -1,0 +1,186 @@
+package dev.pinfold.mongo.store;
+
+import dev.pinfold.documents.Access;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.DatabaseTransaction;
+import dev.pinfold.documents.ShardIsolation;
+import dev.pinfold.mongo.store.Store.Receipt;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Values;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
+
+/// Stores the [Receipt]s. A session has one record, and in a sharded cluster also one for each hash
+/// tag that it has written to, on that tag's shard.
+///
+/// Earlier releases know only the session's record. A write with a hash tag therefore uses both
+/// records until isolation is enabled, which waits for the receipts of those releases to expire.
+///
+/// Safe for use by many threads.
+final class Receipts {
+  /// The retention of receipts, which exceeds the session timeout.
+  private static final Duration KEPT = Duration.ofHours(1);
+
+  private static final String NUMBER = "n";
+
+  /// The field in a receipt that marks its transaction number as aborted.
+  private static final String VOID = "void";
+
+  /// The field that distinguishes a receipt on shards from that of an earlier release.
+  private static final String KNOWS_TAGS = "tags";
+
+  /// The place of one record.
+  record Location(Records records, String id) {}
+
+  private final Database database;
+  private final Clock clock;
+  private final Records bySession;
+  private final Records writesByTag;
+  private final Records commitsByTag;
+
+  Receipts(Database database, Clock clock) {
+    this.database = database;
+    this.clock = clock;
+    this.bySession = new Records(database, "sessions");
+    this.writesByTag = new Records(database, "receipts");
+    this.commitsByTag = new Records(database, "commits");
+  }
+
+  /// See [Store#lastReceipt].
+  long last(String session) {
+    BsonDocument receipt = database.isSharded() ? null : bySession.get(session);
+    return receipt == null ? -1 : number(receipt) - (receipt.containsKey(VOID) ? 1 : 0);
+  }
+
+  private static long number(BsonDocument receipt) {
+    return receipt.getInt64(NUMBER).getValue();
+  }
+
+  private List<Location> locate(Receipt receipt) {
+    Location ofSession = new Location(bySession, receipt.session());
+    String id = receipt.tag() == null ? null : receipt.tag() + receipt.session();
+    if (id == null || !Ids.fits(id) || !(database instanceof ShardIsolation shards)) {
+      return List.of(ofSession);
+    }
+    Location ofTag = new Location(receipt.ofTransaction() ? commitsByTag : writesByTag, id);
+    return shards.isIsolationEnabled() ? List.of(ofTag) : List.of(ofTag, ofSession);
+  }
+
+  /// Declares a transaction's writes of a receipt, and returns their locations.
+  List<Location> declare(Receipt receipt, Access access) {
+    // An index build needs all shards, so there it is left to the background task.
+    if (!database.isSharded()) {
+      bySession.letEnd();
+    }
+    List<Location> locations = locate(receipt);
+    locations.forEach(at -> access.writes(at.records().name(), at.id()));
+    return locations;
+  }
+
+  /// Fails if another server of a sharded cluster has processed the write, which a driver may retry
+  /// on any server.
+  void requireNew(DatabaseTransaction transaction, Receipt receipt, List<Location> locations) {
+    if (database.isSharded()) {
+      locations.forEach(at -> requireOlder(at.records().get(transaction, at.id()), receipt));
+    }
+  }
+
+  /// Fails if another server of a sharded cluster has processed the write, and takes no locks.
+  void requireNew(Receipt receipt) {
+    if (database.isSharded()) {
+      locate(receipt).forEach(at -> requireOlder(at.records().get(at.id()), receipt));
+    }
+  }
+
+  private static void requireOlder(@Nullable BsonDocument last, Receipt receipt) {
+    Code.INCOMPLETE_TRANSACTION_HISTORY.unless(
+        last == null || number(last) < receipt.number(),
+        "cannot retry the write: it has already been processed, and its response is not available on this server");
+  }
+
+  /// @param aborted whether the receipt prevents a commit instead of recording one
+  void put(
+      DatabaseTransaction transaction, Receipt receipt, List<Location> locations, boolean aborted) {
+    BsonDocument record =
+        Values.document(
+            NUMBER,
+            receipt.number(),
+            VOID,
+            aborted ? true : null,
+            KNOWS_TAGS,
+            database.isSharded() ? true : null);
+    for (Location at : locations) {
+      at.records().put(transaction, at.id(), record, clock.instant().plus(KEPT));
+    }
+  }
+
+  /// See [Store#isCommittedElsewhere].
+  boolean isCommittedElsewhere(Receipt receipt) {
+    if (!database.isSharded()) {
+      return false;
+    }
+    Access access = database.access();
+    List<Location> locations = declare(receipt, access);
+    return database.transact(
+        access,
+        transaction -> {
+          List<BsonDocument> current =
+              locations.stream()
+                  .map(at -> at.records().get(transaction, at.id()))
+                  .filter(Objects::nonNull)
+                  .filter(last -> number(last) >= receipt.number())
+                  .toList();
+          if (current.isEmpty()) {
+            put(transaction, receipt, locations, true);
+          }
+          return current.stream()
+              .anyMatch(last -> number(last) == receipt.number() && !last.containsKey(VOID));
+        });
+  }
+
+  /// Returns whether a transaction that starts now stores its receipt with its hash tag. If so, the
+  /// collection for such receipts exists afterwards, which [#isCommittedWithAnyTag] relies on.
+  boolean enableCommitsByTag(String tag) {
+    if (!(database instanceof ShardIsolation shards) || !shards.isIsolationEnabled()) {
+      return false;
+    }
+    if (!commitsByTag.exists()) {
+      database.transact(database.access().writes(commitsByTag.name(), tag), _ -> true);
+    }
+    return true;
+  }
+
+  /// Without the hash tag, a commit that is still in flight cannot be prevented. So a missing
+  /// receipt proves nothing, unless no transaction has ever used a hash tag.
+  boolean isCommittedWithAnyTag(Receipt receipt) {
+    if (!database.isSharded() || !commitsByTag.exists()) {
+      return isCommittedElsewhere(receipt);
+    }
+    BsonDocument last = bySession.get(receipt.session());
+    if (last == null || number(last) != receipt.number()) {
+      last =
+          commitsByTag.findBySuffix(
+              "}" + receipt.session(), each -> number(each) == receipt.number());
+    }
+    if (last == null) {
+      throw Code.HOST_UNREACHABLE.of(
+          "this server cannot determine the outcome of the transaction without its recoveryToken: retry the commit on the server that ran it");
+    }
+    return !last.containsKey(VOID);
+  }
+
+  /// Returns whether a receipt of an earlier release has not expired yet.
+  boolean hasEarlierReceipts() {
+    return bySession.findBySuffix("", receipt -> !receipt.containsKey(KNOWS_TAGS)) != null;
+  }
+
+  void createTtlIndexes() {
+    bySession.letEndIfUsed();
+    writesByTag.letEndIfUsed();
+    commitsByTag.letEndIfUsed();
+  }
+}
