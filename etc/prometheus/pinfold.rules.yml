@@ -28,7 +28,7 @@ groups:
           runbook: docs/operations/troubleshooting.md#a-backup-is-behind
       # This rule covers all other alerts, including those that a later release adds.
       - alert: PinfoldWarning
-        expr: job:pinfold_alerts:max unless job:pinfold_critical_alerts:max unless job:pinfold_backup_alerts:max
+        expr: job:pinfold_alerts:max{source!="network"} unless job:pinfold_critical_alerts:max unless job:pinfold_backup_alerts:max
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -57,6 +57,13 @@ groups:
         annotations:
           summary: "A member reports the alert {{ $labels.alert }}. Run pinfold cluster status against it."
           runbook: docs/operations/high-availability.md#monitoring
+      # The server has already waited for network.alert-after.
+      - alert: PinfoldNetwork
+        expr: pinfold_network_alert == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "A node reports the network alert {{ $labels.alert }}. Run pinfold cluster check-network."
+          runbook: docs/operations/networks.md#alerts
       - alert: PinfoldCertificateExpired
         expr: pinfold_certificate_expiry_timestamp_seconds < time()
         labels: {severity: critical}

@@ -24,6 +24,9 @@ tests:
       - {series: 'pinfold_member_alert{job="pinfold",alert="member"}', values: 1+0x20}
       - {series: 'pinfold_member_alert{job="pinfold",alert="behind"}', values: 1+0x20}
       - {series: 'pinfold_member_leads{job="pinfold"}', values: 0+0x20}
+      - {series: 'pinfold_alerts{job="pinfold",source="network",alert="latency"}', values: 1+0x20}
+      - {series: 'pinfold_network_alert{job="pinfold",alert="latency"}', values: 1+0x20}
+      - {series: 'pinfold_network_alert{job="pinfold",alert="unreachable"}', values: 0+0x20}
       - {series: 'pinfold_certificate_expiry_timestamp_seconds{file="old"}', values: 600+0x20}
       - {series: 'pinfold_certificate_expiry_timestamp_seconds{file="new"}', values: 9000+0x20}
       - {series: pinfold_scrape_complete, values: 0+0x20}
@@ -40,6 +43,7 @@ tests:
           - {labels: '{alertname="PinfoldDown"}', value: 1}
           - {labels: '{alertname="PinfoldNoLeader"}', value: 1}
           - {labels: '{alertname="PinfoldFollowerUnhealthy"}', value: 1}
+          - {labels: '{alertname="PinfoldNetwork"}', value: 1}
           - {labels: '{alertname="PinfoldCertificateExpired"}', value: 1}
           - {labels: '{alertname="PinfoldStoreUnreadable"}', value: 1}
           - {labels: '{alertname="PinfoldEgressNotRecorded"}', value: 1}

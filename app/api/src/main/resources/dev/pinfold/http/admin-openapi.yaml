@@ -2927,6 +2927,59 @@ paths:
           $ref: "#/components/responses/Cluster"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/network:
+    get:
+      operationId: listNetworkNodes
+      tags: [cluster]
+      summary: List the members or shard nodes between which the networks can be checked
+      responses:
+        "200":
+          description: The nodes that this server knows.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [nodes]
+                properties:
+                  nodes:
+                    type: object
+                    description: The addresses on the replication network, by node name.
+                    additionalProperties: {type: string}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/network/check:
+    post:
+      operationId: checkNetwork
+      tags: [cluster]
+      summary: Measure the networks from one node to another
+      parameters:
+        - {name: from, in: query, required: true, description: The node that measures and applies its expectations., schema: {type: string}}
+        - {name: to, in: query, required: true, description: The name of another node., schema: {type: string}}
+        - {name: bandwidth, in: query, description: Also send up to 256 MiB for two seconds to each address., schema: {type: boolean, default: false}}
+      responses:
+        "200":
+          description: One measurement per network. If a node is unreachable, only the replication network is listed.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [measurements]
+                properties:
+                  measurements:
+                    type: array
+                    items:
+                      type: object
+                      required: [from, to, network, address, problems]
+                      properties:
+                        from: {type: string}
+                        to: {type: string}
+                        network: {enum: [cluster, replication, management]}
+                        address: {type: string}
+                        latency_seconds: {type: number, description: The round-trip time. Absent if the node was not reached.}
+                        bits_per_second: {type: integer, description: The throughput of one connection. Absent if it was not measured.}
+                        problems: {type: array, items: {type: string}, description: Failures and unmet expectations.}
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/shards:
     get:
       operationId: listShards
@@ -4171,7 +4224,7 @@ paths:
                     items:
                       type: object
                       properties:
-                        source: {enum: [server, members, shards, backup, volumes, move, feeds, peers, webhooks, denylist, gateway, certificates]}
+                        source: {enum: [server, members, shards, backup, volumes, move, feeds, peers, webhooks, denylist, gateway, network, certificates]}
                         name: {type: string}
                         subject: {type: string}
                         message: {type: string}

@@ -16,6 +16,7 @@ import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.LocalResource;
 import dev.pinfold.http.admin.parts.ClusterResource;
 import dev.pinfold.http.admin.parts.Membership;
+import dev.pinfold.http.admin.parts.NetworkResource;
 import dev.pinfold.http.transport.Transport;
 import dev.pinfold.http.uploads.PartDirectory;
 import dev.pinfold.node.config.Endpoint;
@@ -37,6 +38,7 @@ import dev.pinfold.node.member.MemberMetrics;
 import dev.pinfold.node.member.MemberPort;
 import dev.pinfold.node.member.ReplicaReader;
 import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.network.NodeNetwork;
 import dev.pinfold.node.part.StandbyChecks;
 import dev.pinfold.node.relay.Relay;
 import dev.pinfold.node.role.Follower;
@@ -98,7 +100,7 @@ final class ClusterMember implements Deployment, Tenant {
   private final StandbyChecks checks;
   private final SearchIndex index;
   private final @Nullable LocalVolume volume;
-  private final ClusterPort port;
+  private final NodeNetwork network;
   private final Member member;
   private final MemberAlerts alerts;
   private final ReplicaReader replica = new ReplicaReader();
@@ -129,13 +131,14 @@ final class ClusterMember implements Deployment, Tenant {
     this.volume = volume;
     this.checks = new StandbyChecks(config, Parts.ALL);
     this.index = new SearchIndex(config);
-    this.port = new ClusterPort(replicated.listen().socketAddress(), replicated.tls());
-    closing.add("cluster port", port::close);
+    this.network = new NodeNetwork(process, closing);
+    ClusterPort port = network.port();
     // The shard node stops after the roles, whose backup and feeds read the documents.
     Closing last = new Closing();
     closing.add("shard node", last::run);
     this.member = new Member(replicated.options(config), this, LinkRouter.DEFAULT, port);
     closing.add("member", member::close);
+    port.nodes().add(() -> member.status().self().charter().members());
     this.alerts =
         new MemberAlerts(
             member,
@@ -184,7 +187,7 @@ final class ClusterMember implements Deployment, Tenant {
     node.readiness.check("member", () -> node.member.status().unready());
     node.readiness.checkShards(node::shardsCatchingUp);
     Listener.startAll(node.listeners, closing);
-    node.port.start();
+    node.network.start();
     node.member.start();
     node.alerts.start();
     node.serveDocuments(closing);
@@ -262,7 +265,8 @@ final class ClusterMember implements Deployment, Tenant {
       own =
           LocalResource.ROUTES
               .bind(process.front(readiness))
-              .and(ClusterResource.LOCAL.bind(() -> membership));
+              .and(ClusterResource.LOCAL.bind(() -> membership))
+              .and(NetworkResource.ROUTES.bind(new NetworkResource(network.check())));
     } else if (endpoint.equals(config.ipfsProxy())) {
       own = Router.EMPTY;
     } else {
@@ -297,7 +301,7 @@ final class ClusterMember implements Deployment, Tenant {
         Leader leader =
             Leader.start(
                 process,
-                Parts.of(membership, index, volume, relay.parts(), this::fleet),
+                Parts.of(membership, network, index, volume, relay.parts(), this::fleet),
                 backends,
                 _ -> documents,
                 scratch,

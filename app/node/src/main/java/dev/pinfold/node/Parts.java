@@ -16,6 +16,8 @@ import dev.pinfold.node.feeds.SearchIndex;
 import dev.pinfold.node.gateway.GatewayHostsPart;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.member.ReplicationPart;
+import dev.pinfold.node.network.NetworkPart;
+import dev.pinfold.node.network.NodeNetwork;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.node.shards.ShardsPart;
 import dev.pinfold.node.tracking.TrackingPart;
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class Parts {
 
   /// The parts of a process that is not a running cluster member.
-  public static final List<Part> ALL = of(null, null, null, null, () -> null);
+  public static final List<Part> ALL = of(null, null, null, null, null, () -> null);
 
   private Parts() {}
 
@@ -43,6 +45,7 @@ public final class Parts {
   /// backup needs the loaded denylist before it restores anything.
   static List<Part> of(
       @Nullable Membership membership,
+      @Nullable NodeNetwork network,
       @Nullable SearchIndex index,
       @Nullable LocalVolume volume,
       @Nullable RemoteParts members,
@@ -51,6 +54,7 @@ public final class Parts {
         new VolumesPart(volume),
         new ReplicationPart(membership),
         new ShardsPart(),
+        new NetworkPart(network),
         new UniqueIndexPart(),
         new BackupPart(),
         new FeedsPart(index),

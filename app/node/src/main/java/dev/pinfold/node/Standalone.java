@@ -13,6 +13,7 @@ import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.listen.Listener;
 import dev.pinfold.node.listen.SocketListener;
+import dev.pinfold.node.network.NodeNetwork;
 import dev.pinfold.node.role.Leader;
 import dev.pinfold.node.role.ServerProcess;
 import dev.pinfold.node.store.Backends;
@@ -47,14 +48,24 @@ record Standalone(
     }
     Backends backends = new Backends(config, process.metrics(), process.clock());
     AtomicReference<Gateway.@Nullable Fleet> started = new AtomicReference<>();
+    NodeNetwork network = config.shards() == null ? null : new NodeNetwork(process, closing);
     Leader leader =
         Leader.start(
             process,
-            Parts.of(null, null, null, null, started::get),
+            Parts.of(null, network, null, null, null, started::get),
             backends,
-            services ->
-                DocumentStore.open(
-                    config, () -> Parts.bootstrap(config, PinReader.of(services)), closing),
+            services -> {
+              DocumentStore documents =
+                  DocumentStore.open(
+                      config,
+                      network == null ? null : network.port(),
+                      () -> Parts.bootstrap(config, PinReader.of(services)),
+                      closing);
+              if (network != null) {
+                network.start();
+              }
+              return documents;
+            },
             config.data()::resolve,
             closing);
     Gateway.Fleet fleet = GatewayStartup.startFleet(process, leader.services(), closing);

@@ -41,7 +41,7 @@ class ArchitectureTest {
           List.of(".store"),
           List.of(".part"),
           List.of(".role"),
-          List.of(".gateway"),
+          List.of(".gateway", ".network"),
           PARTS,
           List.of(""));
 

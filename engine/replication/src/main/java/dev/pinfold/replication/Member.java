@@ -7,6 +7,7 @@ import dev.pinfold.replication.link.ClusterPort;
 import dev.pinfold.replication.link.Dialer;
 import dev.pinfold.replication.link.Link;
 import dev.pinfold.replication.link.LinkRouter;
+import dev.pinfold.replication.link.NodeDirectory;
 import dev.pinfold.replication.link.Topic;
 import dev.pinfold.replication.link.Wire;
 import dev.pinfold.replication.log.Charter;
@@ -81,7 +82,9 @@ public final class Member implements AutoCloseable {
     this.options = options;
     this.format = format;
     this.tenant = tenant;
-    this.dialer = new Dialer(options.name(), service, tls);
+    this.dialer =
+        new Dialer(
+            options.name(), service, tls, shared == null ? new NodeDirectory() : shared.nodes());
     try {
       this.home = new MemberDirectory(options.directory(), options.database());
     } catch (IOException e) {
@@ -327,6 +330,7 @@ public final class Member implements AutoCloseable {
       }
       case TENANT -> tenant.answer(link);
       case TERM, END, JOIN, CHECKPOINT -> session().answer(topic, link);
+      case PROBE -> link.close();
     }
   }
 

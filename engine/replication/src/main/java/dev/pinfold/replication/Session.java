@@ -292,7 +292,7 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
         link.send(Wire.encode(true));
       }
       case CHECKPOINT -> sendCheckpoint(link);
-      case REPORT, TENANT ->
+      case REPORT, TENANT, PROBE ->
           throw new IllegalArgumentException(
               topic + " is served by the member, not by its session");
     }

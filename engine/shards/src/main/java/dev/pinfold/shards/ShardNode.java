@@ -11,6 +11,7 @@ import dev.pinfold.replication.link.LinkRouter;
 import dev.pinfold.shards.leader.Host;
 import dev.pinfold.shards.map.Event;
 import dev.pinfold.shards.map.MapUpdate;
+import dev.pinfold.shards.map.Node;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.plan.Load;
@@ -37,6 +38,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A node of a sharded cluster. It caches the shard map, runs the replicas that the map
@@ -121,7 +123,10 @@ public final class ShardNode implements AutoCloseable {
                 new InetSocketAddress(options.listenHost(), options.self().port()), options.tls())
             : shared;
     this.connections =
-        new Connections(options.self().name(), options.tls(), this::clusterUnlessFenced);
+        new Connections(
+            options.self().name(), options.tls(), this::clusterUnlessFenced, port.nodes());
+    port.nodes()
+        .add(() -> map.nodes().stream().collect(Collectors.toMap(Node::name, Node::address)));
     this.guard = new SplitBrainGuard(options, map, connections);
     this.router = new Router(map, connections, Cluster.TIMEOUT);
     this.host = new Host(router, () -> lastAck.pressures(), new Host.Tally());
@@ -130,9 +135,9 @@ public final class ShardNode implements AutoCloseable {
     this.unroute =
         port.links()
             .add(
-                ownsPort
-                    ? List.of(Connections.SERVICE, LinkRouter.DEFAULT)
-                    : List.of(Connections.SERVICE),
+                port.links().serves(LinkRouter.DEFAULT)
+                    ? List.of(Connections.SERVICE)
+                    : List.of(Connections.SERVICE, LinkRouter.DEFAULT),
                 () -> map.header().cluster(),
                 dispatcher::answer);
   }

@@ -16,6 +16,7 @@ import dev.pinfold.http.admin.parts.ClusterResource;
 import dev.pinfold.http.admin.parts.ContentBackupResource;
 import dev.pinfold.http.admin.parts.DenylistResource;
 import dev.pinfold.http.admin.parts.FeedsResource;
+import dev.pinfold.http.admin.parts.NetworkResource;
 import dev.pinfold.http.admin.parts.ShardsResource;
 import dev.pinfold.http.admin.parts.TrackedNamesResource;
 import dev.pinfold.http.admin.parts.VolumesResource;
@@ -131,6 +132,7 @@ final class TestServer implements AutoCloseable {
         .and(UploadsResource.ROUTES.bind(uploads()))
         .and(VolumesResource.ROUTES.bind(new VolumesResource(null, checkpoints, audit)))
         .and(ClusterResource.ROUTES.bind(new ClusterResource(null, audit)))
+        .and(NetworkResource.ROUTES.bind(new NetworkResource(null)))
         .and(ShardsResource.ROUTES.bind(new ShardsResource(null, audit)))
         .and(
             BackupResource.ROUTES.bind(

@@ -5,11 +5,15 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.PrivateFile;
 import dev.pinfold.cli.setup.AuthorityFiles;
+import dev.pinfold.cli.setup.NetworkOptions;
 import dev.pinfold.node.config.MemberAddress;
+import dev.pinfold.node.config.NetworkConfig.Role;
+import dev.pinfold.node.config.value.ListenAddress;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,6 +33,7 @@ import picocli.CommandLine.Parameters;
 final class CertifyCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
+  @Mixin NetworkOptions networks = new NetworkOptions();
 
   @Option(
       names = "--to",
@@ -47,6 +52,7 @@ final class CertifyCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     List<MemberAddress> all = members.stream().map(MemberAddress::of).toList();
+    Map<String, Map<Role, ListenAddress>> further = networks.addresses(all, common);
     all.forEach(member -> PrivateFile.requireAbsent(to.resolve(member.name())));
     PrivateFile.folder(to);
     AuthorityFiles authority = AuthorityFiles.ofMembers(to);
@@ -56,7 +62,11 @@ final class CertifyCommand implements Callable<Integer> {
           .note("keep " + authority.key() + " secret: it can issue certificates for new members");
     }
     for (MemberAddress member : all) {
-      authority.certify(member, to.resolve(member.name()), Instant.now());
+      authority.certify(
+          member,
+          further.getOrDefault(member.name(), Map.of()).values(),
+          to.resolve(member.name()),
+          Instant.now());
       String directory = to.resolve(member.name()).toString();
       common
           .output()

@@ -25,6 +25,7 @@ public final class ClusterCommand {
             .with("remove", MemberCommands.Remove::new)
             .with("transfer", MemberCommands.Transfer::new)
             .with("compare", CompareCommand::new)
+            .with("check-network", CheckNetworkCommand::new)
             .with("certify", CertifyCommand::new)
             .with("renew", RenewCommand::new)
             .with("recover", RecoverCommand::new)

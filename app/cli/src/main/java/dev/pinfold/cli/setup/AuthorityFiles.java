@@ -3,11 +3,14 @@ package dev.pinfold.cli.setup;
 import dev.pinfold.base.tls.Authority;
 import dev.pinfold.cli.command.PrivateFile;
 import dev.pinfold.node.config.MemberAddress;
+import dev.pinfold.node.config.value.ListenAddress;
 import dev.pinfold.replication.link.MutualTls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The certificate and the key of a CA that a command has created.
 public record AuthorityFiles(Path certificate, Path key) {
@@ -40,9 +43,17 @@ public record AuthorityFiles(Path certificate, Path key) {
   }
 
   /// Writes a member's mutual TLS files into a directory.
-  public void certify(MemberAddress member, Path directory, Instant now) {
+  ///
+  /// @param further the member's addresses on other networks
+  public void certify(
+      MemberAddress member, Collection<ListenAddress> further, Path directory, Instant now) {
     Authority authority = open(now);
-    Authority.Pair pair = authority.vouchMutually(List.of(member.address().host()), now);
+    List<String> hosts =
+        Stream.concat(Stream.of(member.address()), further.stream())
+            .map(ListenAddress::host)
+            .distinct()
+            .toList();
+    Authority.Pair pair = authority.vouchMutually(hosts, now);
     MutualTls files = new MutualTls(directory);
     PrivateFile.folder(directory);
     PrivateFile.write(files.authority(), authority.pair().certificate());

@@ -10,6 +10,7 @@ import dev.pinfold.cli.command.PrivateFile;
 import dev.pinfold.node.config.ClientProfile;
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.MemberAddress;
+import dev.pinfold.node.config.NetworkConfig.Role;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.value.ListenAddress;
 import java.io.IOException;
@@ -50,7 +51,16 @@ final class ClusterFolder {
   record Member(MemberAddress address, Path directory, NodeConfig config, boolean isNew) {
 
     String url(Function<NodeConfig, Endpoint> listener) {
-      return InitCommand.url(listener.apply(config), address.address().host());
+      Endpoint endpoint = listener.apply(config);
+      return InitCommand.url(endpoint, host(endpoint));
+    }
+
+    /// Returns the host at which clients reach a listener.
+    String host(Endpoint listener) {
+      ListenAddress management = config.network().addresses().get(Role.MANAGEMENT);
+      return management != null && management.host().equals(listener.listen().host())
+          ? management.host()
+          : address.address().host();
     }
   }
 
@@ -137,7 +147,7 @@ final class ClusterFolder {
 
   /// Writes a member's files, and returns the configuration file.
   private Path writeMember(MemberAddress member, Path own) throws IOException {
-    AuthorityFiles.ofMembers(directory).certify(member, own, now);
+    AuthorityFiles.ofMembers(directory).certify(member, plan.networks(member).values(), own, now);
     for (Path file :
         List.of(
             shared.token(),
@@ -191,8 +201,10 @@ final class ClusterFolder {
                   config.endpoints().stream(),
                   Stream.of(config.mongodb(), config.gateway().endpoint()))
               .filter(listener -> listener.enabled() && listener.listen().port() != 0)
-              .map(listener -> new ListenAddress(own.host(), listener.listen().port()));
-      for (ListenAddress address : Stream.concat(Stream.of(own), listeners).distinct().toList()) {
+              .map(listener -> new ListenAddress(member.host(listener), listener.listen().port()));
+      Stream<ListenAddress> betweenMembers =
+          Stream.concat(Stream.of(own), config.network().addresses().values().stream());
+      for (ListenAddress address : Stream.concat(betweenMembers, listeners).distinct().toList()) {
         String other = users.put(address, member.address().name());
         if (other != null) {
           throw new ProblemException(

@@ -41,6 +41,7 @@ import picocli.CommandLine.Parameters;
 public final class ClusterInitCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
+  @Mixin NetworkOptions networks = new NetworkOptions();
 
   @Option(
       names = "--to",
@@ -88,8 +89,10 @@ public final class ClusterInitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     InitCommand.checkNames(names, common);
-    List<Member> written =
-        new ClusterFolder(to, new ClusterPlan(addresses(), names, gateway, settings())).write();
+    List<MemberAddress> all = addresses();
+    ClusterPlan plan =
+        new ClusterPlan(all, networks.addresses(all, common), names, gateway, settings());
+    List<Member> written = new ClusterFolder(to, plan).write();
     Path absolute = to.toAbsolutePath().normalize();
     Path profiles = ClientProfile.file(common.environment());
     ClientProfile profile = ClusterFolder.profile(written, absolute);

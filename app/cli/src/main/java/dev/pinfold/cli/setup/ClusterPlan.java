@@ -1,6 +1,7 @@
 package dev.pinfold.cli.setup;
 
 import dev.pinfold.node.config.MemberAddress;
+import dev.pinfold.node.config.NetworkConfig.Role;
 import dev.pinfold.node.config.value.ListenAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,11 +11,13 @@ import java.util.stream.Stream;
 
 /// The settings of the members of a new cluster.
 ///
+/// @param networks the members' addresses on other networks, by member name
 /// @param names further host names and addresses at which clients reach any member
 /// @param gateway whether the members run the gateway
 /// @param settings the operator's settings, which apply to all members
 record ClusterPlan(
     List<MemberAddress> members,
+    Map<String, Map<Role, ListenAddress>> networks,
     List<String> names,
     boolean gateway,
     Map<String, String> settings) {
@@ -35,7 +38,18 @@ record ClusterPlan(
 
   /// Returns the names in the certificate of a member's listeners.
   List<String> names(MemberAddress member) {
-    return Stream.concat(Stream.of(member.address().host()), names.stream()).toList();
+    return Stream.concat(Stream.of(member.address().host(), adminHost(member)), names.stream())
+        .distinct()
+        .toList();
+  }
+
+  /// Returns a member's addresses on other networks.
+  Map<Role, ListenAddress> networks(MemberAddress member) {
+    return networks.getOrDefault(member.name(), Map.of());
+  }
+
+  private String adminHost(MemberAddress member) {
+    return networks(member).getOrDefault(Role.MANAGEMENT, member.address()).host();
   }
 
   /// Returns a member's configuration keys. Disabled listeners also get TLS, so that enabling one
@@ -50,6 +64,9 @@ record ClusterPlan(
         members.stream().map(MemberAddress::toString).collect(Collectors.joining(",")));
     keys.put("replicated.name", member.name());
     keys.put("replicated.tls", ".");
+    networks(member)
+        .forEach(
+            (role, address) -> keys.put("network." + role.word() + ".address", address.toString()));
     String host = member.address().host();
     int offset =
         PORT_STEP
@@ -60,8 +77,9 @@ record ClusterPlan(
     for (Map.Entry<String, Integer> port : PORTS) {
       String listener = port.getKey();
       if (gateway || !listener.equals(GATEWAY)) {
+        String bound = listener.equals("admin") ? adminHost(member) : host;
         keys.put(
-            listener + ".listen", new ListenAddress(host, port.getValue() + offset).toString());
+            listener + ".listen", new ListenAddress(bound, port.getValue() + offset).toString());
       }
       keys.put(listener + ".tls.certificate-file", certificate.get(0));
       keys.put(listener + ".tls.key-file", certificate.get(1));

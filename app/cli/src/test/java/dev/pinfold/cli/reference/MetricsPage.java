@@ -50,7 +50,7 @@ final class MetricsPage {
   private static Map<String, String> sections() {
     Map<String, String> sections = new LinkedHashMap<>();
     sections.put("IPFS Cluster compatibility", "ipfscluster_.*");
-    sections.put("Replication and high availability", "pinfold_member_.*");
+    sections.put("Replication and high availability", "pinfold_(member|network)_.*");
     sections.put("Shards", "pinfold_shards?_.*");
     sections.put("Backup and restore", "pinfold_(backup|unpins)_.*");
     sections.put("CQL store", "pinfold_cql_.*");

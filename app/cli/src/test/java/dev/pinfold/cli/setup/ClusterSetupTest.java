@@ -117,6 +117,38 @@ class ClusterSetupTest {
   }
 
   @Test
+  void init_furtherNetworks_areConfiguredAndCertified() throws Exception {
+    assertTrue(init(MEMBERS, "--cluster-network", "x=127.0.1.2").err().contains("not a member"));
+    assertTrue(
+        init(MEMBERS, "--cluster-network", "a=127.0.1.2,b=127.0.1.2")
+            .err()
+            .contains("would both listen on 127.0.1.2:9098"));
+
+    assertDone(
+        init(MEMBERS, "--cluster-network", "a=127.0.1.2", "--management-network", "a=127.0.2.2"));
+
+    assertEquals(
+        "{CLUSTER=127.0.1.2:9098, MANAGEMENT=127.0.2.2:9098}",
+        config("a").network().addresses().toString());
+    assertEquals("127.0.2.2:9096", config("a").admin().endpoint().listen().toString());
+    assertTrue(
+        ClientProfile.read(site("b/profiles.yaml"))
+            .get("default")
+            .admin()
+            .startsWith("https://127.0.2.2:9096,https://127.0.0.2:9196,"));
+    assertTrue(
+        certificate(site("a/tls.crt"))
+            .getSubjectAlternativeNames()
+            .containsAll(
+                List.of(
+                    List.of(7, "127.0.0.2"), List.of(7, "127.0.1.2"), List.of(7, "127.0.2.2"))));
+    assertTrue(
+        certificate(site("a/server.pem"))
+            .getSubjectAlternativeNames()
+            .contains(List.of(7, "127.0.2.2")));
+  }
+
+  @Test
   void init_longerList_addsMemberWithTheSameSecrets() throws Exception {
     assertDone(init(MEMBERS));
     String before = Files.readString(site("a/tls.key"));
@@ -158,7 +190,8 @@ class ClusterSetupTest {
   void renew_expiredCertificates_areValidWithTheOldKeysAndCa() throws Exception {
     Instant longAgo = Instant.now().minus(Duration.ofDays(4_000));
     Files.createDirectory(site(""));
-    AuthorityFiles.ofMembers(site("")).certify(MemberAddress.of("a=127.0.0.2"), site("a"), longAgo);
+    AuthorityFiles.ofMembers(site(""))
+        .certify(MemberAddress.of("a=127.0.0.2"), List.of(), site("a"), longAgo);
     Path oldCa = Files.copy(site("ca.crt"), directory.resolve("old.crt"));
     X509Certificate old = certificate(site("a/tls.crt"));
     String foreign = Authority.make(longAgo).pair().certificate();

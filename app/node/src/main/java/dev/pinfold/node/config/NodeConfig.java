@@ -82,6 +82,7 @@ public record NodeConfig(
     @Nullable ContentBackupConfig contentBackup,
     @Nullable ReplicatedConfig replicated,
     @Nullable ShardsConfig shards,
+    NetworkConfig network,
     CqlStoreConfig cql,
     FeedsConfig feeds,
     CachesConfig caches,
@@ -91,6 +92,16 @@ public record NodeConfig(
     List<Path> privateFiles,
     Map<String, String> given,
     Map<String, Object> values) {
+
+  /// The storage engine's memory, which is in addition to the Java heap.
+  /// @param writeBufferBytes the size of one write buffer; a large table has up to four
+  public record MemoryConfig(long blockCacheBytes, long writeBufferBytes) {
+
+    static MemoryConfig read(ConfigReader reader) {
+      return new MemoryConfig(
+          reader.get(Settings.MEMORY_BLOCK_CACHE), reader.get(Settings.MEMORY_WRITE_BUFFER));
+    }
+  }
 
   /// The detail under which an `invalid_configuration` problem lists its errors.
   public static final String MISTAKES = "mistakes";
@@ -219,6 +230,7 @@ public record NodeConfig(
             store == StoreKind.REPLICATED
                 ? ShardsConfig.ofMember(reader, access, replicated)
                 : ShardsConfig.read(reader, access),
+            NetworkConfig.read(reader),
             CqlStoreConfig.read(reader),
             FeedsConfig.read(reader, layers.feeds()),
             CachesConfig.read(reader, store),
@@ -233,6 +245,7 @@ public record NodeConfig(
     GatewayConfig.check(config, reader);
     ReplicatedConfig.check(config, reader);
     ShardsConfig.check(config, reader);
+    NetworkConfig.check(config, reader);
     if (!reader.mistakes().isEmpty()) {
       throw invalid(reader.mistakes());
     }
@@ -272,6 +285,14 @@ public record NodeConfig(
     return Stream.concat(
             endpoints().stream(), Stream.of(mongodb, gateway.endpoint()).filter(Endpoint::enabled))
         .toList();
+  }
+
+  /// Returns the address on which Raft listens, or null unless this is a member or a shard node.
+  public @Nullable ListenAddress clusterListen() {
+    if (replicated != null) {
+      return replicated.listen();
+    }
+    return shards == null ? null : new ListenAddress(shards.listenHost(), shards.self().port());
   }
 
   /// Reports each listener that would use the port of this node in a cluster.

@@ -624,6 +624,7 @@ final class Settings {
     KEYS.all().addAll(BackupSettings.ALL);
     KEYS.all().addAll(ReplicatedSettings.ALL);
     KEYS.all().addAll(ShardsSettings.ALL);
+    KEYS.all().addAll(NetworkConfig.ALL);
     KEYS.all().addAll(CqlSettings.ALL);
   }
 
@@ -689,6 +690,10 @@ final class Settings {
     sections.put("backup.content", "Backup of the pinned content, with automatic restore.");
     sections.put("replicated", "Raft cluster membership, for the replicated store.");
     sections.put("shards", "Sharding of the document database across nodes.");
+    sections.put("network", "The networks between cluster members or shard nodes.");
+    sections.put("network.cluster", "");
+    sections.put("network.replication", "");
+    sections.put("network.management", "");
     sections.put("cql", "ScyllaDB or Cassandra, for the cql store.");
     sections.put("cql.retry", "Retries of failed statements.");
     sections.put(

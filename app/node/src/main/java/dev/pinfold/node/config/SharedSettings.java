@@ -19,6 +19,7 @@ public final class SharedSettings {
       List.of(
           // Identity and network addresses.
           "replicated.*",
+          "network.*",
           "*.listen",
           "admin.url",
           "pinning.url",

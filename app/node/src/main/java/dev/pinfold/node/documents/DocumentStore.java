@@ -9,6 +9,7 @@ import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.ShardsConfig;
 import dev.pinfold.node.lifecycle.Closing;
+import dev.pinfold.replication.link.ClusterPort;
 import dev.pinfold.shards.NodeOptions;
 import dev.pinfold.shards.ShardNode;
 import dev.pinfold.shards.ShardSurvivor;
@@ -31,15 +32,16 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
   private static final Logger LOG = LoggerFactory.getLogger(DocumentStore.class);
 
   /// Opens the configured documents. Returns null if the server has none.
+  /// @param port the port of a shard node, which the caller starts afterwards
   /// @param initial is called if this server bootstraps a shard cluster
   public static @Nullable DocumentStore open(
-      NodeConfig config, Supplier<Bootstrap> initial, Closing closing) {
+      NodeConfig config, @Nullable ClusterPort port, Supplier<Bootstrap> initial, Closing closing) {
     ShardsConfig shards = config.shards();
     if (shards != null) {
       return ofShards(
           config,
           shards,
-          options -> ShardNode.start(options, options.steering()::founders, null, initial),
+          options -> ShardNode.start(options, options.steering()::founders, port, initial),
           closing);
     }
     if (!config.mongodb().enabled()) {

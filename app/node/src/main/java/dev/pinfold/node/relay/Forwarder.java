@@ -7,6 +7,7 @@ import dev.pinfold.http.limit.RequestPermit;
 import dev.pinfold.http.transport.Header;
 import dev.pinfold.http.transport.Transport;
 import dev.pinfold.replication.Member;
+import dev.pinfold.replication.link.Dialer;
 import dev.pinfold.replication.link.Link;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -82,7 +83,7 @@ final class Forwarder {
   private Link take(Member.Leader leader) {
     for (Idle last = idle.pollFirst(); last != null; last = idle.pollFirst()) {
       if (last.leader().equals(leader)
-          && last.link().isOpen()
+          && Dialer.isReusable(last.link())
           && System.nanoTime() - last.since() < IDLE.toNanos() / 2) {
         return last.link();
       }

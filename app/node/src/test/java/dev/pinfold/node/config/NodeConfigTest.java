@@ -57,7 +57,7 @@ class NodeConfigTest {
             """);
     assertEquals(Path.of("/var/lib/pinfold"), config.data());
     assertTrue(config.openToNetwork());
-    assertEquals(new MemoryConfig(1L << 30, 16_000_000), config.memory());
+    assertEquals(new NodeConfig.MemoryConfig(1L << 30, 16_000_000), config.memory());
     assertEquals("https://ipfs.example.org/", String.valueOf(config.ipfs().addApi()));
     assertEquals(new LogConfig(LogLevel.WARN, LogFormat.JSON, null), config.log());
     assertEquals(20_000, config.database().engine().changesRetained());

@@ -43,12 +43,15 @@ public final class Dialer implements AutoCloseable {
   /// client.
   private static final int TENANT_WINDOW = 64 << 10;
 
-  private record Line(String address, boolean ofTenants) {}
+  /// @param address the peer's own address
+  /// @param target the address to connect to
+  private record Line(String address, String target, boolean ofTenants) {}
 
   private final String name;
   private final String service;
   private final @Nullable SslContext tls;
   private final @Nullable KeyManager keys;
+  private final NodeDirectory nodes;
   private final Map<Line, ManagedChannel> channels = new HashMap<>();
   private boolean closed;
 
@@ -56,6 +59,12 @@ public final class Dialer implements AutoCloseable {
   /// @param service the name of the service to call on each peer; see [LinkRouter]
   /// @param tls the TLS settings, or null to connect without TLS
   public Dialer(String name, String service, @Nullable GrpcTlsConfig tls) {
+    this(name, service, tls, new NodeDirectory());
+  }
+
+  /// Creates a dialer whose [Topic#TENANT] links follow the routes of a directory.
+  public Dialer(String name, String service, @Nullable GrpcTlsConfig tls, NodeDirectory nodes) {
+    this.nodes = nodes;
     this.name = name;
     this.service = service;
     this.tls = GrpcUtil.buildSslContextForClient(tls);
@@ -80,12 +89,19 @@ public final class Dialer implements AutoCloseable {
   }
 
   private Link open(String address, Topic topic, String cluster, @Nullable String self) {
-    Outgoing link =
-        new Outgoing(
-            channel(new Line(address, topic == Topic.TENANT))
-                .newCall(topic.method(), CallOptions.DEFAULT));
+    Line line = line(address, topic == Topic.TENANT);
+    Outgoing link = new Outgoing(line, channel(line).newCall(topic.method(), CallOptions.DEFAULT));
     link.start(service, cluster, self);
     return link;
+  }
+
+  private Line line(String address, boolean ofTenants) {
+    return new Line(address, ofTenants ? nodes.target(address) : address, ofTenants);
+  }
+
+  /// Returns whether an idle link is open, and uses the address that a new link would use.
+  public static boolean isReusable(Link link) {
+    return link.isOpen() && link instanceof Outgoing outgoing && outgoing.isOnCurrentRoute();
   }
 
   private synchronized ManagedChannel channel(Line line) {
@@ -99,14 +115,14 @@ public final class Dialer implements AutoCloseable {
     try {
       return channels.computeIfAbsent(line, this::connect);
     } catch (IllegalArgumentException e) {
-      throw Link.broken("cannot connect to " + line.address() + ": " + e.getMessage());
+      throw Link.broken("cannot connect to " + line.target() + ": " + e.getMessage());
     }
   }
 
   private ManagedChannel connect(Line line) {
     NettyChannelBuilder channel =
         NettyChannelBuilder.forTarget(
-                "dns:///" + line.address().replace("[", "%5B").replace("]", "%5D"))
+                "dns:///" + line.target().replace("[", "%5B").replace("]", "%5D"))
             .proxyDetector(_ -> null)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .keepAliveTime(ClusterPort.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
@@ -122,8 +138,8 @@ public final class Dialer implements AutoCloseable {
   /// Makes later links use a new connection, because a failed connection backs off for longer and
   /// longer. Open links are not affected.
   public synchronized void redial(String address) {
-    Stream.of(true, false)
-        .flatMap(ofTenants -> Stream.ofNullable(channels.remove(new Line(address, ofTenants))))
+    channels.keySet().stream().filter(line -> line.address().equals(address)).toList().stream()
+        .flatMap(line -> Stream.ofNullable(channels.remove(line)))
         .forEach(ManagedChannel::shutdown);
   }
 
@@ -141,10 +157,16 @@ public final class Dialer implements AutoCloseable {
   }
 
   private final class Outgoing extends Link {
+    private final Line line;
     private final ClientCall<byte[], byte[]> call;
 
-    Outgoing(ClientCall<byte[], byte[]> call) {
+    Outgoing(Line line, ClientCall<byte[], byte[]> call) {
+      this.line = line;
       this.call = call;
+    }
+
+    boolean isOnCurrentRoute() {
+      return line.equals(line(line.address(), line.ofTenants()));
     }
 
     void start(String service, String cluster, @Nullable String self) {

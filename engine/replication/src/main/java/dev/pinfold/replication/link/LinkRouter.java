@@ -47,9 +47,14 @@ public final class LinkRouter {
     };
   }
 
-  ServerServiceDefinition definition() {
+  /// Returns whether a service has a name.
+  public boolean serves(String name) {
+    return services.containsKey(name);
+  }
+
+  ServerServiceDefinition definition(Set<Topic> topics) {
     ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(Topic.SERVICE);
-    for (Topic topic : Topic.values()) {
+    for (Topic topic : topics) {
       definition.addMethod(topic.method(), (call, headers) -> take(topic, call, headers));
     }
     return definition.build();

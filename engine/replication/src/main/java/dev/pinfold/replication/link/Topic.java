@@ -18,7 +18,9 @@ public enum Topic {
   JOIN,
   CHECKPOINT,
   /// Application traffic.
-  TENANT;
+  TENANT,
+  /// Measures the network. Earlier releases reject this topic as unknown.
+  PROBE;
 
   private static final class Frames implements MethodDescriptor.Marshaller<byte[]> {
     @Override

@@ -4,6 +4,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.replication.link.Dialer;
 import dev.pinfold.replication.link.Link;
 import dev.pinfold.replication.link.MutualTls;
+import dev.pinfold.replication.link.NodeDirectory;
 import dev.pinfold.replication.link.Topic;
 import dev.pinfold.shards.map.MapUpdate;
 import dev.pinfold.shards.map.Shard;
@@ -36,7 +37,13 @@ public final class Connections implements AutoCloseable {
   /// @param tls the caller's certificates, or null to connect without TLS
   /// @param cluster supplies the cluster id; if it throws, no request is sent
   public Connections(String name, @Nullable MutualTls tls, Supplier<String> cluster) {
-    this.dialer = new Dialer(name, SERVICE, tls == null ? null : tls.read());
+    this(name, tls, cluster, new NodeDirectory());
+  }
+
+  /// Creates a pool whose requests follow the routes of a directory.
+  public Connections(
+      String name, @Nullable MutualTls tls, Supplier<String> cluster, NodeDirectory nodes) {
+    this.dialer = new Dialer(name, SERVICE, tls == null ? null : tls.read(), nodes);
     this.cluster = cluster;
   }
 
@@ -44,7 +51,8 @@ public final class Connections implements AutoCloseable {
     String id = cluster.get();
     Deque<Link> links = idle(address);
     Link link = links.pollLast();
-    while (link != null && !link.isOpen()) {
+    while (link != null && !Dialer.isReusable(link)) {
+      link.close();
       link = links.pollLast();
     }
     return new Conversation(

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.node.network;
+
+import org.jspecify.annotations.NullMarked;
