@@ -13,6 +13,7 @@ import dev.pinfold.shards.map.Node;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.plan.Policy;
+import dev.pinfold.shards.router.Bootstrap;
 import dev.pinfold.shards.router.Router;
 import dev.pinfold.shards.wire.Connections;
 import dev.pinfold.systems.Poll;
@@ -31,6 +32,8 @@ final class LocalShards implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private final Path directory;
+  private final boolean regions;
+  private final Bootstrap bootstrap;
   private final int firstPort = Ports.range(30);
   private final ShardNode[] nodes = new ShardNode[3];
   private final ShardMap map = new ShardMap();
@@ -38,6 +41,17 @@ final class LocalShards implements AutoCloseable {
       new Connections("test", null, () -> map.header().cluster());
 
   LocalShards(Path directory) {
+    this(directory, false, Bootstrap.EMPTY);
+  }
+
+  /// Starts nodes that are each the region `rN`. Any of them can have shards.
+  static LocalShards inRegions(Path directory, Bootstrap bootstrap) {
+    return new LocalShards(directory, true, bootstrap);
+  }
+
+  private LocalShards(Path directory, boolean regions, Bootstrap bootstrap) {
+    this.regions = regions;
+    this.bootstrap = bootstrap;
     this.directory = directory;
     IntStream.range(0, nodes.length).forEach(this::start);
     await("the nodes are ready", () -> Stream.of(nodes).allMatch(node -> node.unready() == null));
@@ -49,40 +63,40 @@ final class LocalShards implements AutoCloseable {
         "n" + n,
         "127.0.0.1",
         firstPort + 10 * n,
-        "",
+        regions ? "r" + n : "",
         "n" + n,
         100L << 30,
-        n == 0 ? 1 : 8,
+        n == 0 && !regions ? 1 : 8,
         false,
         false);
   }
 
   void start(int n) {
     Path home = directory.resolve("n" + n);
-    nodes[n] =
-        ShardNode.start(
-            new NodeOptions(
-                node(n),
-                "127.0.0.1",
-                null,
-                home,
-                Volumes.in(home.resolve("copies")),
-                DatabaseOptions.DEFAULT.with(
-                    EngineOptions.DEFAULT.with(new StoreOptions(8 << 20, 4 << 20))),
-                new MemberOptions.Tuning(
-                    Duration.ofMillis(1_500),
-                    1 << 20,
-                    Duration.ofHours(1),
-                    1 << 30,
-                    Duration.ofDays(1),
-                    1),
-                new Steering(
-                    List.of(node(0).address(), node(1).address(), node(2).address()),
-                    2,
-                    "",
-                    new Policy(1, 1L << 30, 5_000, 2, 100, 0.05, Duration.ZERO, Duration.ofDays(1)),
-                    false,
-                    Duration.ofHours(1))));
+    NodeOptions options =
+        new NodeOptions(
+            node(n),
+            "127.0.0.1",
+            null,
+            home,
+            Volumes.in(home.resolve("copies")),
+            DatabaseOptions.DEFAULT.with(
+                EngineOptions.DEFAULT.with(new StoreOptions(8 << 20, 4 << 20))),
+            new MemberOptions.Tuning(
+                Duration.ofMillis(1_500),
+                1 << 20,
+                Duration.ofHours(1),
+                1 << 30,
+                Duration.ofDays(1),
+                1),
+            new Steering(
+                List.of(node(0).address(), node(1).address(), node(2).address()),
+                2,
+                "",
+                new Policy(1, 1L << 30, 5_000, 2, 100, 0.05, Duration.ZERO, Duration.ofDays(1)),
+                false,
+                Duration.ofHours(1)));
+    nodes[n] = ShardNode.start(options, options.steering()::founders, null, () -> bootstrap);
   }
 
   void stop(int n) {
