@@ -10,7 +10,7 @@ readonly CHECKED_SCRIPTS=(dev .ci/run etc/{check,suites,find-tools,find-kubo,fin
   etc/compose/setup.sh etc/helm/pinfold/files/start-kubo.sh trials/acceptance/src/test/sh/build-images.sh)
 
 # All files of this commit have passed Error Prone. Replace it with a later commit on which ./dev lint has passed.
-readonly LINT_BASELINE=4e848778
+readonly LINT_BASELINE=6936f156
 
 modules() { sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$root/pom.xml"; }
 

@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Reads the changes of a one-node cluster whose shards are split and merged.
+@Tag("shards")
 class ChangeReaderTest {
 
   /// Enough that a random hash key leaves no shard empty. Some cannot serve as hash tags.

@@ -65,6 +65,7 @@ class FleetTest {
   }
 
   @Test
+  @Tag("models")
   void seedGivesTheSameTraceInAnotherJvm() throws Exception {
     // The other JVM initializes its classes during the trace, and this one before.
     assertPasses(Generator.draw(1));

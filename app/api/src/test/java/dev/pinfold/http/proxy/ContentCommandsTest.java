@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Content that is sent to Kubo through the proxy, and the pins that result.
+@Tag("daemons")
 class ContentCommandsTest extends KuboFixture {
 
   @TempDir Path directory;

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// From one server to three and back, as an operator types it.
+@Tag("members")
 class ClusterCommandsTest {
 
   private static final String FIRST = "QmP63DkAFEnDYNjDYBpyNDfttu1fvUw99x1brscPzpqmmq";
@@ -137,7 +138,6 @@ class ClusterCommandsTest {
   }
 
   @Test
-  @Tag("members")
   void withoutAMajorityOnlyStaleReadsGoOnUntilTheSurvivorIsRecovered() throws IOException {
     List.of("m1", "m2", "m3").forEach(this::start);
     awaitWhole();
@@ -175,7 +175,6 @@ class ClusterCommandsTest {
   }
 
   @Test
-  @Tag("members")
   void aLeaderThatAsksNobodyOpensNoDoorOfAFollower() throws IOException {
     start("m1");
     String token = Files.writeString(directory.resolve("token"), "t".repeat(40)).toString();

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Needs no server, so it runs the contract among the quick tests.
+@Tag("feeds")
 final class ParquetTest extends SinkContract {
   @Override
   SystemProcess start() throws IOException {
@@ -83,7 +84,6 @@ final class ParquetTest extends SinkContract {
   /// Only this test needs a file system that can be filled, which requires a mount.
   @Override
   @Test
-  @Tag("feeds")
   @SuppressWarnings("JUnitMethodInvoked") // Runs the inherited test with another setup.
   void follow_systemKilledEmptiedFrozenAndFull_matchesTheStore() throws Exception {
     system.close();
