@@ -146,7 +146,7 @@ interface SlidingAccumulator extends Accumulator {
       Moments all = ofOlder();
       all.addAll(ofNewer);
       BsonValue result = all.result();
-      if (name.startsWith("$stdDev") && result.isDouble()) {
+      if ((name.equals("$stdDevPop") || name.equals("$stdDevSamp")) && result.isDouble()) {
         if (Numbers.isNaN(result)) {
           return BsonNull.VALUE;
         }
