@@ -35,6 +35,9 @@ final class PeerPoller implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+  /// After this many timeouts in a row, a peer's connections count as lost.
+  private static final long LOST_POLLS = Dialer.SILENCE.dividedBy(TIMEOUT);
+
   /// The result of the last poll.
   ///
   /// @param report the report, or null if none arrived
@@ -124,7 +127,7 @@ final class PeerPoller implements AutoCloseable {
               0,
               Objects.requireNonNullElse(tenant.warning(), ""),
               Objects.requireNonNullElse(tenant.metadata(), "")));
-      if (silences > 1) {
+      if (silences >= LOST_POLLS) {
         Thread.startVirtualThread(() -> returned.accept(report));
       }
     } catch (ProblemException e) {

@@ -189,10 +189,10 @@ class MembershipTest extends OnCluster {
       certify("members", next, next).read();
       // The open connection continues.
       echoThrough(dialer, leader.address(), leader.cluster());
-      dialer.redial(leader.address());
+      dialer.redial(leader.address(), Duration.ZERO);
       assertRefused(Link.BROKEN, () -> echoThrough(dialer, leader.address(), leader.cluster()));
       certify("client", next, next).read();
-      dialer.redial(leader.address());
+      dialer.redial(leader.address(), Duration.ZERO);
       echoThrough(dialer, leader.address(), leader.cluster());
     }
   }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
@@ -27,6 +28,7 @@ final class Network implements AutoCloseable {
   private final Set<Closeable> open = ConcurrentHashMap.newKeySet();
   private final Set<String> cut = ConcurrentHashMap.newKeySet();
   private final Set<String> slow = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger connections = new AtomicInteger();
   private volatile Duration delay = Duration.ZERO;
 
   /// Begins to relay to a member, and returns where.
@@ -37,10 +39,16 @@ final class Network implements AutoCloseable {
         () -> {
           while (true) {
             Socket caller = server.accept();
+            connections.incrementAndGet();
             run(caller, () -> connect(caller, member, to));
           }
         });
     return "127.0.0.1:" + server.getLocalPort();
+  }
+
+  /// Returns the number of connections that the relays have accepted.
+  int connections() {
+    return connections.get();
   }
 
   /// Limits each connection of a member to 64 KiB per 100 ms, with that latency.

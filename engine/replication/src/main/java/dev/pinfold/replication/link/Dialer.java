@@ -3,12 +3,13 @@ package dev.pinfold.replication.link;
 import dev.pinfold.base.tls.ReloadingKeyManager;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
@@ -43,16 +44,38 @@ public final class Dialer implements AutoCloseable {
   /// client.
   private static final int TENANT_WINDOW = 64 << 10;
 
+  /// How long a connection must have delivered nothing before it counts as lost, and not as slow.
+  public static final Duration SILENCE = Duration.ofSeconds(6);
+
   /// @param address the peer's own address
   /// @param target the address to connect to
   private record Line(String address, String target, boolean ofTenants) {}
+
+  private static final class Connection {
+    final ManagedChannel channel;
+
+    /// When the last frame arrived, or else when the connection was created.
+    volatile long activeNanos = System.nanoTime();
+
+    Connection(ManagedChannel channel) {
+      this.channel = channel;
+    }
+
+    boolean hasFailed() {
+      return channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE;
+    }
+
+    boolean isLost(Duration silence) {
+      return hasFailed() || System.nanoTime() - activeNanos >= silence.toNanos();
+    }
+  }
 
   private final String name;
   private final String service;
   private final @Nullable SslContext tls;
   private final @Nullable KeyManager keys;
   private final NodeDirectory nodes;
-  private final Map<Line, ManagedChannel> channels = new HashMap<>();
+  private final Map<Line, Connection> connections = new HashMap<>();
   private boolean closed;
 
   /// @param name this member's name
@@ -90,7 +113,7 @@ public final class Dialer implements AutoCloseable {
 
   private Link open(String address, Topic topic, String cluster, @Nullable String self) {
     Line line = line(address, topic == Topic.TENANT);
-    Outgoing link = new Outgoing(line, channel(line).newCall(topic.method(), CallOptions.DEFAULT));
+    Outgoing link = new Outgoing(line, connection(line), topic);
     link.start(service, cluster, self);
     return link;
   }
@@ -104,16 +127,16 @@ public final class Dialer implements AutoCloseable {
     return link.isOpen() && link instanceof Outgoing outgoing && outgoing.isOnCurrentRoute();
   }
 
-  private synchronized ManagedChannel channel(Line line) {
+  private synchronized Connection connection(Line line) {
     if (closed) {
       throw Link.broken("this member is stopping");
     }
-    ManagedChannel known = channels.get(line);
-    if (known != null && known.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-      known.resetConnectBackoff();
+    Connection known = connections.get(line);
+    if (known != null && known.hasFailed()) {
+      known.channel.resetConnectBackoff();
     }
     try {
-      return channels.computeIfAbsent(line, this::connect);
+      return connections.computeIfAbsent(line, _ -> new Connection(connect(line)));
     } catch (IllegalArgumentException e) {
       throw Link.broken("cannot connect to " + line.target() + ": " + e.getMessage());
     }
@@ -135,18 +158,30 @@ public final class Dialer implements AutoCloseable {
     return (tls == null ? channel.usePlaintext() : channel.sslContext(tls)).build();
   }
 
-  /// Makes later links use a new connection, because a failed connection backs off for longer and
-  /// longer. Open links are not affected.
-  public synchronized void redial(String address) {
-    channels.keySet().stream().filter(line -> line.address().equals(address)).toList().stream()
-        .flatMap(line -> Stream.ofNullable(channels.remove(line)))
-        .forEach(ManagedChannel::shutdown);
+  /// Replaces the connections to a peer that have failed, or have delivered nothing for [#SILENCE],
+  /// because gRPC and TCP retry them less and less often. Open links are not affected.
+  ///
+  /// Other connections are kept. A TLS handshake after every timeout would add load to a peer that
+  /// is only slow, and could keep it overloaded.
+  public void redial(String address) {
+    redial(address, SILENCE);
+  }
+
+  /// Does the same as [#redial(String)], with another limit for the silence.
+  public synchronized void redial(String address, Duration silence) {
+    for (Line line : List.copyOf(connections.keySet())) {
+      Connection connection = Objects.requireNonNull(connections.get(line));
+      if (line.address().equals(address) && connection.isLost(silence)) {
+        connections.remove(line);
+        connection.channel.shutdown();
+      }
+    }
   }
 
   @Override
   public synchronized void close() {
     closed = true;
-    channels.values().forEach(ManagedChannel::shutdownNow);
+    connections.values().forEach(connection -> connection.channel.shutdownNow());
   }
 
   /// Adds this end's invalid certificate to a connection failure. The peer's TLS alert omits it.
@@ -158,11 +193,13 @@ public final class Dialer implements AutoCloseable {
 
   private final class Outgoing extends Link {
     private final Line line;
+    private final Connection connection;
     private final ClientCall<byte[], byte[]> call;
 
-    Outgoing(Line line, ClientCall<byte[], byte[]> call) {
+    Outgoing(Line line, Connection connection, Topic topic) {
       this.line = line;
-      this.call = call;
+      this.connection = connection;
+      this.call = connection.channel.newCall(topic.method(), CallOptions.DEFAULT);
     }
 
     boolean isOnCurrentRoute() {
@@ -180,6 +217,7 @@ public final class Dialer implements AutoCloseable {
           new ClientCall.Listener<>() {
             @Override
             public void onMessage(byte[] frame) {
+              connection.activeNanos = System.nanoTime();
               arrived(frame);
             }
 

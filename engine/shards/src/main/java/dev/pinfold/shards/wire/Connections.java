@@ -70,7 +70,7 @@ public final class Connections implements AutoCloseable {
   }
 
   /// Sends a request that should get an immediate response. After a failure, later requests use a
-  /// new connection.
+  /// new link, and a new connection if the old one is [lost][Dialer#redial(String)].
   ///
   /// @throws ProblemException [Link#BROKEN]
   public <T> T ask(String address, Request request, Class<T> reply) {
