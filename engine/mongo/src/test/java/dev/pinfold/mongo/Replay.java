@@ -26,6 +26,7 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the commands of a [Scenario] on one server, and describes each result as text that is equal
 /// on two servers if they agree in everything that MongoDB specifies. The result of a write
@@ -201,13 +202,19 @@ final class Replay implements AutoCloseable {
     // MongoDB may apply a later projection before a sort, which removes scalars from its arrays.
     BsonArray stages = copy.getArray("pipeline", new BsonArray());
     for (int at = stages.size() - 1; at > 0; at--) {
-      if (stages.get(at).asDocument().containsKey("$lookup")
-          && stages.get(at - 1).asDocument().get("$sort") instanceof BsonDocument sort
-          && sort.keySet().stream().anyMatch(path -> path.contains("."))) {
+      BsonDocument before = stages.get(at - 1).asDocument();
+      if ((stages.get(at).asDocument().containsKey("$lookup") && isDotted(before.get("$sort")))
+          || (before.get("$setWindowFields") instanceof BsonDocument windows
+              && isDotted(windows.get("sortBy")))) {
         stages.add(at, Values.document("$_internalInhibitOptimization", new BsonDocument()));
       }
     }
     return copy;
+  }
+
+  private static boolean isDotted(@Nullable BsonValue sort) {
+    return sort instanceof BsonDocument keys
+        && keys.keySet().stream().anyMatch(path -> path.contains("."));
   }
 
   /// Keeps MongoDB 8.3 from rewriting the expression `{$in: ['$field', constants]}` into an index
