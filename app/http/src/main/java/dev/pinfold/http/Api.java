@@ -545,7 +545,7 @@ public final class Api {
       return this;
     }
 
-    /// Sets the proxies that may report a client's address. By default there is none.
+    /// Sets the proxies that may report a client's address. By default, no proxy is trusted.
     public Builder trustedProxies(TrustedProxies value) {
       proxies = value;
       return this;
