@@ -81,6 +81,7 @@ public final class ServedBenchmark {
       case BACKUP -> new BackupPart(plan, sets, report).run();
       case CLUSTER -> new ClusterPart(plan, sets, report).run();
       case SHARDS -> new ShardsPart(plan, sets, report).run();
+      case HOMES -> new ShardsPart(plan, sets, report).homes();
       case CONSOLE -> new ConsolePart(plan, sets, report).run();
       case SEARCH -> new SearchPart(plan, sets, report).run();
       case FEEDS -> new FeedsPart(plan, sets, report).run();

@@ -52,7 +52,7 @@ public record Plan(
       Parts: import load cql-load cql-sstables
              post post-loaded waking verification followers health fleet
              growth lists export start disk memory backup cluster (needs etcd)
-      shards console (needs chromedriver) search feeds sinks caches drivers queries pinning drain (the last six need micromamba)
+      shards homes console (needs chromedriver) search feeds sinks caches drivers queries pinning drain (the last six need micromamba)
       gateway (needs Kubo and nginx) content-backup content-huge (need Kubo, MinIO and 15 GB of disk)
       upload (needs Kubo, and free disk space of five times the file)
       ipfs-cluster ipfs-cluster-writes ipfs-cluster-large (need IPFS Cluster and a network namespace).
@@ -88,6 +88,7 @@ public record Plan(
     BACKUP,
     CLUSTER,
     SHARDS,
+    HOMES,
     CONSOLE,
     SEARCH,
     FEEDS,
