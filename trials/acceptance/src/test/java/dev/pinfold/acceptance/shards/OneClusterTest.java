@@ -125,6 +125,43 @@ class OneClusterTest {
     assertEquals(pins.size(), counts.at("/requests/queued").asInt(), counts::toString);
   }
 
+  @Test
+  void homeAdd_nodesOfTheLastRelease_waitsForTheUpgradeAndRejectsRollback() throws Exception {
+    serve(0, regionalNode(0));
+    serve(1, regionalNode(1));
+    serveReleased(ReleasedBuild.R_A89AA045, 2, regionalNode(2));
+    for (int node = 0; node < 3; node++) {
+      awaitReady(node);
+    }
+    insert(2);
+    Programs.Ended early = cluster(0, "home", "add", "eu", "--region", "r1").expect(1);
+    assertTrue(early.errors().contains("an earlier release"), early::toString);
+
+    stop(2);
+    serve(2, regionalNode(2));
+    awaitReady(2);
+    cluster(0, "home", "add", "eu", "--region", "r1").orFail();
+    insert(2);
+
+    String config = config(0).toString();
+    String backup = directory.resolve("full").toString();
+    Programs.Ended releasedClient =
+        PinfoldCommand.run(
+            ReleasedBuild.R_A89AA045, "cluster", "backup", "--config", config, "--to", backup);
+    assertTrue(releasedClient.orFail().output().contains("saved as"), releasedClient::toString);
+
+    stop(2);
+    Programs.Ended rollback =
+        PinfoldCommand.run(ReleasedBuild.R_A89AA045, "serve", "--config", config(2).toString());
+    assertNotEquals(0, rollback.status());
+    assertTrue(rollback.errors().contains("shard format 2"), rollback::toString);
+    serve(2, regionalNode(2));
+    awaitReady(2);
+    try (MongoClient client = driver(2, "", "")) {
+      assertEquals(documents, orders(client).countDocuments());
+    }
+  }
+
   private void upgradeEveryMember() throws Exception {
     for (int node = 0; node < 3; node++) {
       stop(node);
@@ -304,6 +341,11 @@ class OneClusterTest {
         """
             .formatted(node, members(0, 1, 2))
         + mongodb(node);
+  }
+
+  /// Returns the configuration of a shard node that is the only one in its region.
+  private String regionalNode(int node) {
+    return shardNode(node).replace("shards: {", "shards: {copies: 1, region: r" + node + ", ");
   }
 
   private String mongodb(int node) {
