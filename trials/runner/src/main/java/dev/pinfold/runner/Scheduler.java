@@ -24,6 +24,8 @@ import java.util.function.Predicate;
 /// that wait overlap with tests that compute, and a busy machine runs fewer at once. The additional
 /// jobs are light ones, because a heavy job that waits briefly soon needs its processor again. When
 /// only heavy jobs remain, one more than the number of processors can run.
+///
+/// Jobs that need all processors run before the others, one at a time.
 final class Scheduler {
   /// For a shorter job, reusing a JVM saves more time than starting early.
   private static final int LONG_JOB_SECONDS = 30;
@@ -94,6 +96,9 @@ final class Scheduler {
       sampledNanos = System.nanoTime();
       unused = machine.getCpuLoad() < BUSY_LOAD;
     }
+    if (running.stream().anyMatch(Job::alone)) {
+      return false;
+    }
     if (heavyJobsRunning() > processors && pending.stream().allMatch(this::isHeavy)) {
       return false;
     }
@@ -108,7 +113,8 @@ final class Scheduler {
     List<Job> light = pending.stream().filter(job -> !isHeavy(job)).toList();
     boolean saturated = heavyJobsRunning() >= processors;
     List<Job> jobs = saturated && !light.isEmpty() ? light : pending;
-    return first(jobs, job -> durations.expectedSeconds(job) >= LONG_JOB_SECONDS)
+    return first(pending, Job::alone)
+        .or(() -> first(jobs, job -> durations.expectedSeconds(job) >= LONG_JOB_SECONDS))
         .or(() -> first(jobs, job -> idleWorker(job).isPresent()))
         .or(() -> first(jobs, job -> running.stream().noneMatch(job::sharesJvmWith)))
         .orElseGet(jobs::getFirst);

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.platform.engine.TestTag;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.EngineFilter;
@@ -63,10 +64,13 @@ record TestModule(Path root, String name) {
       for (String className : classes) {
         List<TestIdentifier> methods = methods(launcher, className);
         for (Suite suite : suites) {
-          int count = (int) methods.stream().filter(test -> suite.includes(test.getTags())).count();
+          List<TestIdentifier> tests =
+              methods.stream().filter(test -> suite.includes(test.getTags())).toList();
           // A class without tests runs in the quick suite, where it fails.
-          if (count > 0 || (methods.isEmpty() && suite == Suite.QUICK)) {
-            jobs.add(new Job(suite, this, className, count));
+          if (!tests.isEmpty() || (methods.isEmpty() && suite == Suite.QUICK)) {
+            boolean alone =
+                tests.stream().anyMatch(test -> test.getTags().contains(TestTag.create("alone")));
+            jobs.add(new Job(suite, this, className, tests.size(), alone));
           }
         }
       }

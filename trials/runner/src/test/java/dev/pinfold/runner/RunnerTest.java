@@ -91,6 +91,14 @@ class RunnerTest {
   }
 
   @Test
+  void run_classTaggedAlone_finishesBeforeAnotherStarts() throws Exception {
+    add("TaggedTest", "WholeMachineTest");
+    assertTrue(run("quick"));
+    assertLinesMatch(
+        List.of("suite.*", ".*WholeMachineTest.*", ".*TaggedTest.*"), report("classes.tsv"));
+  }
+
+  @Test
   void run_jvmCannotStart_fails() throws Exception {
     add("TaggedTest");
     assertFalse(run("quick", "-Xmx1k"));
@@ -99,7 +107,8 @@ class RunnerTest {
 
   @Test
   void worker_classHangs_dumpsThreadsAndKillsTheJvm() throws Exception {
-    Job job = new Job(Suite.QUICK, new TestModule(root, "module"), PREFIX + "HangingTest", 1);
+    Job job =
+        new Job(Suite.QUICK, new TestModule(root, "module"), PREFIX + "HangingTest", 1, false);
     Path log = root.resolve("log");
     Worker worker = new Worker(job, List.of());
     try {

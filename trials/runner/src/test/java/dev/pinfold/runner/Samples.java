@@ -89,5 +89,13 @@ final class Samples {
     }
   }
 
+  @Tag("alone")
+  static class WholeMachineTest {
+    @Test
+    void outlastsOtherClasses() throws InterruptedException {
+      Thread.sleep(2_000);
+    }
+  }
+
   static class EmptyTest {}
 }
