@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs three regions of three members, each region in a network namespace. The region `rN` has the
 /// home `hN`.
 @Tag("shards")
+@Tag("alone")
 class HomeRegionsTest {
   private static final int MEMBERS_PER_REGION = 3;
   private static final int USERS_PER_HOME = 10;
@@ -70,11 +71,9 @@ class HomeRegionsTest {
       for (int member = 0; member < machines.members(); member++) {
         Disk.deleteTree(machines.data(member));
       }
-      machines.startWithDocuments("regions-restored", keys);
-      Await.until(
-          "the documents are restored",
-          () -> machines.server(0).log() + machines.server(machines.awaitWhole()).log(),
-          log -> log.contains("documents restored"));
+      machines.launch("regions-restored", keys);
+      awaitLog(machines, "restoring the documents");
+      awaitLog(machines, "documents restored");
       machines.awaitWhole();
 
       try (MongoClient driver = machines.driver()) {
@@ -88,6 +87,20 @@ class HomeRegionsTest {
       machines.killAll();
       assertStoredOnlyInHomes(machines);
     }
+  }
+
+  /// Waits for a message in any member's log.
+  private static void awaitLog(Machines machines, String message) throws Exception {
+    Await.until(
+        "a member logs: " + message,
+        () -> {
+          for (int member = 0; member < machines.members(); member++) {
+            if (machines.server(member).log().contains(message)) {
+              return true;
+            }
+          }
+          return false;
+        });
   }
 
   private static void addHomes(Machines machines) throws Exception {
