@@ -4,6 +4,7 @@ import dev.pinfold.base.DurationText;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinStatus;
@@ -17,6 +18,7 @@ import dev.pinfold.pins.names.TrackedName.Removal;
 import dev.pinfold.pins.names.TrackedName.Settings;
 import dev.pinfold.pins.names.Versions;
 import dev.pinfold.pins.names.Versions.Version;
+import dev.pinfold.pins.rules.ActorRules;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.service.Owner;
@@ -184,13 +186,25 @@ public final class TrackedNames {
 
   private TrackedName update(TrackedName name, UnaryOperator<TrackedName> change) {
     services.owners().require(name.owner()).checkMayWrite();
-    services.presetRequests().checkActor(name.owner(), name.settings().spec());
+    checkActor(name);
     TrackedName changed = records.update(name.id(), stored -> change.apply(stored));
     if (changed == null) {
       throw notFound();
     }
     scheduler.wake(changed);
     return changed;
+  }
+
+  /// Any change of a name can remove its versions, which keep the class that they were created in.
+  /// The name itself is the actor of that removal, so the store does not check the caller.
+  private void checkActor(TrackedName name) {
+    services.presetRequests().checkActor(name.owner(), name.settings().spec());
+    Actor actor = Actor.current();
+    if (ActorRules.isLimited(actor)) {
+      for (Version version : name.versions().all()) {
+        ActorRules.checkClass(actor, services.store().request(version.request()));
+      }
+    }
   }
 
   /// Stops tracking a name. If the call fails midway, the removal continues in the background.

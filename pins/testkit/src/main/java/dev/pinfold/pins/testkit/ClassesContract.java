@@ -21,6 +21,9 @@ import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.StorageClass;
 import dev.pinfold.pins.classes.ClassAlerts;
 import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.names.NamePath;
+import dev.pinfold.pins.names.TrackedName;
+import dev.pinfold.pins.names.TrackedName.Settings;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.SurplusRule;
@@ -34,15 +37,20 @@ import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.UsageLedger;
 import dev.pinfold.pins.service.Wish;
+import dev.pinfold.pins.tracking.NameScheduler;
+import dev.pinfold.pins.tracking.TrackedNames;
+import dev.pinfold.pins.tracking.TrackingLimits;
 import dev.pinfold.pins.usage.UsageChange;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -419,6 +427,37 @@ abstract class ClassesContract extends ContractSection {
             .flatMap(List::stream)
             .map(each -> each.byteSeconds().longValueExact())
             .toList());
+  }
+
+  @Test
+  void actorLimitedToOneClass_trackedVersionInAnother_cannotRemoveIt() {
+    String key = "k51qzi5uqu5dj3ic5m6jf0wfnnzib261fx8h6559ja5r07ipn81e3sbiijui6f";
+    Duration interval = Duration.ofSeconds(1);
+    TrackingLimits limits = new TrackingLimits(10, 10, interval, 2, Duration.ofMinutes(1));
+    FakeNames network = new FakeNames();
+    network.publish(key, 1, "/ipfs/" + A);
+    List<Runnable> attempts = new ArrayList<>();
+    NameScheduler scheduler =
+        new NameScheduler(services, network, limits, () -> false, attempts::add, new Random(1));
+    TrackedNames names = new TrackedNames(services, scheduler, limits);
+    String id =
+        names.track(alice, NamePath.parseName(key), new Settings(interval, 2, named("us"))).id();
+    scheduler.tick();
+    attempts.forEach(Runnable::run);
+    run();
+    TrackedName name =
+        names.change(names.require(id, alice), _ -> new Settings(interval, 2, named("eu")));
+
+    Actor eu = new Actor("token:3fa1c09b77d2", List.of("eu"));
+    for (Runnable write :
+        List.<Runnable>of(
+            () -> names.untrack(name, true),
+            () -> names.change(name, _ -> new Settings(interval, 1, named("eu"))))) {
+      ProblemException e = assertThrows(ProblemException.class, () -> eu.run(write));
+      assertEquals("class_not_allowed", e.problem().code());
+    }
+    run();
+    assertEquals(Set.of("us1"), holders(A));
   }
 
   @Test
