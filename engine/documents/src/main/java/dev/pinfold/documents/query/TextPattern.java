@@ -55,7 +55,7 @@ public final class TextPattern {
       return new TextPattern(
           Pattern.compile(translated, flags),
           "/" + regex + "/" + options,
-          flags == 0 && options.indexOf('x') < 0 ? prefix(regex) : "");
+          (flags & ~Pattern.DOTALL) == 0 && options.indexOf('x') < 0 ? prefix(regex) : "");
     } catch (PatternSyntaxException e) {
       throw FilterParser.wrong(
           "invalid $regex pattern "

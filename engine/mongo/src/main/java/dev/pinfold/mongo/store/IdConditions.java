@@ -70,20 +70,26 @@ public final class IdConditions {
   /// Returns the filter for a regular expression whose prefix has a hash tag, or null.
   private static @Nullable Filter regex(BsonValue condition) {
     BsonValue given = condition;
-    if (condition instanceof BsonDocument operators) {
-      BsonValue options = operators.get("$options", Values.of(""));
-      given = options.equals(Values.of("")) ? operators.get("$regex") : null;
+    String options = "";
+    if (condition instanceof BsonDocument operators
+        && operators.get("$options", Values.of("")) instanceof BsonString letters) {
+      given = operators.get("$regex");
+      options = letters.getValue();
+    }
+    if (given instanceof BsonRegularExpression regex) {
+      options += regex.getOptions();
     }
     String pattern =
         switch (given) {
-          case BsonRegularExpression regex when regex.getOptions().isEmpty() -> regex.getPattern();
+          case BsonRegularExpression regex -> regex.getPattern();
           case BsonString text when condition.isDocument() -> text.getValue();
           case null, default -> "";
         };
-    if (!pattern.startsWith("^\\")) {
+    // The other options change what an anchored prefix matches.
+    if (!pattern.startsWith("^\\") || !options.matches("[su]*")) {
       return null;
     }
-    Filter regex = new Filter.Regex(ID, TextPattern.parse(pattern, ""));
+    Filter regex = new Filter.Regex(ID, TextPattern.parse(pattern, options));
     return HashTags.of(regex) == null ? null : regex;
   }
 

@@ -437,6 +437,9 @@ class ShardOutageTest {
           List.of(
               within(tag),
               Filters.regex("_id", "^\\" + tag),
+              // PyMongo sends the option u with every compiled pattern.
+              Filters.regex("_id", "^\\" + tag, "u"),
+              new Document("_id", new Document("$regex", "^\\" + tag).append("$options", "s")),
               Filters.in("_id", tag + 1, tag + 2, tag + 3),
               Filters.and(Filters.gte("_id", tag), Filters.lt("_id", tag + "~")))) {
         assertEquals(
