@@ -4708,7 +4708,7 @@ components:
                   properties:
                     name: {type: string}
                     region: {type: string}
-                    state: {enum: [creating, moving, ready]}
+                    state: {enum: [creating, moving, ready, unavailable]}
                     slots: {type: string}
                     shards: {type: integer}
                     documents: {type: integer}

@@ -71,6 +71,7 @@ final class HomeCommands {
                   + switch (home.path("state").asText()) {
                     case "ready" -> " is ready in region ";
                     case "moving" -> " is moving to region ";
+                    case "unavailable" -> " is unavailable, and assigned to region ";
                     default -> " is being created in region ";
                   }
                   + region);

@@ -194,7 +194,7 @@ public final class DirectoryLeader implements Leader {
       case Request.ChangeRegions change -> changeRegions(change);
       case Request.SurveyRegions _ -> {
         synchronized (amending) {
-          yield RegionOverview.of(map, tracker.loads());
+          yield RegionOverview.of(map, tracker.loads(), tracker::lacksLeader);
         }
       }
       case Request.Survey survey -> tracker.overview(map, self, steering, survey);

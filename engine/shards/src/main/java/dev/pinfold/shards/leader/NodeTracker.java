@@ -153,6 +153,11 @@ final class NodeTracker {
     return healthy;
   }
 
+  /// Returns whether no node has recently reported that it leads a shard.
+  boolean lacksLeader(Shard shard) {
+    return System.nanoTime() - begun > SILENCE.toNanos() && leader(shard, "") == null;
+  }
+
   private @Nullable String leader(Shard shard, String self) {
     Map.Entry<String, Long> last = leaders.get(shard.id());
     return shard.id() == Shard.DIRECTORY
@@ -245,10 +250,7 @@ final class NodeTracker {
         alerts,
         "leader",
         "shards without a leader: ",
-        ready.stream()
-            .filter(
-                shard -> System.nanoTime() - begun > SILENCE.toNanos() && leader(shard, "") == null)
-            .map(Shard::id));
+        ready.stream().filter(this::lacksLeader).map(Shard::id));
     alert(
         alerts,
         "room",
@@ -258,9 +260,10 @@ final class NodeTracker {
     return alerts;
   }
 
-  private static List<String> homeProblems(ShardMap map, int copies) {
+  private List<String> homeProblems(ShardMap map, int copies) {
     List<String> problems = new ArrayList<>();
-    for (RegionOverview.HomeStatus status : RegionOverview.homes(map, Map.of())) {
+    for (RegionOverview.HomeStatus status :
+        RegionOverview.homes(map, Map.of(), this::lacksLeader)) {
       Home home = status.home();
       long usable =
           map.nodes().stream()

@@ -68,11 +68,31 @@ public record RegionRules(ShardMap map, int copies) {
         }
       }
       if (known.isEmpty()) {
-        requireValid(home, homes.size());
+        requireRestorable(home, homes.size());
         homes.add(new Home(home.name(), home.region(), home.firstSlot(), false));
       }
     }
     return update(new Regions(homes, map.regions().shares()));
+  }
+
+  /// Adds the remedy to the message, because a leader's restore reports only that in its alert.
+  private void requireRestorable(Home home, int others) {
+    try {
+      requireValid(home, others);
+    } catch (ProblemException e) {
+      Problem cause = e.problem();
+      if (!List.of(ErrorCodes.REGION_NOT_FOUND, ErrorCodes.REGION_TOO_SMALL)
+          .contains(cause.code())) {
+        throw e;
+      }
+      throw problem(
+          cause.kind(),
+          cause.code(),
+          cause.message()
+              + ". Start that region's nodes, or run `pinfold cluster restore --home "
+              + home.name()
+              + "=REGION`");
+    }
   }
 
   private void requireValid(Home home, int others) {

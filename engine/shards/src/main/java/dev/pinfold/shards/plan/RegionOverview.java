@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,11 +19,16 @@ public record RegionOverview(List<HomeStatus> homes, List<RegionStatus> regions)
   /// The status of a home.
   ///
   /// @param outside the number of its shards that have a replica in another region
-  public record HomeStatus(Home home, int shards, int outside, long documents, long bytes) {
+  /// @param leaderless the number of its shards that have no leader
+  public record HomeStatus(
+      Home home, int shards, int outside, int leaderless, long documents, long bytes) {
     /// Returns the state as the admin API and the CLI show it.
     public String state() {
       if (!home.ready()) {
         return "creating";
+      }
+      if (leaderless > 0) {
+        return "unavailable";
       }
       return outside > 0 ? "moving" : "ready";
     }
@@ -39,12 +45,14 @@ public record RegionOverview(List<HomeStatus> homes, List<RegionStatus> regions)
   /// Computes the status.
   ///
   /// @param loads the measured loads by shard id
-  public static RegionOverview of(ShardMap map, Map<Integer, Load> loads) {
-    return new RegionOverview(homes(map, loads), regions(map, loads));
+  public static RegionOverview of(
+      ShardMap map, Map<Integer, Load> loads, Predicate<Shard> lacksLeader) {
+    return new RegionOverview(homes(map, loads, lacksLeader), regions(map, loads));
   }
 
   /// Returns the status of the homes alone.
-  public static List<HomeStatus> homes(ShardMap map, Map<Integer, Load> loads) {
+  public static List<HomeStatus> homes(
+      ShardMap map, Map<Integer, Load> loads, Predicate<Shard> lacksLeader) {
     List<HomeStatus> homes = new ArrayList<>();
     for (Home home : map.regions().homes()) {
       List<Shard> shards =
@@ -56,6 +64,7 @@ public record RegionOverview(List<HomeStatus> homes, List<RegionStatus> regions)
               home,
               shards.size(),
               (int) shards.stream().filter(shard -> !map.isWithin(shard, home.region())).count(),
+              (int) shards.stream().filter(lacksLeader).count(),
               measured(shards, loads).mapToLong(Load::documents).sum(),
               measured(shards, loads).mapToLong(Load::allBytes).sum()));
     }

@@ -18,7 +18,8 @@ public final class RestoreMarker {
 
   /// The reason that nodes give for not serving.
   public static final String UNFINISHED =
-      "a restore or load of the shards has not finished: wait for it, or run it again";
+      "a restore or load of the shards has not finished: wait for it, or run it again."
+          + " The leader's log and /v1/alerts have the cause if an automatic restore fails";
 
   /// The reason that the nodes of a cluster with [InitialRestore#AWAITED] give.
   public static final String AWAITED =

@@ -96,6 +96,12 @@ class HomesTest {
     assertRejected("home_not_found", () -> simulation.change(r -> r.move("us", "b")));
     assertRejected("invalid_home", () -> simulation.change(r -> r.add("a}b", "a")));
     assertRejected("invalid_share", () -> simulation.change(r -> r.share(Map.of("a", 0))));
+    assertTrue(
+        assertThrows(
+                ProblemException.class,
+                () -> simulation.change(r -> r.adopt(List.of(new Home("x", "nowhere", 0, true)))))
+            .getMessage()
+            .contains("cluster restore --home x=REGION"));
     assertRejected("region_not_found", () -> simulation.change(r -> r.share(Map.of("z", 1))));
     int taken = map.regions().home("eu").firstSlot();
     Home valid = new Home("x", "a", taken ^ Home.SLOTS, true);
@@ -175,7 +181,7 @@ class HomesTest {
     Home before = map.regions().home("eu");
 
     simulation.change(rules -> rules.move("eu", "c"));
-    assertEquals("moving", RegionOverview.homes(map, Map.of()).getFirst().state());
+    assertEquals("moving", RegionOverview.homes(map, Map.of(), _ -> false).getFirst().state());
     simulation.run(Simulation.DAY);
 
     assertEquals(new Home("eu", "c", before.firstSlot(), true), map.regions().home("eu"));

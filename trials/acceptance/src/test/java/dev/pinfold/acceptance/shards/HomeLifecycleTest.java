@@ -41,10 +41,10 @@ class HomeLifecycleTest {
     assertEquals(code, assertThrows(ProblemException.class, call).problem().code());
   }
 
-  private static void awaitReady(Cluster cluster) {
+  private static void awaitState(Cluster cluster, String state) {
     LocalShards.await(
-        "the home is ready",
-        () -> cluster.homes().overview().homes().getFirst().state().equals("ready"));
+        "the home is " + state,
+        () -> cluster.homes().overview().homes().getFirst().state().equals(state));
   }
 
   private static String json(String id, int n) {
@@ -82,6 +82,8 @@ class HomeLifecycleTest {
         assertEquals(tag, cluster.homeTag("alice", "eu"));
         shards.stop(1);
         assertReadable(cluster, tag);
+        shards.stop(2);
+        awaitState(cluster, "unavailable");
       }
     }
   }
@@ -94,7 +96,7 @@ class HomeLifecycleTest {
     assertRejected("home_not_found", () -> cluster.homeTag("alice", "eu"));
     assertRejected("region_not_found", () -> cluster.homes().add("eu", "r9"));
     cluster.homes().add("eu", "r1");
-    awaitReady(cluster);
+    awaitState(cluster, "ready");
     String tag = cluster.homeTag(cluster.homes().keyOf("{alice}"), "eu");
 
     orders.put(tag + 39, "{}".getBytes(UTF_8));
@@ -105,7 +107,7 @@ class HomeLifecycleTest {
     assertNull(orders.get("{alice}0"));
 
     cluster.homes().move("eu", "r2");
-    awaitReady(cluster);
+    awaitState(cluster, "ready");
     assertEquals("eu", cluster.homes().locate(tag).home());
     HomeLayout own = cluster.homes().layout();
     HomeLayout foreign = new HomeLayout(new SlotHash(1, 2, true), own.homes());
