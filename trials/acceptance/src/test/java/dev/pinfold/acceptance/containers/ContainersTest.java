@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Builds the images from the packages, and runs them alone, from the Compose files and from the
 /// Helm chart.
 @Tag("packages")
+@Tag("alone")
 class ContainersTest {
   @TempDir static Path images;
 
