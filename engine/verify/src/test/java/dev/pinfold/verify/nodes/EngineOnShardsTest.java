@@ -50,6 +50,7 @@ public final class EngineOnShardsTest {
           "aDirectoryIsOpenOnce",
           "aCheckpointOpensAsADatabase",
           "theCacheTellsWhatItHad",
+          "figure_recordTooLargeForTheRecordCache_countsBlockCacheHits",
           "limitsAreNamed",
           "everythingIsThereAfterReopening",
           "aDatabaseOfFormat1IsRead",
