@@ -134,7 +134,7 @@ class OneClusterTest {
       awaitReady(node);
     }
     insert(2);
-    Programs.Ended early = cluster(0, "home", "add", "eu", "--region", "r1").expect(1);
+    Programs.Ended early = cluster(0, "home", "add", "eu", "--region", "r1").expect(5);
     assertTrue(early.errors().contains("an earlier release"), early::toString);
 
     stop(2);
