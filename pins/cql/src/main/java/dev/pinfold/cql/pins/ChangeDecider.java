@@ -79,7 +79,7 @@ final class ChangeDecider {
       }
       cql.write(Mutations.packed(cql, writes));
       // After the intents: a node that takes the writer id over later finds them.
-      writers.checkLease();
+      writers.awaitLease();
     } catch (ProblemException e) {
       // Some intents may be written, or may still arrive.
       completion.abort(planned);

@@ -12,6 +12,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.Emptying;
 import dev.pinfold.cql.SharedKeyspace;
 import dev.pinfold.cql.pins.rows.Slots;
+import dev.pinfold.cql.pins.writers.LeaseTimes;
 import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.CqlSessions;
@@ -40,6 +41,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -165,6 +169,32 @@ class WritePathTest {
       assertInstanceOf(Outcome.Refused.class, outcomes.get(unreadable));
       assertEquals(PINS - 1, outcomes.stream().filter(Outcome.Done.class::isInstance).count());
       assertEquals(PINS - 1, store.pinCount());
+    }
+  }
+
+  @Test
+  void apply_leaseExpiresWhileTheIntentIsWritten_waitsForTheRenewal() {
+    AtomicLong nanos = new AtomicLong();
+    AtomicBoolean slow = new AtomicBoolean();
+    Writers writers =
+        new Writers(shared, "test", LeaseTimes.DEFAULT, Clock.systemUTC(), nanos::get);
+    Cql cql =
+        (Cql)
+            Proxy.newProxyInstance(
+                Cql.class.getClassLoader(),
+                new Class<?>[] {Cql.class},
+                (_, method, arguments) -> {
+                  if (method.getName().equals("write") && slow.getAndSet(false)) {
+                    nanos.addAndGet(LeaseTimes.DEFAULT.lease().toNanos());
+                    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(writers::renew);
+                  }
+                  return method.invoke(shared, arguments);
+                });
+    try (CqlPinStore store = open(cql, writers)) {
+      slow.set(true);
+      assertInstanceOf(Outcome.Done.class, store.apply(want(1, "delayed")));
+      assertEquals(LeaseTimes.DEFAULT.lease().toNanos(), nanos.get());
+      assertEquals(1, store.pinCount());
     }
   }
 

@@ -258,7 +258,7 @@ public final class Writers implements AutoCloseable {
     own.check();
   }
 
-  /// Checks the lease before a change, waiting briefly if the cluster is only slow. A burst of
+  /// Checks the lease for a change, waiting briefly if the cluster is only slow. A burst of
   /// changes, such as an import, can delay the renewal and would otherwise be rejected.
   ///
   /// @throws ProblemException `store_lease_lost`
