@@ -270,6 +270,30 @@ class ImportExportTest {
   }
 
   @Test
+  void import_storeBrieflyUnavailable_retriesAndRejectsNothing() {
+    List<ObjectNode> lines = examples();
+    server.unavailableBatches.set(3);
+
+    checkEnd(server.post(IMPORT, text(lines)), lines.size(), lines.size(), 0);
+
+    assertEquals(0, server.unavailableBatches.get());
+    assertEquals(asPrinted(lines), exported());
+  }
+
+  @Test
+  void import_storeStaysUnavailable_stopsBeforeTheFirstFailedLine() {
+    List<ObjectNode> lines = examples().subList(0, 10);
+    server.unavailableBatches.set(Integer.MAX_VALUE);
+
+    JsonNode end = last(server.post(IMPORT, text(lines)));
+
+    assertFalse(end.path("done").asBoolean(true));
+    assertEquals("store_unavailable", end.path("reason").asText());
+    assertEquals(0, end.path("lines").asLong(-1));
+    assertEquals(0, end.path("refused").asLong(-1));
+  }
+
+  @Test
   void keepsWhatItAcknowledgedWhenReadingFails() {
     List<ObjectNode> lines = examples();
     Answer answer =

@@ -35,7 +35,11 @@ import dev.pinfold.http.uploads.UploadsResource;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Priority;
+import dev.pinfold.pins.ForwardingPinStore;
+import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.jobs.Jobs;
@@ -59,8 +63,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// The API over a real store in a directory; time is the system's, moved at will.
@@ -85,6 +91,9 @@ final class TestServer implements AutoCloseable {
 
   List<String> notReady = List.of();
 
+  /// The number of upcoming batches that the store rejects because it is unavailable.
+  final AtomicInteger unavailableBatches = new AtomicInteger();
+
   final Mover mover;
 
   TestServer(Path directory) {
@@ -97,7 +106,7 @@ final class TestServer implements AutoCloseable {
     this.mover = Mover.start(new Backend("embedded", store, first), this::other, clock);
     this.services =
         Services.over(
-            mover.serving().pins(),
+            new InterruptedStore(),
             mover.serving().registry(),
             new TimedCache(),
             settings,
@@ -122,6 +131,38 @@ final class TestServer implements AutoCloseable {
         new AdminApi(
             services, jobs, mover, null, front, List::of, "cluster", Priority.NORMAL, null);
     askAs(new Principal("admin"));
+  }
+
+  private final class InterruptedStore extends ForwardingPinStore {
+    @Override
+    protected PinStore delegate() {
+      return mover.serving().pins();
+    }
+
+    @Override
+    public List<Outcome> apply(List<Submission> batch) {
+      if (unavailableBatches.getAndUpdate(left -> Math.max(0, left - 1)) == 0) {
+        return delegate().apply(batch);
+      }
+      Problem outage =
+          Problem.of(Problem.Kind.UNAVAILABLE, "store_unavailable", "The store is unavailable.");
+      return Collections.nCopies(batch.size(), new Outcome.Refused(outage));
+    }
+
+    @Override
+    public boolean hasTransactions() {
+      return delegate().hasTransactions();
+    }
+
+    @Override
+    public List<Outcome> tryAtomically(List<Submission> batch) {
+      return delegate().tryAtomically(batch);
+    }
+
+    @Override
+    public void close() {
+      delegate().close();
+    }
   }
 
   /// Returns all routes of the admin API, on a server without optional parts.

@@ -11,6 +11,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.requests.StoreFailures;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.RequestSearch;
@@ -19,7 +20,6 @@ import dev.pinfold.pins.service.Wish;
 import dev.pinfold.pins.service.Withdrawal;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -162,7 +162,8 @@ final class JobPage {
     String needless =
         order.action() == Action.ADD ? ErrorCodes.VERSION_CONFLICT : ErrorCodes.NOT_PINNED;
     for (int i = 0; i < cids.size(); i++) {
-      if (!(outcomes.get(i) instanceof Outcome.Refused(Problem problem)) || passes(problem)) {
+      if (!(outcomes.get(i) instanceof Outcome.Refused(Problem problem))
+          || StoreFailures.isRetryable(problem)) {
         outcomes.get(i).orThrow();
         done++;
       } else if (problem.code().equals(needless)) {
@@ -171,17 +172,5 @@ final class JobPage {
         refusals.add(new Job.Refusal(cids.get(i), problem.code(), problem.message()));
       }
     }
-  }
-
-  /// Whether a problem is the store's, and the page is to be tried again.
-  static boolean passes(Problem problem) {
-    return !problem.code().equals(ErrorCodes.NOT_ENOUGH_PEERS)
-        && !EnumSet.of(
-                Problem.Kind.INVALID,
-                Problem.Kind.NOT_FOUND,
-                Problem.Kind.CONFLICT,
-                Problem.Kind.LIMIT,
-                Problem.Kind.CORRUPT)
-            .contains(problem.kind());
   }
 }

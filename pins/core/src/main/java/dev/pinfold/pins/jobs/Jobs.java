@@ -10,6 +10,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.requests.StoreFailures;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.state.StateJson;
@@ -215,7 +216,7 @@ public final class Jobs implements AutoCloseable {
       JobPage page = new JobPage(services, job, StateJson.read(order, Order.class));
       progress = Actor.named("job:" + job.id()).call(page::run);
     } catch (ProblemException e) {
-      if (JobPage.passes(e.problem())) {
+      if (StoreFailures.isRetryable(e.problem())) {
         throw e;
       }
       return fail(job, e.problem().message());

@@ -10,6 +10,7 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.Throttle;
+import dev.pinfold.pins.requests.StoreFailures;
 import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Duration;
@@ -275,12 +276,13 @@ final class Sweep {
         && problem.code().equals(ErrorCodes.VERSION_CONFLICT);
   }
 
-  /// Returns whether a change has yet to be made: it met contention, or its outcome is unknown.
+  /// Returns whether a change has yet to be made: it met contention or a failure of the store, or
+  /// its outcome is unknown.
   private static boolean isOpen(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Done _, Outcome.Stale _ -> false;
       case Outcome.Refused(Problem problem) ->
-          problem.kind() == Problem.Kind.BUSY || isConflict(outcome);
+          StoreFailures.isRetryable(problem) || isConflict(outcome);
       case Outcome.Unknown _ -> true;
     };
   }

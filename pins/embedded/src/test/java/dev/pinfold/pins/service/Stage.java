@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 /// A test fixture with the complete pin service on an embedded database.
 final class Stage implements AutoCloseable {
@@ -58,11 +59,20 @@ final class Stage implements AutoCloseable {
   }
 
   Stage(Path directory, ServiceSettings settings, HandClock clock) {
+    this(directory, settings, clock, UnaryOperator.identity());
+  }
+
+  Stage(
+      Path directory,
+      ServiceSettings settings,
+      HandClock clock,
+      UnaryOperator<PinStore> decorator) {
     this.directory = directory;
     this.settings = settings;
     this.clock = clock;
     this.database = Database.open(directory);
-    this.store = new DocumentPinStore(database, new PinRules(RetryPolicy.DEFAULT), clock);
+    this.store =
+        decorator.apply(new DocumentPinStore(database, new PinRules(RetryPolicy.DEFAULT), clock));
     this.registry = new DocumentRegistry(database);
     this.peers = new Peers(registry, settings, clock);
     this.owners = new Owners(registry, clock, new SecureRandom());

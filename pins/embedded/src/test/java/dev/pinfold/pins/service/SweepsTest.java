@@ -5,11 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.Problem;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.ForwardingPinStore;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.move.Move;
 import dev.pinfold.pins.move.MoveStatus;
@@ -26,6 +30,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -86,6 +91,46 @@ class SweepsTest {
     assertFalse(stage.sweeps.step(), "there is nothing left to do");
     stage.alive("c");
     assertFalse(stage.sweeps.step(), "nor if it tells again");
+  }
+
+  @Test
+  void sweep_storeRejectsABatchAsUnavailable_retriesItsPins() {
+    want(0, 10, Stage.everywhere());
+    AtomicBoolean unavailable = new AtomicBoolean();
+    stage.close();
+    stage = new Stage(directory, stage.settings, stage.clock, store -> failing(store, unavailable));
+    stage.alive("c");
+
+    unavailable.set(true);
+    stage.sweep();
+    assertEquals(0, placements("c"));
+
+    unavailable.set(false);
+    stage.sweep();
+    assertEquals(10, placements("c"));
+  }
+
+  private static PinStore failing(PinStore store, AtomicBoolean unavailable) {
+    Problem outage =
+        Problem.of(Problem.Kind.UNAVAILABLE, "store_unavailable", "The store is unavailable.");
+    return new ForwardingPinStore() {
+      @Override
+      protected PinStore delegate() {
+        return store;
+      }
+
+      @Override
+      public List<Outcome> apply(List<Submission> batch) {
+        return unavailable.get()
+            ? Collections.nCopies(batch.size(), new Outcome.Refused(outage))
+            : store.apply(batch);
+      }
+
+      @Override
+      public void close() {
+        store.close();
+      }
+    };
   }
 
   /// Runs all sweeps, and returns the result of each page.

@@ -23,6 +23,7 @@ import dev.pinfold.http.transport.Transport;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.requests.StoreFailures;
 import dev.pinfold.pins.service.AuditEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -337,7 +338,7 @@ final class ImportRun {
       return null;
     }
     if (refusal instanceof Outcome.Refused(Problem problem)
-        && problem.kind() != Problem.Kind.BUSY) {
+        && !StoreFailures.isRetryable(problem)) {
       return Failure.of(problem, 400);
     }
     refusal.orThrow();

@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin.transfer;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.http.admin.pins.OwnedPinsResource;
@@ -16,6 +17,7 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.requests.PinImport;
+import dev.pinfold.pins.requests.StoreFailures;
 import dev.pinfold.pins.service.AdmissionPreview;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.PinService;
@@ -23,6 +25,7 @@ import dev.pinfold.pins.service.PinService.Imported;
 import dev.pinfold.pins.service.Withdrawal;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,8 +38,9 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 final class ImportStep {
 
-  private static final int ATTEMPTS_MAX = 5;
-  private static final long PAUSE_MILLIS = 50;
+  private static final int ATTEMPTS_MAX = 8;
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(50);
+  private static final Duration BACKOFF_MAX = Duration.ofSeconds(2);
 
   private final PinService service;
   private final PinStore store;
@@ -245,7 +249,7 @@ final class ImportStep {
     return new Withdrawal(cid, null, null, present == null ? null : present.version());
   }
 
-  /// Runs commands and retries those rejected because of contention.
+  /// Runs commands and retries those that the store could not apply.
   private static void run(
       List<Integer> places,
       Effect effect,
@@ -253,8 +257,9 @@ final class ImportStep {
       Function<List<Integer>, List<Outcome>> command)
       throws InterruptedException {
     List<Integer> left = places;
+    Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
     for (int attempt = 1; !left.isEmpty(); attempt++) {
-      List<Integer> busy = new ArrayList<>();
+      List<Integer> failed = new ArrayList<>();
       List<Outcome> outcomes = command.apply(left);
       for (int i = 0; i < outcomes.size(); i++) {
         int place = left.get(i);
@@ -264,8 +269,8 @@ final class ImportStep {
               case Outcome.Refused(Problem problem) when isThereAlready(problem) ->
                   Result.of(effect == Effect.IMPORTED ? Effect.UNCHANGED : Effect.DIFFERENT);
               case Outcome.Refused refusal -> {
-                if (refusal.problem().kind() == Problem.Kind.BUSY) {
-                  busy.add(place);
+                if (StoreFailures.isRetryable(refusal.problem())) {
+                  failed.add(place);
                 }
                 yield new Result(effect, refusal);
               }
@@ -275,9 +280,9 @@ final class ImportStep {
       if (attempt == ATTEMPTS_MAX) {
         return;
       }
-      left = busy;
-      if (!busy.isEmpty()) {
-        Thread.sleep(PAUSE_MILLIS * attempt);
+      left = failed;
+      if (!failed.isEmpty()) {
+        Thread.sleep(backoff.next());
       }
     }
   }
