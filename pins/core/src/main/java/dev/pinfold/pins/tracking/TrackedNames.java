@@ -26,6 +26,7 @@ import dev.pinfold.pins.service.Services;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
@@ -187,9 +188,21 @@ public final class TrackedNames {
   private TrackedName update(TrackedName name, UnaryOperator<TrackedName> change) {
     services.owners().require(name.owner()).checkMayWrite();
     checkActor(name);
-    TrackedName changed = records.update(name.id(), stored -> change.apply(stored));
+    boolean limited = ActorRules.isLimited(Actor.current());
+    AtomicBoolean unchecked = new AtomicBoolean();
+    TrackedName changed =
+        records.update(
+            name.id(),
+            stored -> {
+              unchecked.set(limited && !stored.equals(name));
+              return unchecked.get() ? stored : change.apply(stored);
+            });
     if (changed == null) {
       throw notFound();
+    }
+    if (unchecked.get()) {
+      // The name has changed since the check, and may have a version in another class.
+      return update(changed, change);
     }
     scheduler.wake(changed);
     return changed;

@@ -24,6 +24,7 @@ import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.names.NamePath;
 import dev.pinfold.pins.names.TrackedName;
 import dev.pinfold.pins.names.TrackedName.Settings;
+import dev.pinfold.pins.names.Versions;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.SurplusRule;
@@ -452,6 +453,8 @@ abstract class ClassesContract extends ContractSection {
     for (Runnable write :
         List.<Runnable>of(
             () -> names.untrack(name, true),
+            // The caller has read the name before the version was created.
+            () -> names.untrack(name.with(Versions.NONE), true),
             () -> names.change(name, _ -> new Settings(interval, 1, named("eu"))))) {
       ProblemException e = assertThrows(ProblemException.class, () -> eu.run(write));
       assertEquals("class_not_allowed", e.problem().code());
