@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -41,13 +42,23 @@ public record RegionRules(ShardMap map, int copies) {
     while (map.regions().covering(new Slots(first, first + 1)) != null) {
       first = (first + Home.SLOTS) % Slots.ALL.size();
     }
-    return adopt(List.of(new Home(name, region, first, false)));
+    return create(List.of(new Home(name, region, first, false)), _ -> "");
   }
 
   /// Adds the homes that do not exist yet, with the given slots.
   ///
   /// @throws ProblemException `homes_differ`, and as [#add] does
   public @Nullable MapUpdate adopt(List<Home> wanted) {
+    // The remedy is part of the message, because a leader's restore reports only that in its alert.
+    return create(
+        wanted,
+        home ->
+            ". Start that region's nodes, or run `pinfold cluster restore --home "
+                + home.name()
+                + "=REGION`");
+  }
+
+  private @Nullable MapUpdate create(List<Home> wanted, Function<Home, String> remedy) {
     List<Home> homes = new ArrayList<>(map.regions().homes());
     for (Home home : wanted) {
       List<Home> known =
@@ -68,31 +79,12 @@ public record RegionRules(ShardMap map, int copies) {
         }
       }
       if (known.isEmpty()) {
-        requireRestorable(home, homes.size());
+        requireValid(home, homes.size());
+        requireRegion(home.region(), remedy.apply(home));
         homes.add(new Home(home.name(), home.region(), home.firstSlot(), false));
       }
     }
     return update(new Regions(homes, map.regions().shares()));
-  }
-
-  /// Adds the remedy to the message, because a leader's restore reports only that in its alert.
-  private void requireRestorable(Home home, int others) {
-    try {
-      requireValid(home, others);
-    } catch (ProblemException e) {
-      Problem cause = e.problem();
-      if (!List.of(ErrorCodes.REGION_NOT_FOUND, ErrorCodes.REGION_TOO_SMALL)
-          .contains(cause.code())) {
-        throw e;
-      }
-      throw problem(
-          cause.kind(),
-          cause.code(),
-          cause.message()
-              + ". Start that region's nodes, or run `pinfold cluster restore --home "
-              + home.name()
-              + "=REGION`");
-    }
   }
 
   private void requireValid(Home home, int others) {
@@ -109,7 +101,6 @@ public record RegionRules(ShardMap map, int copies) {
           ErrorCodes.TOO_MANY_HOMES,
           "a cluster can have at most " + HOMES_MAX + " homes");
     }
-    requireRegion(home.region());
   }
 
   /// Assigns a home to another region.
@@ -118,7 +109,7 @@ public record RegionRules(ShardMap map, int copies) {
   public @Nullable MapUpdate move(String name, String region) {
     Home moved = requireHome(map, name);
     if (!moved.region().equals(region)) {
-      requireRegion(region);
+      requireRegion(region, "");
     }
     return change(
         home -> home.equals(moved) ? new Home(name, region, home.firstSlot(), home.ready()) : home);
@@ -136,7 +127,7 @@ public record RegionRules(ShardMap map, int copies) {
                 ErrorCodes.INVALID_SHARE,
                 "the share of region " + region + " must be between 1 and " + SHARE_MAX);
           }
-          requireRegion(region);
+          requireRegion(region, "");
         });
     return update(new Regions(map.regions().homes(), shares));
   }
@@ -195,7 +186,7 @@ public record RegionRules(ShardMap map, int copies) {
     }
   }
 
-  private void requireRegion(String region) {
+  private void requireRegion(String region, String remedy) {
     Map<String, Long> usable =
         map.nodes().stream()
             .filter(node -> !node.region().isEmpty())
@@ -212,11 +203,13 @@ public record RegionRules(ShardMap map, int copies) {
               + (usable.isEmpty()
                   ? "set shards.region on the nodes"
                   : "the regions are "
-                      + usable.keySet().stream().sorted().collect(Collectors.joining(", "))));
+                      + usable.keySet().stream().sorted().collect(Collectors.joining(", ")))
+              + remedy);
     }
     long nodes = Objects.requireNonNull(usable.get(region));
     if (nodes < copies) {
-      throw MapUpdateBuilder.conflict(ErrorCodes.REGION_TOO_SMALL, tooSmall(region, nodes));
+      throw MapUpdateBuilder.conflict(
+          ErrorCodes.REGION_TOO_SMALL, tooSmall(region, nodes) + remedy);
     }
   }
 

@@ -102,6 +102,11 @@ class HomesTest {
                 () -> simulation.change(r -> r.adopt(List.of(new Home("x", "nowhere", 0, true)))))
             .getMessage()
             .contains("cluster restore --home x=REGION"));
+    assertEquals(
+        "no node is in region nowhere; the regions are a, b, c, small",
+        assertThrows(ProblemException.class, () -> simulation.change(r -> r.add("x", "nowhere")))
+            .problem()
+            .message());
     assertRejected("region_not_found", () -> simulation.change(r -> r.share(Map.of("z", 1))));
     int taken = map.regions().home("eu").firstSlot();
     Home valid = new Home("x", "a", taken ^ Home.SLOTS, true);
