@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,8 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a [Plan] from the shard map and the measured loads. Repairs come first, then homes, splits
-/// and
-/// balancing, and merges last. Each shard gets at most one step.
+/// and balancing, and merges last. Each shard gets at most one step.
 ///
 /// Not thread-safe. An instance makes one plan.
 public final class Planner {
@@ -40,13 +40,15 @@ public final class Planner {
 
   private static final int STUCK_MAX = 20;
 
+  private static final Comparator<CountedShard> LARGEST_FIRST =
+      Comparator.comparingLong(shard -> -shard.bytes());
+
   private final ShardMap map;
   private final Map<Integer, Load> loads;
   private final Policy policy;
   private final long now;
   private final Sites sites;
-  private final List<Shard> shards;
-  private final Map<Integer, Long> bytes = new HashMap<>();
+  private final Map<Integer, CountedShard> shards;
   private final Set<Integer> planned = new HashSet<>();
   private final List<Plan.Step> steps = new ArrayList<>();
   private final List<String> stuck = new ArrayList<>();
@@ -61,14 +63,16 @@ public final class Planner {
     this.policy = policy;
     this.now = now;
     this.sites = new Sites(map.nodes(), policy);
-    this.shards = map.shards();
-    shards.forEach(this::count);
+    List<Shard> all = map.shards();
+    this.shards = LinkedHashMap.newLinkedHashMap(all.size());
+    all.forEach(shard -> shards.put(shard.id(), count(shard)));
   }
 
   /// Accounts for a shard as it will be after the steps in progress complete.
-  private void count(Shard shard) {
+  private CountedShard count(Shard shard) {
     Transfer transfer = map.transferOf(shard.id());
-    long own = bytesOf(shard.id(), shard.slots());
+    Load load = load(shard);
+    long own = load == null ? bytesOf(shard.id(), shard.slots()) : load.allBytes();
     if (transfer != null) {
       long moving = bytesOf(transfer.source(), transfer.slots());
       if (transfer.isOpen()) {
@@ -77,7 +81,11 @@ public final class Planner {
         own = moving;
       }
     }
-    bytes.put(shard.id(), own);
+    Home home = map.homeOf(shard);
+    Sites.Region region =
+        shard.id() == Shard.DIRECTORY ? sites.acrossRegions() : regionOf(home, shard.region());
+    List<Sites.Site> used = new ArrayList<>(shard.copies().size());
+    CountedShard counted = new CountedShard(shard, used, region, home, load, own);
     long replaced = 0;
     for (Copy copy : shard.copies()) {
       replaced = Math.max(replaced, copy.replaces());
@@ -89,21 +97,22 @@ public final class Planner {
               || (transfer != null && transfer.isOpen() && transfer.target() == shard.id());
       sites.add(
           site,
-          copy.role() == Copy.Role.LEAVING || copy.number() == replaced
-              ? 0
-              : own + Policy.COPY_BYTES,
+          copy.role() == Copy.Role.LEAVING || copy.number() == replaced ? 0 : counted.weight(),
           arrives);
-      site.shards.add(shard);
+      used.add(site);
+      site.shards.add(counted);
       moves += arrives ? 1 : 0;
     }
-    regionOf(shard).add(policy.copies() * (own + Policy.COPY_BYTES), map.homeOf(shard) != null);
+    region.add(policy.copies() * counted.weight(), home != null);
+    return counted;
   }
 
-  /// Returns the nodes that may store a shard's replicas.
+  private CountedShard counted(Shard shard) {
+    return Objects.requireNonNull(shards.get(shard.id()));
+  }
+
   private Sites.Region regionOf(Shard shard) {
-    return shard.id() == Shard.DIRECTORY
-        ? sites.acrossRegions()
-        : regionOf(map.homeOf(shard), shard.region());
+    return counted(shard).region();
   }
 
   private Sites.Region regionOf(@Nullable Home home, String assigned) {
@@ -116,11 +125,11 @@ public final class Planner {
   }
 
   private long bytes(Shard shard) {
-    return bytes.getOrDefault(shard.id(), 0L);
+    return counted(shard).bytes();
   }
 
   private long weight(Shard shard) {
-    return bytes(shard) + Policy.COPY_BYTES;
+    return counted(shard).weight();
   }
 
   /// Returns the event that creates the initial shards of a cluster.
@@ -174,8 +183,9 @@ public final class Planner {
   /// @param wanted the kinds of steps to plan
   public Plan plan(Set<Plan.Reason> wanted) {
     List<Shard> misplaced =
-        shards.stream()
+        shards.values().stream()
             .filter(this::isMisplaced)
+            .map(CountedShard::shard)
             .sorted(Comparator.comparingInt(shard -> staying(shard, null).size()))
             .toList();
     if (wanted.contains(Plan.Reason.REPAIR)) {
@@ -186,9 +196,10 @@ public final class Planner {
       map.regions().homes().forEach(this::separate);
     }
     if (wanted.contains(Plan.Reason.SIZE)) {
-      shards.stream()
+      shards.values().stream()
           .filter(shard -> splitReason(shard) != null)
-          .sorted(Comparator.comparingLong(shard -> -bytes(shard)))
+          .sorted(LARGEST_FIRST)
+          .map(CountedShard::shard)
           .forEach(this::split);
     }
     if (wanted.contains(Plan.Reason.BALANCE)) {
@@ -220,19 +231,17 @@ public final class Planner {
 
   // ---- misplaced replicas
 
-  private boolean isMisplaced(Shard shard) {
-    Sites.Region region = regionOf(shard);
-    List<Sites.Site> others = new ArrayList<>();
-    for (Copy copy : shard.copies()) {
-      Sites.Site site = sites.of(copy.node());
+  private boolean isMisplaced(CountedShard shard) {
+    List<Sites.Site> used = shard.sites();
+    for (int i = 0; i < used.size(); i++) {
+      Sites.Site site = used.get(i);
       if (!site.node.isUsable()
-          || !region.zones.contains(site.zone)
-          || sites.crowding(region, site.zone, others) > 0) {
+          || !shard.region().zones.contains(site.zone)
+          || sites.crowding(shard.region(), site.zone, used.subList(0, i)) > 0) {
         return true;
       }
-      others.add(site);
     }
-    return others.size() != policy.copies();
+    return used.size() != policy.copies();
   }
 
   /// Returns the usable nodes of the replicas that remain.
@@ -434,12 +443,12 @@ public final class Planner {
     return load != null && load.slots().equals(shard.slots()) ? load : null;
   }
 
-  private Plan.@Nullable Reason splitReason(Shard shard) {
-    Load load = load(shard);
-    if (load == null || shard.slots().size() < 2) {
+  private Plan.@Nullable Reason splitReason(CountedShard shard) {
+    Load load = shard.load();
+    if (load == null || load.slots().size() < 2) {
       return null;
     }
-    if (bytes(shard) >= policy.splitBytes()) {
+    if (shard.bytes() >= policy.splitBytes()) {
       return Plan.Reason.SIZE;
     }
     // Splitting does not help if nearly all requests go to one document.
@@ -449,7 +458,7 @@ public final class Planner {
   }
 
   private void split(Shard shard) {
-    Plan.Reason reason = Objects.requireNonNull(splitReason(shard));
+    Plan.Reason reason = Objects.requireNonNull(splitReason(counted(shard)));
     if (moves < policy.movesMax()
         && isAtRest(
             shard, SPLIT_PAUSE.compareTo(policy.pause()) < 0 ? SPLIT_PAUSE : policy.pause())) {
@@ -582,9 +591,9 @@ public final class Planner {
         || emptiest.site().fill() >= Math.min(mean, bound)) {
       return false;
     }
-    for (Shard shard :
-        from.shards.stream().sorted(Comparator.comparingLong(each -> -bytes(each))).toList()) {
-      if (emptiest.site().fillWith(weight(shard)) >= bound
+    for (CountedShard counted : from.shards.stream().sorted(LARGEST_FIRST).toList()) {
+      Shard shard = counted.shard();
+      if (emptiest.site().fillWith(counted.weight()) >= bound
           || shard.id() == Shard.DIRECTORY
           || !isAtRest(shard, policy.pause())
           || !regionOf(shard).equals(region)) {
@@ -618,18 +627,19 @@ public final class Planner {
     }
     RegionBalance balance =
         new RegionBalance(sites.regions(), map.regions().shares(), policy.leastGain());
-    for (Shard shard : shards) {
+    for (CountedShard counted : shards.values()) {
       if (moves >= policy.movesMax()) {
         return;
       }
+      Shard shard = counted.shard();
       // The shards of a region that is down stay assigned to it.
       if (shard.id() == Shard.DIRECTORY
-          || map.homeOf(shard) != null
+          || counted.home() != null
           || !isAtRest(shard, policy.pause())
-          || hasLostReplica(shard)) {
+          || counted.hasLostReplica()) {
         continue;
       }
-      Sites.Region to = balance.move(regionOf(shard), policy.copies() * weight(shard));
+      Sites.Region to = balance.move(counted.region(), policy.copies() * counted.weight());
       if (to != null) {
         moves += policy.copies();
         take(
@@ -640,14 +650,5 @@ public final class Planner {
             new Event.Rehome(shard.id(), to.name));
       }
     }
-  }
-
-  private boolean hasLostReplica(Shard shard) {
-    for (Copy copy : shard.copies()) {
-      if (sites.of(copy.node()).node.lost()) {
-        return true;
-      }
-    }
-    return false;
   }
 }

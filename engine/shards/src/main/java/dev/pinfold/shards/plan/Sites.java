@@ -1,7 +1,6 @@
 package dev.pinfold.shards.plan;
 
 import dev.pinfold.shards.map.Node;
-import dev.pinfold.shards.map.Shard;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,7 +19,7 @@ final class Sites {
   static final class Site {
     final Node node;
     final Zone zone;
-    final List<Shard> shards = new ArrayList<>();
+    final List<CountedShard> shards = new ArrayList<>();
     private long weight;
     private int copies;
     private int arriving;
