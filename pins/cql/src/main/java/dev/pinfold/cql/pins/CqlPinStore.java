@@ -132,7 +132,7 @@ public final class CqlPinStore implements MovablePinStore {
     Coverage usageCoverage = new Coverage(cql, Coverage.USAGE, slots.isNew());
     this.placementCoverage = new Coverage(cql, Coverage.PLACEMENTS, slots.isNew());
     this.lists = new Lists(cql, truth, clock, this::settled, coverage::isWhole);
-    this.events = new Events(cql, slots);
+    this.events = new Events(cql, slots, writers::areUpgraded);
 
     // Changes.
     ChangeLog log = new ChangeLog(cql, numbers, slots, writers.number());

@@ -11,12 +11,14 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.Emptying;
 import dev.pinfold.cql.SharedKeyspace;
+import dev.pinfold.cql.pins.changes.Events;
 import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.pins.writers.LeaseTimes;
 import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.CqlSessions;
 import dev.pinfold.cql.session.Observer;
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinSpec;
@@ -25,6 +27,7 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.PinRules;
@@ -34,7 +37,9 @@ import dev.pinfold.pins.usage.Usage;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -239,17 +244,13 @@ class WritePathTest {
 
   @Test
   void formerState_afterTheLastOldServerStops_movesOutOfThePinsTable() {
-    decide(
-        "INSERT INTO writers (bucket, writer, incarnation, lease, horizon, stamps, node) VALUES (0, 0, uuid(), 1, "
-            + Long.MAX_VALUE
-            + ", 0, 'old') IF NOT EXISTS");
+    addOldServer();
     Writers writers = writers(shared);
     try (CqlPinStore store = open(shared, writers)) {
       Pin first = store.apply(want(1, "first")).orThrow().pin();
       try (PinStore.PinScan early = store.scan()) {
         Pin second = store.apply(want(1, "second")).orThrow().pin();
-        decide("UPDATE writers SET lease = null WHERE bucket = 0 AND writer = 0 IF EXISTS");
-        writers.renew();
+        stopOldServer(writers);
         try (PinStore.PinScan late = store.scan()) {
           store.apply(want(1, "third")).orThrow();
           assertEquals(Set.of("first", "third"), names("pins"));
@@ -259,6 +260,83 @@ class WritePathTest {
         }
       }
     }
+  }
+
+  @Test
+  void events_afterTheLastOldServerStops_shareOneRowPerChange() {
+    addOldServer();
+    Writers writers = writers(shared);
+    try (CqlPinStore store = open(shared, writers)) {
+      store.apply(want(0, "first")).orThrow();
+      assertEquals(3, eventRows());
+
+      stopOldServer(writers);
+      store.apply(want(8, "second")).orThrow();
+      assertEquals(4, eventRows());
+
+      for (Cid cid : List.of(Samples.v1(0), Samples.v1(8))) {
+        assertEquals(
+            List.of("ASSIGNED b", "ASSIGNED a", "REQUESTED "),
+            store.events(cid, 10).stream().map(each -> each.kind() + " " + each.peer()).toList());
+        assertEquals(store.events(cid, 10).subList(0, 2), store.events(cid, 2));
+      }
+    }
+  }
+
+  @Test
+  void events_recoveredInTheOtherForm_areReturnedOnce() {
+    Instant at = Instant.parse("2026-03-01T12:00:00Z");
+    List<PinEvent> happened =
+        List.of(
+            new PinEvent(at, PinEvent.Kind.REQUESTED, 7, "", "1,2,\t\n\uD83D\uDCCC"),
+            new PinEvent(at.minusMillis(5), PinEvent.Kind.FAILED, 0, "3,a", ""));
+    long number = nextNumber();
+    for (boolean packed : List.of(true, false)) {
+      Events events = new Events(shared, Slots.open(shared), () -> packed);
+      shared.write(events.writes(Samples.v1(1), number, happened));
+      assertEquals(happened.reversed(), events.of(Samples.v1(1), 10));
+    }
+    assertEquals(3, eventRows());
+  }
+
+  @Test
+  void trimming_packedRows_keepsTheNewestEventsUpToTheLimit() {
+    Events events = new Events(shared, Slots.open(shared), () -> true);
+    Cid cid = Samples.v1(1);
+    List<PinEvent> all = new ArrayList<>();
+    long first = nextNumber();
+    for (int change = 1; change <= 5; change++) {
+      List<PinEvent> happened =
+          Collections.nCopies(100, PinEvent.by(change, PinEvent.Kind.CHANGED, Instant.EPOCH));
+      shared.write(events.writes(cid, first + change, happened));
+      all.addAll(0, happened);
+    }
+
+    shared.write(events.trimming(cid, first + 5));
+
+    assertEquals(3, eventRows());
+    assertEquals(all.subList(0, Events.KEPT), events.of(cid, 1_000));
+  }
+
+  /// Returns a change number that is newer than the deletions that have emptied the keyspace.
+  private static long nextNumber() {
+    return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+  }
+
+  private long eventRows() {
+    return shared.one(shared.prepare("SELECT count(*) FROM pin_events").bind()).getLong(0);
+  }
+
+  private void addOldServer() {
+    decide(
+        "INSERT INTO writers (bucket, writer, incarnation, lease, horizon, stamps, node) VALUES (0, 0, uuid(), 1, "
+            + Long.MAX_VALUE
+            + ", 0, 'old') IF NOT EXISTS");
+  }
+
+  private void stopOldServer(Writers observer) {
+    decide("UPDATE writers SET lease = null WHERE bucket = 0 AND writer = 0 IF EXISTS");
+    observer.renew();
   }
 
   @Test

@@ -19,11 +19,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The events of each CID, in the table `pin_events`.
 ///
-/// A row's timestamp is its change number, so writes are idempotent.
+/// A row's timestamp is its change number, so writes are idempotent. The events of one change
+/// share a row ([PackedEvents]), unless a server of schema 1 may read them.
 public final class Events {
 
   /// Maximum number of events returned for a CID, and kept of one change: the values of a byte.
@@ -32,14 +34,19 @@ public final class Events {
   /// One change in so many checks for surplus events.
   public static final int TRIM_EVERY = 64;
 
+  /// The `kind` of a row with several events; never reused.
+  private static final byte PACKED = -1;
+
   private final Cql cql;
   private final Slots slots;
+  private final BooleanSupplier mayPack;
   private final PreparedStatement insert;
   private final PreparedStatement read;
-  private final PreparedStatement oldest;
   private final PreparedStatement trim;
 
-  public Events(Cql cql, Slots slots) {
+  /// @param mayPack whether all servers can read packed rows
+  public Events(Cql cql, Slots slots, BooleanSupplier mayPack) {
+    this.mayPack = mayPack;
     this.cql = cql;
     this.slots = slots;
     this.insert =
@@ -49,10 +56,8 @@ public final class Events {
                 + " USING TIMESTAMP :stamp");
     this.read =
         cql.prepare(
-            "SELECT at, kind, owner, peer, details FROM pin_events"
+            "SELECT number, at, kind, owner, peer, details FROM pin_events"
                 + " WHERE slot = :slot AND cid = :cid LIMIT :most");
-    this.oldest =
-        cql.prepare("SELECT number FROM pin_events WHERE slot = :slot AND cid = :cid LIMIT :most");
     this.trim =
         cql.prepare(
             "DELETE FROM pin_events USING TIMESTAMP :stamp"
@@ -65,16 +70,19 @@ public final class Events {
   }
 
   public List<BoundStatement> writes(Cid cid, long number, List<PinEvent> events) {
+    // A packed row has the last place, which only a change with the maximum of events also needs.
+    if (events.size() > 1 && events.size() < KEPT && mayPack.getAsBoolean()) {
+      Instant at = events.getFirst().at();
+      return List.of(
+          row(cid, number, KEPT - 1, at, PACKED)
+              .setString("details", PackedEvents.encode(at, events))
+              .build());
+    }
     List<BoundStatement> writes = new ArrayList<>(events.size());
     for (int place = 0; place < events.size(); place++) {
       PinEvent event = events.get(place);
       BoundStatementBuilder builder =
-          of(insert, cid)
-              .setLong("number", number)
-              .setByte("place", (byte) (place + Byte.MIN_VALUE))
-              .setInstant("at", event.at())
-              .setByte("kind", (byte) event.kind().number())
-              .setLong("stamp", number);
+          row(cid, number, place, event.at(), (byte) event.kind().number());
       if (event.owner() != 0) {
         builder = builder.setInt("owner", event.owner());
       }
@@ -87,6 +95,15 @@ public final class Events {
       writes.add(builder.build());
     }
     return writes;
+  }
+
+  private BoundStatementBuilder row(Cid cid, long number, int place, Instant at, byte kind) {
+    return of(insert, cid)
+        .setLong("number", number)
+        .setByte("place", (byte) (place + Byte.MIN_VALUE))
+        .setInstant("at", at)
+        .setByte("kind", kind)
+        .setLong("stamp", number);
   }
 
   /// Events of a CID, the newest first.
@@ -104,27 +121,48 @@ public final class Events {
     }
     List<List<PinEvent>> all = new ArrayList<>(cids.size());
     for (List<Row> rows : cql.all(statements)) {
-      all.add(rows.stream().limit(max).map(Events::event).toList());
+      all.add(newest(rows, Math.min(max, KEPT)));
     }
     return all;
   }
 
   /// Events of a CID in a partition where it is not looked for, the newest first.
   public List<PinEvent> elsewhere(int slot, Cid cid) {
-    List<PinEvent> found = new ArrayList<>();
-    for (Row row : cql.rows(of(read, cid).setInt("slot", slot).setInt("most", KEPT).build())) {
-      found.add(event(row));
-    }
-    return found;
+    return newest(cql.rows(of(read, cid).setInt("slot", slot).setInt("most", KEPT).build()), KEPT);
   }
 
-  private static PinEvent event(Row row) {
-    return new PinEvent(
-        Objects.requireNonNull(row.getInstant("at")),
-        PinEvent.Kind.of(row.getByte("kind")),
-        row.getInt("owner"),
-        Objects.requireNonNullElse(row.getString("peer"), ""),
-        Objects.requireNonNullElse(row.getString("details"), ""));
+  private static List<PinEvent> newest(Iterable<Row> rows, int max) {
+    return events(rows, max).stream().map(Numbered::event).toList();
+  }
+
+  /// An event with the number of its change.
+  private record Numbered(long number, PinEvent event) {}
+
+  /// Decodes at most `max` events, the newest first.
+  private static List<Numbered> events(Iterable<Row> rows, int max) {
+    List<Numbered> events = new ArrayList<>();
+    long packedNumber = -1;
+    for (Row row : rows) {
+      long number = row.getLong("number");
+      Instant at = Objects.requireNonNull(row.getInstant("at"));
+      String details = Objects.requireNonNullElse(row.getString("details"), "");
+      if (row.getByte("kind") == PACKED) {
+        packedNumber = number;
+        for (PinEvent event : PackedEvents.decode(at, details).reversed()) {
+          events.add(new Numbered(number, event));
+        }
+      } else if (number != packedNumber) {
+        // During an upgrade, a recovered change can have its events in both forms.
+        PinEvent.Kind kind = PinEvent.Kind.of(row.getByte("kind"));
+        String peer = Objects.requireNonNullElse(row.getString("peer"), "");
+        events.add(
+            new Numbered(number, new PinEvent(at, kind, row.getInt("owner"), peer, details)));
+      }
+      if (events.size() >= max) {
+        return events.subList(0, max);
+      }
+    }
+    return events;
   }
 
   /// Returns whether a change checks for surplus events.
@@ -134,13 +172,11 @@ public final class Events {
 
   /// Deletes events beyond the limit.
   public List<BoundStatement> trimming(Cid cid, long number) {
-    long last = 0;
-    int count = 0;
-    for (Row row : cql.rows(of(oldest, cid).setInt("most", KEPT + 1).build())) {
-      last = row.getLong("number");
-      count++;
-    }
-    return count > KEPT ? List.of(deletion(cid, last + 1, number)) : List.of();
+    List<Numbered> newest =
+        events(cql.rows(of(read, cid).setInt("most", KEPT + 1).build()), KEPT + 1);
+    return newest.size() > KEPT
+        ? List.of(deletion(cid, newest.get(KEPT - 1).number(), number))
+        : List.of();
   }
 
   /// Deletes the events of changes below `number`, with `stamp` as timestamp.
