@@ -55,11 +55,13 @@ final class BenchRing implements AutoCloseable {
     this.ring = ring;
   }
 
-  static BenchRing start(int nodes, boolean optimized) throws IOException, InterruptedException {
+  static BenchRing start(int nodes, boolean optimized, int heapMegabytes)
+      throws IOException, InterruptedException {
     Path directory = Files.createTempDirectory("pinfold-bench-cql");
     RingOptions options =
         RingOptions.defaults()
             .withCommitLogSync(CommitLogSync.PERIODIC)
+            .withHeapMegabytes(heapMegabytes)
             .withRequestTimeout(LONGEST);
     return new BenchRing(
         directory,

@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -34,6 +36,9 @@ final class CostPart {
   private static final int ROWS_PER_PIN = 250;
   private static final List<String> PEERS = List.of("a", "b", "c", "d");
   private static final Duration SETTLING_MAX = Duration.ofMinutes(10);
+
+  /// The report omits the kinds of statements that are rarer than this per pin.
+  private static final double LISTED_MIN = 0.05;
 
   /// The cost of one pin.
   ///
@@ -119,8 +124,8 @@ final class CostPart {
       pin(servers, tokens, pins / 2);
 
       // A scrape reads the keyspace, most of all the first one.
-      double _ = statements(servers);
-      double statements = statements(servers);
+      Map<String, Double> _ = statements(servers);
+      Map<String, Double> earlier = statements(servers);
       long[] before = ring.processorMillis();
       pin(servers, tokens, pins);
       long[] after = ring.processorMillis();
@@ -128,24 +133,36 @@ final class CostPart {
           IntStream.range(0, after.length)
               .mapToLong(node -> after[node] - before[node])
               .summaryStatistics();
+      Map<String, Double> sent = statements(servers);
+      sent.replaceAll((labels, count) -> (count - earlier.getOrDefault(labels, 0.0)) / pins);
       Cost cost =
           new Cost(
               1e3 * millis.getSum() / pins,
-              (statements(servers) - statements) / pins,
+              sent.values().stream().mapToDouble(count -> count).sum(),
               millis.getMax() / millis.getAverage());
       first.verifyRunning();
       second.verifyRunning();
       report.note(keyspace + ": " + cost);
+      sent.forEach(
+          (labels, count) -> {
+            if (count >= LISTED_MIN) {
+              report.note("  " + Report.print(count) + " " + labels);
+            }
+          });
       return cost;
     }
   }
 
-  private static double statements(List<ServerProcess> servers) throws IOException {
-    double sum = 0;
+  /// Returns the statements so far, by operation and table.
+  private static Map<String, Double> statements(List<ServerProcess> servers) throws IOException {
+    Map<String, Double> sums = new TreeMap<>();
     for (ServerProcess server : servers) {
-      sum += server.scrape().sum("pinfold_cql_statement_seconds_count");
+      server
+          .scrape()
+          .samples("pinfold_cql_statement_seconds_count")
+          .forEach((labels, count) -> sums.merge(labels, count, Double::sum));
     }
-    return sum;
+    return sums;
   }
 
   /// Requests pins, and waits until they are pinned.

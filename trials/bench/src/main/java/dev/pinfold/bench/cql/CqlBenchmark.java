@@ -29,7 +29,7 @@ public final class CqlBenchmark {
   private static boolean run(Plan plan) throws Exception {
     Report report = new Report(plan.json());
     report.note("starting a ring of " + plan.nodes());
-    try (BenchRing ring = BenchRing.start(plan.nodes(), plan.optimized())) {
+    try (BenchRing ring = BenchRing.start(plan.nodes(), plan.optimized(), plan.heapMegabytes())) {
       return report.run(plan.parts(), part -> run(part, plan, ring, report));
     }
   }

@@ -1,6 +1,7 @@
 package dev.pinfold.bench.cql;
 
 import dev.pinfold.bench.Report;
+import dev.pinfold.cassandra.RingOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param rounds the number of rounds per variant
 /// @param rows the queue sizes, ascending
 /// @param optimized whether the nodes use the optimizing compiler
+/// @param heapMegabytes the heap of each node
 /// @param baseline the jar of another build for the part `cost`, or null
 record Plan(
     Set<Part> parts,
@@ -27,6 +29,7 @@ record Plan(
     boolean quick,
     boolean json,
     boolean optimized,
+    int heapMegabytes,
     @Nullable String baseline) {
 
   static final String USAGE =
@@ -42,6 +45,7 @@ record Plan(
         --baseline JAR pinfold.jar of another checkout or package, which the part cost also measures
         --large        also measure queues of 10,000,000 rows
         --c1           run the nodes without the optimizing compiler, whose warm-up distorts short runs
+        --heap MB      heap of each node; with a small one, flushes and compactions distort short runs
         --json         print results as JSON lines on stdout, and everything else on stderr\
       """;
 
@@ -51,6 +55,7 @@ record Plan(
   private static final int FEW = 1_000;
 
   private static final int NODES_MAX = 16;
+  private static final int HEAP_MEGABYTES_MAX = 31 << 10;
   private static final int ROUNDS_MAX = 1_000;
 
   /// What can be measured.
@@ -81,6 +86,7 @@ record Plan(
     boolean json = false;
     String baseline = null;
     int nodes = 3;
+    int heap = RingOptions.defaults().heapMegabytes();
     int rounds = quick ? 3 : 5;
     while (!words.isEmpty()) {
       String word = words.remove();
@@ -90,6 +96,7 @@ record Plan(
         case "--json" -> json = true;
         case "--baseline" -> baseline = file(word, words);
         case "--rows" -> rows = number(word, words, LARGE);
+        case "--heap" -> heap = number(word, words, HEAP_MEGABYTES_MAX);
         case "--nodes" -> nodes = number(word, words, NODES_MAX);
         case "--rounds" -> rounds = number(word, words, ROUNDS_MAX);
         default -> parts.add(part(word));
@@ -104,6 +111,7 @@ record Plan(
         quick,
         json,
         optimized,
+        heap,
         baseline);
   }
 

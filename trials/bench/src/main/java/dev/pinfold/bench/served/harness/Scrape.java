@@ -1,5 +1,8 @@
 package dev.pinfold.bench.served.harness;
 
+import java.util.Map;
+import java.util.TreeMap;
+
 /// A response of `GET /metrics`.
 public record Scrape(String text) {
 
@@ -25,6 +28,16 @@ public record Scrape(String text) {
         .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
         .reduce(Double::sum)
         .orElse(Double.NaN);
+  }
+
+  /// Returns a metric's samples by their labels, as they are printed.
+  public Map<String, Double> samples(String name) {
+    Map<String, Double> samples = new TreeMap<>();
+    for (String line : text.lines().filter(each -> each.startsWith(name + "{")).toList()) {
+      int end = line.lastIndexOf(' ');
+      samples.put(line.substring(name.length(), end), Double.valueOf(line.substring(end + 1)));
+    }
+    return samples;
   }
 
   public long pins() {
