@@ -193,6 +193,11 @@ public final class RingNode {
             "FAKETIME_FORCE_MONOTONIC_FIX=0");
   }
 
+  /// Returns the command prefix that gives a process the same wall clock as the node.
+  public synchronized List<String> clockPrefix() {
+    return clockPrefix;
+  }
+
   /// Starts the node again without waiting for it.
   void relaunch() throws IOException {
     launch(ClassArchive.of(command).used());
