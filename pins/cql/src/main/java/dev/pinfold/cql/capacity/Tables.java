@@ -265,8 +265,9 @@ final class Tables {
   }
 
   private TableLoad events() {
-    double alive = demand.pins() * (1 + 2 * demand.copies());
-    double gone = workload.gone() * KEPT_SECONDS * (2 + 4 * demand.copies());
+    // A row has the events of one change: a request, a release or a peer's report.
+    double alive = demand.pins() * (1 + demand.copies());
+    double gone = workload.gone() * KEPT_SECONDS * (2 + 2 * demand.copies());
     return TableLoad.of(
         "pin_events",
         alive + gone,

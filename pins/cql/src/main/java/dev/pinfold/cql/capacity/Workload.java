@@ -63,8 +63,8 @@ public record Workload(
         operations,
         servers,
         List.of(
-            new Work("pin", made, 3, lists + 2 * perPin + 2 + perPin + ids, 1 + ids),
-            new Work("unpin", made, 1, lists + perPin + 2 + perPin + ids, 1 + ids),
+            new Work("pin", made, 3, lists + 2 * perPin + 2 + ids, 1 + ids),
+            new Work("unpin", made, 1, lists + perPin + 2 + ids, 1 + ids),
             new Work("acknowledge: begun", placed, 1, 1 + 2 + status, 1),
             new Work("acknowledge: pinned", placed, 1, 1 + 1 + 1 + status, 1),
             new Work("acknowledge: size", placed, 1, 1 / copies, 1 / copies),
