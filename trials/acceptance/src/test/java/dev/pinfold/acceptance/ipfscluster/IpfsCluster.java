@@ -123,13 +123,20 @@ final class IpfsCluster implements AutoCloseable {
         });
   }
 
-  /// Waits until the first peer can allocate pins to all peers.
+  /// Waits until the first peer can allocate pins to all peers, and every peer sees all others.
   void awaitMetrics(Http api) throws Exception {
     for (String metric : List.of("ping", "freespace", "pinqueue", "tag:group")) {
       Await.until(
           "all peers have sent " + metric,
           () -> api.get("/monitor/metrics/" + metric).json().size() == peers.size());
     }
+    Await.until(
+        "every peer sees all others",
+        () -> api.get("/peers").lines(),
+        all ->
+            all.size() == peers.size()
+                && all.stream()
+                    .allMatch(peer -> peer.path("cluster_peers").size() == peers.size()));
   }
 
   /// Stops all peers with SIGTERM.
