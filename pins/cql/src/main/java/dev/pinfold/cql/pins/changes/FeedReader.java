@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins.changes;
 
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.base.ErrorCodes;
@@ -38,6 +39,11 @@ public final class FeedReader {
 
   private static final long STEP_MICROS = 600_000_000L;
   private static final int PAGE_MAX = 10_000;
+
+  /// The least limit of a read, which leaves room for aborted changes. Without a limit, the
+  /// database would return thousands of rows of a busy segment, whatever the reader needs.
+  private static final int ROWS_MIN = 16;
+
   private static final String BORN = "born";
   private static final String LOADED = "loaded";
   private static final String READ = "SELECT value FROM facts WHERE name = ?";
@@ -66,11 +72,11 @@ public final class FeedReader {
     this.changes =
         cql.prepare(
             "SELECT number, cid, removed, at, state FROM feed"
-                + " WHERE writer = ? AND segment = ? AND number > ? AND number < ?");
+                + " WHERE writer = ? AND segment = ? AND number > ? AND number < ? LIMIT ?");
     this.latest =
         cql.prepare(
             "SELECT number, cid, state FROM feed"
-                + " WHERE writer = ? AND segment = ? AND number < ? ORDER BY number DESC");
+                + " WHERE writer = ? AND segment = ? AND number < ? ORDER BY number DESC LIMIT ?");
   }
 
   private static ByteBuffer bytes(long number) {
@@ -152,13 +158,9 @@ public final class FeedReader {
   private long last(int writer, TreeSet<Long> ofWriter, long least, long end) {
     for (long segment : ofWriter.descendingSet()) {
       if (segment < end) {
-        for (Row row : cql.rows(latest.bind(writer, segment, end))) {
-          if (row.getLong("number") <= least) {
-            return least;
-          }
-          if (isChange(row)) {
-            return row.getLong("number");
-          }
+        long last = lastIn(writer, segment, least, end);
+        if (last > least) {
+          return last;
         }
         if (segment <= least) {
           return least;
@@ -166,6 +168,27 @@ public final class FeedReader {
       }
     }
     return least;
+  }
+
+  /// Returns the last change of a segment between `least` and `end`, or `least` if it has none.
+  private long lastIn(int writer, long segment, long least, long end) {
+    long before = end;
+    for (int limit = ROWS_MIN; ; limit = Math.min(2 * limit, PAGE_MAX)) {
+      List<Row> rows = all(latest.bind(writer, segment, before, limit));
+      for (Row row : rows) {
+        before = row.getLong("number");
+        if (before <= least || isChange(row)) {
+          return Math.max(before, least);
+        }
+      }
+      if (rows.size() < limit) {
+        return least;
+      }
+    }
+  }
+
+  private List<Row> all(BoundStatement read) {
+    return cql.all(List.of(read)).getFirst();
   }
 
   /// The segments of each writer, by their first numbers. About one an hour for each writer.
@@ -184,21 +207,32 @@ public final class FeedReader {
       if (segment >= end || found.size() >= most) {
         break;
       }
-      for (Row row : cql.rows(changes.bind(writer, segment, after, end))) {
-        if (isChange(row)) {
+      readSegment(writer, segment, after, end, most, found);
+    }
+    return found;
+  }
+
+  /// Adds the changes of a segment to `found`, until it has `most` of them.
+  private void readSegment(
+      int writer, long segment, long after, long end, int most, List<PinChange> found) {
+    long position = after;
+    boolean more = true;
+    while (more && found.size() < most) {
+      int limit = most - found.size() + ROWS_MIN;
+      List<Row> rows = all(changes.bind(writer, segment, position, end, limit));
+      for (Row row : rows) {
+        position = row.getLong("number");
+        if (isChange(row) && found.size() < most) {
           found.add(
               new PinChange(
-                  row.getLong("number"),
+                  position,
                   Objects.requireNonNull(row.getInstant("at")),
                   PinRows.cid(row),
                   row.getBoolean("removed")));
-          if (found.size() >= most) {
-            break;
-          }
         }
       }
+      more = rows.size() == limit;
     }
-    return found;
   }
 
   /// A row with nothing but a mark belongs to an intent that was never written.
