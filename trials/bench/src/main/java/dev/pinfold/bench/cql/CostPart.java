@@ -168,7 +168,7 @@ final class CostPart {
   /// Requests pins, and waits until they are pinned.
   private static void pin(List<ServerProcess> servers, List<String> tokens, int count)
       throws Exception {
-    long expected = pinned(servers.getFirst(), tokens) + count;
+    long expected = pinned(servers.getFirst()) + count;
     AtomicInteger left = new AtomicInteger(count);
     List<Callable<Integer>> clients = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
@@ -182,7 +182,7 @@ final class CostPart {
       }
     }
     Poll.every(500, SETTLING_MAX)
-        .until("all requests are pinned", () -> pinned(servers.getFirst(), tokens) >= expected);
+        .until("all requests are pinned", () -> pinned(servers.getFirst()) >= expected);
   }
 
   private static int post(ServerProcess server, LongFunction<byte[]> requests, AtomicInteger left)
@@ -196,14 +196,15 @@ final class CostPart {
     return sent;
   }
 
-  private static long pinned(ServerProcess server, List<String> tokens) throws IOException {
+  /// Reads only the counts. A list would read pins, and add its cost to the measurement.
+  private static long pinned(ServerProcess server) throws IOException {
     long pinned = 0;
-    for (String token : tokens) {
+    for (int i = 0; i < OWNERS; i++) {
       pinned +=
           Client.JSON
               .readTree(
-                  RawHttp.ask(server.pinningPort(), "GET", "/pins?limit=1", token, "").orThrow())
-              .path("count")
+                  RawHttp.ask(server.adminPort(), "GET", "/v1/owners/owner" + i, "", "").orThrow())
+              .at("/requests/pinned")
               .asLong();
     }
     return pinned;
