@@ -228,9 +228,18 @@ final class KeyspaceBackup implements RunningBackup {
     return head != null && head.origin() <= change;
   }
 
+  /// Returns whether the newest export is followed by a gap in the archived changes, as after a long
+  /// outage. A test restore would report that gap as damage, although a full backup is already due.
+  private boolean hasGap() {
+    Export last = newest;
+    ChangeArchive.Head head = archiver.head();
+    return last != null && head != null && head.origin() > last.change();
+  }
+
   private boolean isVerificationDue() {
     Verification.Passed last = passed;
     return newest != null
+        && !hasGap()
         && !config.verifyEvery().isZero()
         && verifying.mayRun(RETRY_MAX)
         && (last == null || verifying.failure != null || isOver(last.at(), config.verifyEvery()));
@@ -274,6 +283,10 @@ final class KeyspaceBackup implements RunningBackup {
     ChangeArchive.Head head = archiver.head();
     Export export = head != null && plan.equals(unfinished()) ? job.finish(plan, head) : null;
     if (export != null) {
+      if (hasGap()) {
+        // A test restore may have run into the gap before this server knew of it.
+        verifying.failure = null;
+      }
       newest = export;
       LOG.atInfo()
           .addKeyValue("to", archive.location())
