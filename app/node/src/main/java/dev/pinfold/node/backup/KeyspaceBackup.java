@@ -228,8 +228,8 @@ final class KeyspaceBackup implements RunningBackup {
     return head != null && head.origin() <= change;
   }
 
-  /// Returns whether the newest export is followed by a gap in the archived changes, as after a long
-  /// outage. A test restore would report that gap as damage, although a full backup is already due.
+  /// Returns whether a gap in the archived changes follows the newest export, as after a long
+  /// outage. A test restore would report it as damage, although a full backup is already due.
   private boolean hasGap() {
     Export last = newest;
     ChangeArchive.Head head = archiver.head();

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A shard with the facts that a plan looks up once. Hash lookups would otherwise dominate the
-/// planner's passes over all shards.
+/// planner's scans of all shards.
 ///
 /// @param sites the nodes of its replicas
 /// @param region the nodes that may store its replicas

@@ -9,8 +9,7 @@ import java.util.List;
 /// `KIND,MILLIS,OWNER,LENGTH,LENGTH,` followed by its peer and its details. `MILLIS` counts from a
 /// base time, and the lengths are those of the two strings, in UTF-16 code units.
 ///
-/// The encoding is text so that it fits a column of schema 1. ScyllaDB has no idempotent statement
-/// that adds a column.
+/// The encoding is text so that it fits an existing column, and needs no schema change.
 final class PackedEvents {
 
   private final String text;
