@@ -209,7 +209,7 @@ public record RegionRules(ShardMap map, int copies) {
     long nodes = Objects.requireNonNull(usable.get(region));
     if (nodes < copies) {
       throw MapUpdateBuilder.conflict(
-          ErrorCodes.REGION_TOO_SMALL, tooSmall(region, nodes) + remedy);
+          ErrorCodes.REGION_TOO_SMALL, tooSmall(region, nodes).concat(remedy));
     }
   }
 
