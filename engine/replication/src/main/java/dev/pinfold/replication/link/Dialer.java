@@ -57,6 +57,10 @@ public final class Dialer implements AutoCloseable {
     /// When the last frame arrived, or else when the connection was created.
     volatile long activeNanos = System.nanoTime();
 
+    /// Whether the last link could not connect. gRPC fails the link before it changes the channel's
+    /// state.
+    volatile boolean refused;
+
     Connection(ManagedChannel channel) {
       this.channel = channel;
     }
@@ -66,7 +70,7 @@ public final class Dialer implements AutoCloseable {
     }
 
     boolean isLost(Duration silence) {
-      return hasFailed() || System.nanoTime() - activeNanos >= silence.toNanos();
+      return refused || hasFailed() || System.nanoTime() - activeNanos >= silence.toNanos();
     }
   }
 
@@ -223,12 +227,14 @@ public final class Dialer implements AutoCloseable {
 
             @Override
             public void onReady() {
+              connection.refused = false;
               becameReady();
             }
 
             @Override
             public void onClose(Status status, Metadata trailers) {
               if (status.getCause() instanceof ConnectException) {
+                connection.refused = true;
                 notConnected(reason(status).replaceFirst("^finishConnect.*?: ", ""));
               } else if (status.getCause() != null || status.getCode() == Status.Code.UNAVAILABLE) {
                 ended(withOwnCertificate(reason(status)));
