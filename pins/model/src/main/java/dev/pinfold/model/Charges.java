@@ -1,7 +1,10 @@
 package dev.pinfold.model;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The rule for the bytes that a pin adds to its owners' quotas and bills.
@@ -33,12 +36,11 @@ public final class Charges {
     }
     Map<Integer, Long> owners = of(pin);
     Map<Integer, Long> accounts = new HashMap<>();
-    for (RequestRef request : pin.requests()) {
+    for (RequestRef request : accountable(pin)) {
       ClassLabel label = labels.get(request.id());
       if (label != null
           && label.account() < 0
           && label.owner() == request.id().payer()
-          && request.isActive()
           && owners.containsKey(label.owner())) {
         accounts.put(label.account(), owners.remove(label.owner()));
       }
@@ -54,12 +56,9 @@ public final class Charges {
       return Map.of();
     }
     Map<Integer, TierLabel> hottest = new HashMap<>();
-    for (RequestRef request : pin.requests()) {
+    for (RequestRef request : accountable(pin)) {
       TierLabel label = labels.get(request.id());
-      if (label != null
-          && label.account() < 0
-          && label.owner() == request.id().payer()
-          && request.isActive()) {
+      if (label != null && label.account() < 0 && label.owner() == request.id().payer()) {
         hottest.merge(label.owner(), label, (a, b) -> b.tier().isHotterThan(a.tier()) ? b : a);
       }
     }
@@ -68,6 +67,19 @@ public final class Charges {
     hottest.forEach(
         (owner, label) -> accounts.put(label.account(), owners.getOrDefault(owner, 0L)));
     return accounts;
+  }
+
+  /// Returns the requests whose labels can select an account. A rejected request still counts as a
+  /// pin of its owner, so it keeps its accounts unless that owner also has an active request.
+  private static List<RequestRef> accountable(Pin pin) {
+    Set<Integer> active =
+        pin.requests().stream()
+            .filter(RequestRef::isActive)
+            .map(request -> request.id().payer())
+            .collect(Collectors.toSet());
+    return pin.requests().stream()
+        .filter(request -> request.isActive() || !active.contains(request.id().payer()))
+        .toList();
   }
 
   /// Returns the bytes of one owner.
