@@ -25,7 +25,7 @@ final class Findings {
   /// Grace period of all tables but the lists: deletions must reach all replicas in this time.
   static final double GRACE_SECONDS = 10 * 86_400;
 
-  private static final double SERVERS_WARNED = 100;
+  static final double SERVERS_WARNED = 100;
 
   /// ScyllaDB documents "low hundreds" of nodes. Cassandra documents no limit.
   private static final double NODES_WARNED = 300;
@@ -53,8 +53,6 @@ final class Findings {
           Map.entry("pin_history", "add servers to reduce the writes per server"),
           Map.entry("pins.outcomes", "shorten the retention of operations (operations-kept)"),
           Map.entry("requests_by_owner", "reduce the request rate per owner, or split the owner"),
-          Map.entry("pins_by_peer", "add peers to reduce the work per peer"),
-          Map.entry("pins_by_peer.placed", "add peers to reduce the pins per peer"),
           Map.entry(
               "pin_ttl_queue", "reduce the number of expiring requests, or use several keyspaces"),
           Map.entry(
@@ -67,14 +65,23 @@ final class Findings {
 
   private final List<Finding> findings = new ArrayList<>();
 
-  private Findings() {}
+  /// The advice for a limit that grows with the pins per peer.
+  private final String smallerPeers;
+
+  private Findings(Demand demand) {
+    this.smallerPeers =
+        demand.peers() < Peers.PEERS_MAX
+            ? "add peers to reduce the pins per peer"
+            : "run several services, because one accepts no more peers";
+  }
 
   static List<Finding> of(
       Demand demand, Workload workload, List<TableLoad> tables, Cluster cluster) {
-    Findings findings = new Findings();
+    Findings findings = new Findings(demand);
     tables.forEach(findings::partition);
     findings.shared(tables);
     findings.servers(workload.servers());
+    findings.healthCounts(workload);
     findings.service(demand, cluster);
     findings.maintenance(demand, workload);
     findings.findings.sort(Comparator.comparing(Finding::severity).reversed());
@@ -86,7 +93,10 @@ final class Findings {
   }
 
   private void partition(TableLoad table) {
-    String advice = ADVICE.getOrDefault(table.table(), "use several keyspaces");
+    String advice =
+        table.table().startsWith("pins_by_peer")
+            ? smallerPeers
+            : ADVICE.getOrDefault(table.table(), "use several keyspaces");
     if (table.worstBytes() > WARNED_BYTES) {
       boolean broken = table.worstBytes() > BROKEN_BYTES;
       add(
@@ -143,8 +153,31 @@ final class Findings {
           Quantity.count(servers) + " servers",
           Quantity.count(SERVERS_WARNED),
           "reading the feed or the counts queries every server's rows; use fewer, larger servers,"
-              + " and turn count-health off on most");
+              + " or several keyspaces");
     }
+  }
+
+  /// The number of nodes does not account for reads.
+  private void healthCounts(Workload workload) {
+    double others = workload.statements() - workload.healthReads();
+    if (workload.healthReads() > others) {
+      add(
+          Severity.WARNING,
+          "health counts",
+          Quantity.count(workload.healthReads()) + " reads/s",
+          Quantity.count(others) + ", all other statements",
+          "every server reads each changed pin, and the number of nodes does not allow for that;"
+              + " turn count-health off on all but two servers");
+    }
+  }
+
+  private static String backupAdvice(Demand demand) {
+    double servers = Maintenance.serversForDailyBackup(demand);
+    return "a daily full backup needs "
+        + Quantity.count(servers)
+        + (servers > SERVERS_WARNED
+            ? " servers, which is too many for one keyspace; use snapshots or several keyspaces"
+            : " servers; add them, or increase backup.base-every");
   }
 
   private void maintenance(Demand demand, Workload workload) {
@@ -163,14 +196,14 @@ final class Findings {
                 tasks.backupSeconds(),
                 DAY,
                 Quantity::time,
-                "a daily full backup cannot finish; add servers, or increase backup.base-every"),
+                backupAdvice(demand)),
             new Limit(
                 Severity.WARNING,
                 "backup size",
                 tasks.backupBytes(),
                 BACKUP_BYTES_MAX,
                 Quantity::bytes,
-                "a full backup fails; use snapshots, which have no point-in-time restore"),
+                "scheduled backups cannot hold this much; use snapshots, which have no point-in-time restore"),
             new Limit(
                 Severity.WARNING,
                 "restore",
@@ -184,7 +217,7 @@ final class Findings {
                 tasks.peerRepairSeconds(),
                 DAY,
                 Quantity::time,
-                "its pins lack a replica for this long; add peers to reduce the pins per peer"),
+                "its pins lack a replica for this long; " + smallerPeers),
             new Limit(
                 Severity.BROKEN,
                 "check",

@@ -25,6 +25,11 @@ public record Maintenance(
   private static final double BACKUP_PLACEMENT_BYTES = 500;
   private static final double CHECK_REQUEST_BYTES = 100;
 
+  /// Returns the number of servers that complete a full backup within a day.
+  static double serversForDailyBackup(Demand demand) {
+    return Math.ceil(demand.requests() / BACKUP_RATE / 86_400);
+  }
+
   static Maintenance of(Demand demand, Workload workload) {
     double placements = demand.pins() * demand.copies();
     return new Maintenance(

@@ -52,10 +52,7 @@ public record Workload(
     // The worst case: each fetch is slow enough to be reported as begun, and no two
     // acknowledgements are combined. The size of a pin is stored once.
     double changes = 2 * made + 3 * placed + pins;
-    double servers =
-        demand.servers() > 0
-            ? demand.servers()
-            : Math.max(2, Math.ceil(changes / CHANGES_A_SERVER));
+    double servers = demand.servers() > 0 ? demand.servers() : servers(demand, changes);
     return new Workload(
         made,
         pins,
@@ -80,6 +77,19 @@ public record Workload(
             new Work("health counts", changes, servers, 0, 0),
             new Work("archiving changes", changes, 4, 0, 0),
             new Work("leases, horizons", servers, 2, LEASE_PLAIN, LEASE_CONDITIONAL)));
+  }
+
+  /// Returns enough servers for the changes, and for a daily backup if that takes a practical
+  /// number.
+  private static double servers(Demand demand, double changes) {
+    double forChanges = Math.max(2, Math.ceil(changes / CHANGES_A_SERVER));
+    double forBackup = Maintenance.serversForDailyBackup(demand);
+    return forBackup > Findings.SERVERS_WARNED ? forChanges : Math.max(forChanges, forBackup);
+  }
+
+  /// Returns the reads per second with which the servers count the pins by health.
+  double healthReads() {
+    return changes * servers;
   }
 
   /// Returns the statements per second.

@@ -213,7 +213,7 @@ class CapacityPlanTest {
 
   @Test
   void eachPeerAcknowledgesAPinThreeTimesAndItsSizeIsStoredOnce() {
-    Workload workload = plan(Demands.of(1e9).placed(10, 3).changing(200, 0, 0.1, 0)).workload();
+    Workload workload = plan(Demands.of(1e7).placed(10, 3).changing(200, 0, 0.1, 0)).workload();
     assertEquals(100, workload.made());
     assertEquals(200 + 3 * 300 + 100, workload.changes());
     assertEquals(20, workload.operations());
@@ -248,7 +248,44 @@ class CapacityPlanTest {
     assertEquals(8 * 365, table(eight, "pin_counts.days").rows());
   }
 
+  @Test
+  void of_serversNotGiven_addsThoseForADailyBackupUpToAHundred() {
+    CapacityPlan medium = plan(Demands.of(1e8).changing(10, 0, 0, 0));
+    assertEquals(3, medium.workload().servers());
+    assertFalse(beyond(medium, Severity.WARNING).contains("backup"));
+
+    CapacityPlan large = plan(Demands.of(1e10).changing(10, 0, 0, 0));
+    assertEquals(2, large.workload().servers());
+    assertTrue(advice(large, "backup").contains("219 servers, which is too many"));
+  }
+
   // ---- findings
+
+  @Test
+  void findings_peersAtTheirMaximum_doNotAdviseMorePeers() {
+    Demands demand = Demands.of(1e12);
+    assertTrue(advice(plan(demand.placed(1_000, 3)), "lost peer").contains("add peers"));
+    assertTrue(
+        plan(demand.placed(10_000, 3)).findings().stream()
+            .noneMatch(finding -> finding.advice().contains("add peers")));
+  }
+
+  @Test
+  void findings_healthReadsAboveAllOtherStatements_warn() {
+    Demands demand = Demands.of(1e9);
+    assertFalse(
+        beyond(plan(demand.changing(1_000, 0, 0, 8)), Severity.WARNING).contains("health counts"));
+    assertTrue(
+        advice(plan(demand.changing(1_000, 0, 0, 40)), "health counts").contains("count-health"));
+  }
+
+  private static String advice(CapacityPlan plan, String subject) {
+    return plan.findings().stream()
+        .filter(finding -> finding.subject().equals(subject))
+        .findFirst()
+        .orElseThrow()
+        .advice();
+  }
 
   @Test
   void aSmallServiceHasNoFinding() {
