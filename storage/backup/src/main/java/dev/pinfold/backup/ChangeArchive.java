@@ -22,7 +22,7 @@ import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The changes of a keyspace between its [exports][Export]. Each is a line of text with a number,
@@ -115,18 +115,19 @@ public final class ChangeArchive {
     }
   }
 
-  private Stream<Segment> segments() {
+  private List<Segment> segments() {
     return archive.list(FOLDER).keySet().stream()
         .flatMap(name -> Names.numbers(name, 2).stream())
         .map(numbers -> new Segment(numbers[0], numbers[1]))
-        .sorted(Comparator.comparingLong(Segment::after));
+        .sorted(Comparator.comparingLong(Segment::after))
+        .toList();
   }
 
   /// Returns the segments that continue a number without a gap, as far as another one.
-  private List<Segment> route(long after, long last) {
+  private static List<Segment> route(List<Segment> segments, long after, long last) {
     List<Segment> route = new ArrayList<>();
     long position = after;
-    for (Segment segment : segments().toList()) {
+    for (Segment segment : segments) {
       if (position < last && segment.after() <= position && segment.last() > position) {
         route.add(segment);
         position = segment.last();
@@ -135,11 +136,16 @@ public final class ChangeArchive {
     return route;
   }
 
-  /// Reads the segments after a number, and returns how far they are intact, at most `last`.
-  private long reach(@Nullable Head head, long after, long last) {
+  /// Returns how far some segments continue a number, at most to `last`.
+  private static long reach(
+      @Nullable Head head,
+      List<Segment> segments,
+      long after,
+      long last,
+      Predicate<Segment> intact) {
     long position = after;
-    for (Segment segment : route(after, last)) {
-      if (archive.intact(segment.name()) == null) {
+    for (Segment segment : route(segments, after, last)) {
+      if (!intact.test(segment)) {
         return position;
       }
       position = segment.last();
@@ -159,7 +165,13 @@ public final class ChangeArchive {
     }
     Head head = head();
     long wanted = moment.micros();
-    long reached = reach(head, numberOf(export.ended()), wanted);
+    long reached =
+        reach(
+            head,
+            segments(),
+            numberOf(export.ended()),
+            wanted,
+            segment -> archive.intact(segment.name()) != null);
     if (reached < Math.min(wanted, head == null ? wanted : head.covered())) {
       warnings.accept(
           "the archived changes after " + timeOf(reached) + " are pruned, missing or damaged");
@@ -168,12 +180,33 @@ public final class ChangeArchive {
     return timeOf(reached).truncatedTo(ChronoUnit.MILLIS);
   }
 
+  /// Returns the latest restore point of each export. It reads no segment, so it assumes that all
+  /// are intact.
+  public List<Instant> listedReach(List<Export> exports) {
+    Head head = head();
+    List<Segment> segments = segments();
+    return exports.stream()
+        .map(
+            export ->
+                ExportJob.hasWritten(archive, export)
+                    ? timeOf(
+                            reach(
+                                head,
+                                segments,
+                                numberOf(export.ended()),
+                                Long.MAX_VALUE,
+                                _ -> true))
+                        .truncatedTo(ChronoUnit.MILLIS)
+                    : export.ended())
+        .toList();
+  }
+
   /// Opens the lines after one number and up to another.
   ///
   /// @throws ProblemException `backup_damaged` if a segment is missing
   public InputStream open(long after, long last) {
     Head head = head();
-    List<Segment> route = route(after, last);
+    List<Segment> route = route(segments(), after, last);
     long end = route.isEmpty() ? after : route.getLast().last();
     if (end < last && (head == null || end < head.end())) {
       throw Archive.damaged("the changes after " + timeOf(end) + " are missing");

@@ -188,7 +188,21 @@ class ExportJobTest implements ExportJob.Content {
       Export export = turn.write(1, 1, sink -> sink.accept(new byte[1]));
       archiveUntil(changes.head(), 5);
       assertEquals(START, changes.reach(export, Moment.NEWEST, Assertions::fail));
+      assertEquals(List.of(START), changes.listedReach(List.of(export)));
     }
+  }
+
+  @Test
+  void listedReach_gapBetweenTwoExports_endsTheFirstBeforeIt() throws IOException {
+    Export first = exportAndArchiveUntil(5);
+    archiveUntil(changes.head(), 9);
+    changes.restart(number(20));
+    now = START.plusSeconds(20);
+    Export second = exportAndArchiveUntil(25);
+    archiveUntil(changes.head(), 30);
+    assertEquals(
+        List.of(START.plusSeconds(9), START.plusSeconds(30)),
+        changes.listedReach(List.of(first, second)));
   }
 
   @Test

@@ -14,7 +14,7 @@ import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.backup.DocumentArchive;
-import dev.pinfold.node.backup.KeyspacePoint;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,13 +64,7 @@ final class ListCommand implements Callable<Integer> {
         return ExitCode.NOT_FOUND.number();
       }
       printWindows(windows, output);
-      printExports(exports, output);
-      if (!exports.isEmpty() && !output.isJson()) {
-        output.note(
-            "The latest restore point is "
-                + KeyspacePoint.latest(exports.getLast(), new ChangeArchive(opened).head())
-                + ".");
-      }
+      printExports(exports, new ChangeArchive(opened).listedReach(exports), output);
       printDocuments(documents, output);
     }
     return ExitCode.DONE.number();
@@ -105,20 +99,25 @@ final class ListCommand implements Callable<Integer> {
     }
   }
 
-  private static void printExports(List<Export> all, Output output) {
+  private static void printExports(List<Export> all, List<Instant> reach, Output output) {
     try (Table table =
         output.table(
             Column.whole("KEYSPACE-BACKUP"),
             Column.whole("STARTED"),
             Column.number("PINS"),
-            Column.number("SIZE"))) {
-      for (Export one : all) {
+            Column.number("SIZE"),
+            Column.whole("RESTORABLE-TO"))) {
+      for (int i = 0; i < all.size(); i++) {
+        Export one = all.get(i);
+        Map<String, @Nullable Object> fields = Json.fields(one);
+        fields.put("restorable_to", reach.get(i));
         table.row(
-            one,
+            fields,
             one.ended().toString(),
             one.began().toString(),
             Long.toString(one.pins()),
-            SizeText.of(one.bytes()));
+            SizeText.of(one.bytes()),
+            reach.get(i).toString());
       }
     }
   }

@@ -50,6 +50,9 @@ final class ChangeArchiver {
       owner.claim(database);
       head = changes.head();
       ExportWriter.Turn held = turn == null ? lease.takeTurn(database) : turn;
+      if (turn == null) {
+        LOG.info("this server is now archiving the changes of the keyspace");
+      }
       turn = held;
       catchUp(held, new RestoreMark(store.registry()).last());
       archived = true;
@@ -84,9 +87,9 @@ final class ChangeArchiver {
         throw e;
       }
       LOG.warn(
-          "the changes after {} can no longer be archived; a full backup follows",
+          "the changes after {} can no longer be archived: {}; a full backup follows",
           ChangeArchive.timeOf(at.covered()),
-          e);
+          e.problem().message());
       at = changes.restart(history.settled());
     }
     head = at;
