@@ -10,8 +10,8 @@ import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
 import com.datastax.oss.driver.api.core.metadata.schema.KeyspaceMetadata;
 import com.datastax.oss.driver.api.core.metadata.schema.TableMetadata;
 import dev.pinfold.cql.session.Cql;
+import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -41,7 +41,12 @@ public final class Emptying {
   /// Empties all tables of pins in the session's keyspace, or those that are named. What is written
   /// from then on is there if its timestamp is not of before.
   public static void empty(Cql cql, String... names) {
-    new Emptying(cql).empty(tables(cql, names));
+    empty(cql, Clock.systemUTC(), names);
+  }
+
+  /// Empties tables of a database whose clock is `clock`.
+  public static void empty(Cql cql, Clock clock, String... names) {
+    new Emptying(cql).empty(tables(cql, names), clock);
   }
 
   /// Empties tables for who writes with timestamps of long ago.
@@ -66,7 +71,7 @@ public final class Emptying {
         : Arrays.stream(names).map(name -> keyspace.getTable(name).orElseThrow()).toList();
   }
 
-  private void empty(Collection<TableMetadata> tables) {
+  private void empty(Collection<TableMetadata> tables, Clock clock) {
     List<TableMetadata> filled = new ArrayList<>();
     List<BoundStatement> deletions = new ArrayList<>();
     for (TableMetadata table : tables) {
@@ -82,7 +87,7 @@ public final class Emptying {
       }
     }
     // Conditional writes have whole milliseconds: this is before the next one.
-    long before = TimeUnit.MILLISECONDS.toMicros(Instant.now().toEpochMilli()) - 1;
+    long before = TimeUnit.MILLISECONDS.toMicros(clock.millis()) - 1;
     cql.write(deletions.stream().map(each -> each.setLong("before", before)).toList());
     for (TableMetadata table : filled) {
       if (cql.one(partitions(table, 1)) != null) {

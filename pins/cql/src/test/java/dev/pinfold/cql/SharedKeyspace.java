@@ -58,7 +58,7 @@ public final class SharedKeyspace {
     return lend(Holder.CQL);
   }
 
-  /// Wraps a session of this keyspace so that it cannot be closed.
+  /// Wraps a session so that it cannot be closed.
   public static Cql lend(Cql cql) {
     return new Lent(cql);
   }
@@ -84,8 +84,8 @@ public final class SharedKeyspace {
 
     private Restrictions.Keys keys(String table) {
       return cql.session()
-          .getMetadata()
-          .getKeyspace(config().keyspace())
+          .getKeyspace()
+          .flatMap(cql.session().getMetadata()::getKeyspace)
           .flatMap(keyspace -> keyspace.getTable(CqlIdentifier.fromInternal(table)))
           .map(
               found ->
