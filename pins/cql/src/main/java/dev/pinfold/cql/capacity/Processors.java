@@ -11,10 +11,10 @@ package dev.pinfold.cql.capacity;
 public record Processors(double serverCores, double databaseCores, double nodeCores) {
 
   /// The processor time of a server for one change, in seconds.
-  static final double SERVER_SECONDS = 0.0149 / 3;
+  static final double SERVER_SECONDS = 0.0120 / 3;
 
   /// The processor time of one replica for one change, in seconds.
-  static final double REPLICA_SECONDS = 0.0755 / 3 / 3;
+  static final double REPLICA_SECONDS = 0.0688 / 3 / 3;
 
   static Processors of(Demand demand, Workload workload, Cluster cluster) {
     double database = workload.changes() * demand.replication() * REPLICA_SECONDS;
