@@ -70,6 +70,11 @@ final class BenchRing implements AutoCloseable {
 
   /// A new connection to a keyspace, which is made with its tables if it is not there.
   Cql open(String keyspace) {
+    return open(keyspace, Math.min(3, ring.nodes().size()));
+  }
+
+  /// Connects to a keyspace, and creates it with this replication factor if it does not exist.
+  Cql open(String keyspace, int replicas) {
     CqlConfig near =
         CqlConfig.of(
             ring.contactPoints().stream()
@@ -89,7 +94,6 @@ final class BenchRing implements AutoCloseable {
             NOT_NOTED,
             null,
             null);
-    int replicas = Math.min(3, ring.nodes().size());
     Schema.apply(config, new Replication(Map.of(ring.dataCentre(), replicas)));
     return CqlSessions.open(config, Observer.NONE);
   }

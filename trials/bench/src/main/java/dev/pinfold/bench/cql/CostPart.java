@@ -61,34 +61,65 @@ final class CostPart {
     Runtime.getRuntime().addShutdownHook(new Thread(ServerProcess::killAll));
     List<Cost> own = new ArrayList<>();
     List<Cost> other = new ArrayList<>();
+    List<LeastCost> allTables = new ArrayList<>();
+    List<LeastCost> pinsTable = new ArrayList<>();
     String baseline = plan.baseline();
     for (int round = 0; round < plan.rounds(); round++) {
       // The nodes get faster as they warm up, so this order can only favour the baseline.
       own.add(round("cost_" + round, List.of()));
       if (baseline != null) {
         other.add(round("baseline_" + round, List.of("--jar", baseline)));
+        allTables.add(LeastCost.ofAllTables(ring, "all_tables_" + round, pins));
+        pinsTable.add(LeastCost.ofPinsTable(ring, "pins_table_" + round, pins));
+        report.note("all tables: " + allTables.getLast() + "; pins: " + pinsTable.getLast());
       }
     }
-    double micros = median(own, Cost::micros);
-    figure("database CPU per pin", micros, "us", null);
+    figure("database CPU per pin", median(own, Cost::micros), "us", null);
     figure("statements per pin", median(own, Cost::statements), "", Goal.atMost(16));
     figure("CPU of the busiest node / mean", median(own, Cost::spread), "times", null);
     if (baseline != null) {
       figure("baseline: database CPU per pin", median(other, Cost::micros), "us", null);
       figure("baseline: statements per pin", median(other, Cost::statements), "", null);
-      figure(
-          "database CPU / baseline",
-          micros / median(other, Cost::micros),
-          "times",
-          Goal.atMost(0.5));
+      figure("database CPU / baseline", ratio(own, Cost::micros, other), "times", Goal.atMost(0.5));
+      double writes = ratio(allTables, LeastCost::writeMicros, other);
+      double conditional = ratio(pinsTable, LeastCost::writeMicros, other);
+      double read = ratio(allTables, LeastCost::readMicros, other);
+      figure("best case: all writes / baseline", writes, "times", null);
+      figure("best case: conditional writes / baseline", conditional, "times", null);
+      figure("best case: one read / baseline", read, "times", null);
     }
+  }
+
+  /// Measures the [best case][LeastCost] alone, which keeps the nodes of any ring equally busy.
+  void runBatches() {
+    List<LeastCost> costs =
+        IntStream.range(0, plan.rounds())
+            .mapToObj(round -> LeastCost.ofAllTables(ring, "batches_" + round, pins))
+            .toList();
+    report.note(costs.toString());
+    double micros = median(costs, LeastCost::writeMicros);
+    report.figure(
+        Plan.Part.BATCH_COST,
+        "database CPU per pin",
+        pins,
+        micros,
+        "us",
+        null,
+        "nodes: " + plan.nodes());
+  }
+
+  /// Returns the median of the rounds' ratios, because the machine's speed drifts between rounds.
+  private static <T> double ratio(List<T> costs, ToDoubleFunction<T> micros, List<Cost> baseline) {
+    return median(
+        IntStream.range(0, costs.size()).boxed().toList(),
+        round -> micros.applyAsDouble(costs.get(round)) / baseline.get(round).micros());
   }
 
   private void figure(String what, double value, String unit, @Nullable Goal goal) {
     report.figure(Plan.Part.COST, what, pins, value, unit, goal, "nodes: " + plan.nodes());
   }
 
-  private static double median(List<Cost> costs, ToDoubleFunction<Cost> value) {
+  private static <T> double median(List<T> costs, ToDoubleFunction<T> value) {
     double[] sorted = costs.stream().mapToDouble(value).sorted().toArray();
     return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
   }

@@ -41,6 +41,7 @@ public final class CqlBenchmark {
       case STEADY -> new SteadyPart(plan, ring, report).compareReports();
       case SCALE_OUT -> new SteadyPart(plan, ring, report).compareServers();
       case COST -> new CostPart(plan, ring, report).run();
+      case BATCH_COST -> new CostPart(plan, ring, report).runBatches();
       case VERIFICATION -> new VerificationPart(plan, ring, report).run();
       case QUEUE -> new QueuePart(plan, ring, report).run();
       case EXPORT -> new ExportPart(plan, ring, report).run();

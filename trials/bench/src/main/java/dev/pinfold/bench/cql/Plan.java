@@ -36,12 +36,13 @@ record Plan(
       """
       Usage: ./dev bench-cql [OPTIONS] [PART...]
 
-      Parts: upsert conditional steady scale-out cost verification queue export (default: all).
+      Parts: upsert conditional steady scale-out cost batch-cost verification queue export
+      (default: all).
         --nodes N      Cassandra nodes (3); 1 starts faster, but is less representative
         --rounds N     rounds per comparison (5; with --quick 3)
         --quick        a short smoke test with small data sets
         --rows N       rows in long queues (1,000,000; with --quick 100,000); short ones have 1%,
-                       and a round of the part cost has 0.4%
+                       and a round of cost or batch-cost has 0.4%
         --baseline JAR pinfold.jar of another checkout or package, which the part cost also measures
         --large        also measure queues of 10,000,000 rows
         --c1           run the nodes without the optimizing compiler, whose warm-up distorts short runs
@@ -65,6 +66,7 @@ record Plan(
     STEADY,
     SCALE_OUT,
     COST,
+    BATCH_COST,
     VERIFICATION,
     QUEUE,
     EXPORT;

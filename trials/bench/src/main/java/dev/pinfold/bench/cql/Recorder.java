@@ -12,6 +12,7 @@ import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Decision;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -41,24 +42,33 @@ final class Recorder implements Cql {
           "feed_segments");
 
   private final Cql cql;
+  private final Set<String> recorded;
   private final boolean blank;
 
   @GuardedBy("this")
   private List<Statement<?>> kept = new ArrayList<>();
 
-  private Recorder(Cql cql, boolean blank) {
+  private Recorder(Cql cql, Set<String> recorded, boolean blank) {
     this.cql = cql;
+    this.recorded = recorded;
     this.blank = blank;
   }
 
   /// For a store that sees what there is.
   static Recorder seeing(Cql cql) {
-    return new Recorder(cql, false);
+    return new Recorder(cql, OF_PINS, false);
   }
 
   /// For a store that sees no pins, and has not to wait for that: to make statements for many.
   static Recorder blank(Cql cql) {
-    return new Recorder(cql, true);
+    return new Recorder(cql, OF_PINS, true);
+  }
+
+  /// Returns a connection that reads and writes the table `pins`, but no secondary data.
+  static Recorder withoutSecondaryData(Cql cql) {
+    Set<String> secondary = new HashSet<>(OF_PINS);
+    secondary.remove("pins");
+    return new Recorder(cql, secondary, true);
   }
 
   /// What was kept since the last time.
@@ -82,12 +92,12 @@ final class Recorder implements Cql {
     return columns.get(0).getTable().asInternal();
   }
 
-  private static boolean isOfPins(Statement<?> statement) {
-    return OF_PINS.contains(table(statement));
+  private boolean isRecorded(Statement<?> statement) {
+    return recorded.contains(table(statement));
   }
 
   private boolean isBlank(Statement<?> statement) {
-    return blank && isOfPins(statement);
+    return blank && isRecorded(statement);
   }
 
   private synchronized void keep(Statement<?> statement) {
@@ -130,7 +140,7 @@ final class Recorder implements Cql {
   public void write(List<? extends Statement<?>> statements) {
     List<Statement<?>> others = new ArrayList<>();
     for (Statement<?> statement : statements) {
-      if (isOfPins(statement)) {
+      if (isRecorded(statement)) {
         keep(statement);
       } else {
         others.add(statement);
@@ -141,7 +151,7 @@ final class Recorder implements Cql {
 
   @Override
   public Decision decide(Statement<?> statement) {
-    if (!isOfPins(statement)) {
+    if (!isRecorded(statement)) {
       return cql.decide(statement);
     }
     keep(statement);
@@ -150,7 +160,7 @@ final class Recorder implements Cql {
 
   @Override
   public CompletionStage<Decision> decideAsync(Statement<?> statement) {
-    if (!isOfPins(statement)) {
+    if (!isRecorded(statement)) {
       return cql.decideAsync(statement);
     }
     keep(statement);
