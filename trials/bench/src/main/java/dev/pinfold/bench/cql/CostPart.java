@@ -90,22 +90,19 @@ final class CostPart {
     }
   }
 
-  /// Measures the [best case][LeastCost] alone, which keeps the nodes of any ring equally busy.
+  /// Measures the [best case][LeastCost] alone. Its read is the same on any ring, so it shows what
+  /// the nodes lose by sharing one machine.
   void runBatches() {
     List<LeastCost> costs =
         IntStream.range(0, plan.rounds())
             .mapToObj(round -> LeastCost.ofAllTables(ring, "batches_" + round, pins))
             .toList();
     report.note(costs.toString());
-    double micros = median(costs, LeastCost::writeMicros);
-    report.figure(
-        Plan.Part.BATCH_COST,
-        "database CPU per pin",
-        pins,
-        micros,
-        "us",
-        null,
-        "nodes: " + plan.nodes());
+    String nodes = "nodes: " + plan.nodes();
+    double writes = median(costs, LeastCost::writeMicros);
+    double read = median(costs, LeastCost::readMicros);
+    report.figure(Plan.Part.BATCH_COST, "database CPU per pin", pins, writes, "us", null, nodes);
+    report.figure(Plan.Part.BATCH_COST, "database CPU per read", pins, read, "us", null, nodes);
   }
 
   /// Returns the median of the rounds' ratios, because the machine's speed drifts between rounds.
