@@ -185,20 +185,15 @@ public final class ChangeArchive {
   public List<Instant> listedReach(List<Export> exports) {
     Head head = head();
     List<Segment> segments = segments();
-    return exports.stream()
-        .map(
-            export ->
-                ExportJob.hasWritten(archive, export)
-                    ? timeOf(
-                            reach(
-                                head,
-                                segments,
-                                numberOf(export.ended()),
-                                Long.MAX_VALUE,
-                                _ -> true))
-                        .truncatedTo(ChronoUnit.MILLIS)
-                    : export.ended())
-        .toList();
+    List<Instant> times = new ArrayList<>();
+    for (Export export : exports) {
+      long reached = reach(head, segments, numberOf(export.ended()), Long.MAX_VALUE, _ -> true);
+      times.add(
+          ExportJob.hasWritten(archive, export)
+              ? timeOf(reached).truncatedTo(ChronoUnit.MILLIS)
+              : export.ended());
+    }
+    return times;
   }
 
   /// Opens the lines after one number and up to another.

@@ -157,7 +157,6 @@ final class Findings {
     }
   }
 
-  /// The number of nodes does not account for reads.
   private void healthCounts(Workload workload) {
     double others = workload.statements() - workload.healthReads();
     if (workload.healthReads() > others) {
@@ -166,7 +165,7 @@ final class Findings {
           "health counts",
           Quantity.count(workload.healthReads()) + " reads/s",
           Quantity.count(others) + ", all other statements",
-          "every server reads each changed pin, and the number of nodes does not allow for that;"
+          "every server reads each changed pin, and the number of nodes does not include that load;"
               + " turn count-health off on all but two servers");
     }
   }

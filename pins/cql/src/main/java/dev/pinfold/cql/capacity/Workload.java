@@ -79,8 +79,7 @@ public record Workload(
             new Work("leases, horizons", servers, 2, LEASE_PLAIN, LEASE_CONDITIONAL)));
   }
 
-  /// Returns enough servers for the changes, and for a daily backup if that takes a practical
-  /// number.
+  /// Returns enough servers for the changes and, unless that needs too many, for a daily backup.
   private static double servers(Demand demand, double changes) {
     double forChanges = Math.max(2, Math.ceil(changes / CHANGES_A_SERVER));
     double forBackup = Maintenance.serversForDailyBackup(demand);
