@@ -64,7 +64,9 @@ final class ListCommand implements Callable<Integer> {
         return ExitCode.NOT_FOUND.number();
       }
       printWindows(windows, output);
-      printExports(exports, new ChangeArchive(opened).listedReach(exports), output);
+      if (!exports.isEmpty()) {
+        printExports(exports, new ChangeArchive(opened).listedReach(exports), output);
+      }
       printDocuments(documents, output);
     }
     return ExitCode.DONE.number();
