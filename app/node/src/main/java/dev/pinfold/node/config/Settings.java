@@ -685,7 +685,7 @@ final class Settings {
     sections.put(
         "redis", "Redis, for rate limits and a cache shared by all servers on a keyspace.");
     sections.put("http-cache", "A caching proxy or CDN in front of the APIs.");
-    sections.put("backup", "Continuous backup of the embedded store, with point-in-time restore.");
+    sections.put("backup", "Continuous backup of the pin store, with point-in-time restore.");
     sections.put("backup.s3", "");
     sections.put("backup.content", "Backup of the pinned content, with automatic restore.");
     sections.put("replicated", "Raft cluster membership, for the replicated store.");
