@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Enumeration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,7 +31,8 @@ import java.util.zip.GZIPInputStream;
 
 /// Compares the document engine with bare RocksDB and PostgreSQL, each pair in the same run.
 ///
-/// `EngineBenchmark [--quick] PART…`, where a part is `put`, `get`, `fields`, `writers`, `hold`,
+/// `EngineBenchmark [--quick] [--json] PART…`, where a part is `put`, `get`, `fields`, `writers`,
+/// `hold`,
 /// `import FILE…`, `scale`, or `disk FILE…`.
 public final class EngineBenchmark {
 
@@ -40,10 +40,12 @@ public final class EngineBenchmark {
   private static final String CALLS = "upper bound: RocksDB calls only";
 
   private final java.nio.file.Path directory;
+  private final Report report;
   private final double seconds;
   private final int rounds;
 
-  private EngineBenchmark(boolean quick) throws IOException {
+  private EngineBenchmark(boolean quick, Report report) throws IOException {
+    this.report = report;
     this.directory = Files.createTempDirectory("pinfold-bench");
     this.seconds = quick ? 0.7 : 3;
     this.rounds = quick ? 3 : 7;
@@ -53,7 +55,7 @@ public final class EngineBenchmark {
   public static void main(String[] arguments) throws Exception {
     List<String> parts = new ArrayList<>(Arrays.asList(arguments));
     boolean quick = parts.remove("--quick");
-    EngineBenchmark benchmark = new EngineBenchmark(quick);
+    EngineBenchmark benchmark = new EngineBenchmark(quick, new Report(parts.remove("--json")));
     List<String> files =
         parts.stream().filter(p -> Files.exists(java.nio.file.Path.of(p))).toList();
     for (String part : parts) {
@@ -93,8 +95,8 @@ public final class EngineBenchmark {
     return "document-" + Integer.toHexString(i * 0x9E3779B1);
   }
 
-  private Measured measured(String work) {
-    return new Measured(work, seconds, rounds);
+  private Measured measured(String part, String work) {
+    return new Measured(report, part, work, seconds, rounds);
   }
 
   /// Repeats one operation for a while.
@@ -130,7 +132,7 @@ public final class EngineBenchmark {
       documents.put("sample", json[0]);
       byte[] packed =
           Arrays.copyOf(json[0], Objects.requireNonNull(documents.read("sample")).size());
-      measured("put a document of " + json[0].length + " bytes, 20 fields, WAL on, no sync")
+      measured("put", "put a document of " + json[0].length + " bytes, 20 fields, WAL on, no sync")
           .way("pinfold put", repeat(i -> documents.put(id(i), json[i & 255])))
           .way("parse (all tokens) + raw put", repeat(i -> raw.parseAndPut(id(i), json[i & 255])))
           .way(
@@ -150,7 +152,7 @@ public final class EngineBenchmark {
       }
       database.compact();
       raw.compact();
-      measured("get the whole document as JSON, cached")
+      measured("get", "get the whole document as JSON, cached")
           .way("pinfold get", repeat(i -> documents.get(id(i % CACHED))))
           .way(
               "raw get + parse + serialise (streamed)",
@@ -175,7 +177,7 @@ public final class EngineBenchmark {
       for (int i = 0; i < count; i++) {
         paths[i] = Path.of("field_" + i);
       }
-      measured("read one field of " + count)
+      measured("fields", "read one field of " + count)
           .way(
               "pinfold get path",
               repeat(i -> collection.get(id(i % documents), paths[i * 7 % count])))
@@ -199,7 +201,7 @@ public final class EngineBenchmark {
         }
       }
       raw.compact();
-      measured("set one field of " + count + ", WAL on, no sync")
+      measured("fields", "set one field of " + count + ", WAL on, no sync")
           .way(
               "pinfold set path",
               repeat(i -> collection.set(id(i % documents), paths[i * 7 % count], value)))
@@ -295,6 +297,7 @@ public final class EngineBenchmark {
       for (int clients : new int[] {16, 64}) {
         Measured measured =
             measured(
+                holdMillis > 0 ? "hold" : "writers",
                 clients
                     + " writers, each to its own field of the SAME document, durable"
                     + (holdMillis > 0 ? ", " + holdMillis + " ms of work under locks" : ""));
@@ -384,8 +387,7 @@ public final class EngineBenchmark {
 
   private void bulk(List<String> files, int[] counts) throws Exception {
     List<byte[]> lines = lines(files);
-    System.out.println(
-        "bulk import, durable at the end, of " + lines.size() + " real records repeated");
+    report.note("importing " + lines.size() + " records repeatedly, durable at the end");
     double first = 0;
     for (int count : counts) {
       try (Database database = open("import" + count, Durability.SYNCED)) {
@@ -405,15 +407,22 @@ public final class EngineBenchmark {
         double cpu = (cpuNanos() - cpuStart) / 1e9;
         double perCore = count / cpu;
         first = first == 0 ? count / elapsed : first;
-        System.out.printf(
-            Locale.ROOT,
-            "  %,11d documents  %,9.0f /s  %,9.0f /s per core (CPU seconds)  goal 50,000 %s  rate of the smallest / this %.2f goal 1.30 %s%n",
+        report.figure(
+            () -> "import",
+            "documents per CPU second",
             count,
-            count / elapsed,
             perCore,
-            perCore >= 50_000 ? "met" : "MISSED",
+            "/s",
+            Report.Goal.atLeast(50_000),
+            Report.print(count / elapsed) + "/s in total");
+        report.figure(
+            () -> "import",
+            "time per document / that of the smallest import",
+            count,
             first / (count / elapsed),
-            first / (count / elapsed) <= 1.3 ? "met" : "MISSED");
+            "times",
+            Report.Goal.atMost(1.3),
+            "");
       }
     }
   }
@@ -437,14 +446,14 @@ public final class EngineBenchmark {
       raw.compact();
       long own = database.figure("documents", "bytes_on_disk");
       long other = raw.bytesOnDisk();
-      System.out.printf(
-          Locale.ROOT,
-          "disk of %,d real records%n  pinfold documents %,d bytes%n  one LZ4 value each %,d bytes   ratio %.2f   goal at most 1.20  %s%n",
+      report.figure(
+          () -> "disk",
+          "bytes on disk / one LZ4 value per record",
           lines.size(),
-          own,
-          other,
           (double) own / other,
-          own <= 1.2 * other ? "met" : "MISSED");
+          "times",
+          Report.Goal.atMost(1.2),
+          Report.print((double) own) + " against " + Report.print((double) other));
     }
   }
 }

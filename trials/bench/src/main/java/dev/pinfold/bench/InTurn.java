@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
 
 /// Alternates between several variants for a number of rounds and returns each variant's median.
 /// The comparison stays valid when the machine's speed drifts.
@@ -43,15 +45,21 @@ public final class InTurn {
   ///
   /// @return the medians, in the order of the ways
   public static List<Double> medians(int rounds, List<? extends Way> ways) throws Exception {
+    return medians(
+        rounds, ways, doubt -> System.err.println("  ... applies to the next results: " + doubt));
+  }
+
+  static List<Double> medians(int rounds, List<? extends Way> ways, Consumer<String> warnings)
+      throws Exception {
     Conditions conditions = new Conditions();
     double[][] figures = figures(rounds, ways);
-    List<String> doubts = new ArrayList<>(conditions.doubts());
+    conditions.doubts().forEach(warnings);
     List<Double> medians = new ArrayList<>();
     for (double[] each : figures) {
       Arrays.sort(each);
       medians.add(each[rounds / 2]);
       if (!isSettled(each)) {
-        doubts.add(
+        warnings.accept(
             String.format(
                 Locale.ROOT,
                 "FEW ROUNDS: %d rounds of variant %d range from %s to %s",
@@ -61,8 +69,13 @@ public final class InTurn {
                 Report.print(each[rounds - 1])));
       }
     }
-    doubts.forEach(doubt -> System.err.println("  ... applies to the next results: " + doubt));
     return medians;
+  }
+
+  /// Returns the median of one value of the given rounds.
+  public static <T> double median(List<T> rounds, ToDoubleFunction<T> value) {
+    double[] sorted = rounds.stream().mapToDouble(value).sorted().toArray();
+    return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
   }
 
   private static boolean isSettled(double[] sorted) {

@@ -2,7 +2,6 @@ package dev.pinfold.bench;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /// Runs two or more variants of an operation with [InTurn], and prints their medians and ratios.
 final class Measured {
@@ -24,12 +23,16 @@ final class Measured {
 
   private static final int WARM_UP_ROUNDS_MAX = 10;
 
+  private final Report report;
+  private final String part;
   private final String work;
   private final long roundNanos;
   private final int rounds;
   private final List<Named> ways = new ArrayList<>();
 
-  Measured(String work, double roundSeconds, int rounds) {
+  Measured(Report report, String part, String work, double roundSeconds, int rounds) {
+    this.report = report;
+    this.part = part;
     this.work = work;
     this.roundNanos = (long) (roundSeconds * 1e9);
     this.rounds = rounds;
@@ -45,24 +48,18 @@ final class Measured {
   /// @param goals the target ratios for the variants after the first, in order; 0 for none
   void run(double... goals) throws Exception {
     InTurn.warmUpWhileCold(WARM_UP_ROUNDS_MAX, ways);
-    List<Double> rates = InTurn.medians(rounds, ways);
+    List<Double> rates = report.medians(rounds, ways);
     double own = rates.getFirst();
-    System.out.println(work);
-    System.out.printf(Locale.ROOT, "  %-56s %,12.0f /s%n", ways.getFirst().name(), own);
     for (int i = 1; i < ways.size(); i++) {
-      double other = rates.get(i);
       double goal = i - 1 < goals.length ? goals[i - 1] : 0;
-      System.out.printf(
-          Locale.ROOT,
-          "  %-56s %,12.0f /s   ratio %.2f%s%n",
-          ways.get(i).name(),
-          other,
-          own / other,
-          goal == 0
-              ? ""
-              : String.format(
-                  Locale.ROOT, "   goal %.2f  %s", goal, own / other >= goal ? "met" : "MISSED"));
+      report.figure(
+          () -> part,
+          work + " / " + ways.get(i).name(),
+          0,
+          own / rates.get(i),
+          "times",
+          goal == 0 ? null : Report.Goal.atLeast(goal),
+          Report.print(own) + "/s against " + Report.print(rates.get(i)) + "/s");
     }
-    System.out.flush();
   }
 }

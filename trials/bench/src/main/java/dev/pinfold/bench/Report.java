@@ -88,6 +88,9 @@ public final class Report {
       if (!note.isEmpty()) {
         members.put("note", note);
       }
+      // ./dev sets these properties.
+      members.put("command", System.getProperty("bench.command", ""));
+      members.put("commit", System.getProperty("bench.commit", ""));
       return members;
     }
   }
@@ -97,6 +100,9 @@ public final class Report {
   private final List<Row> rows = new ArrayList<>();
   private long progressNanos = System.nanoTime();
   private Conditions conditions = new Conditions();
+
+  /// The warnings of the latest call of [#medians], which apply to all results derived from it.
+  private List<String> doubts = List.of();
 
   public Report(boolean json) {
     this.json = json;
@@ -134,6 +140,17 @@ public final class Report {
   /// Notes that a measurement begins: what the machine did before is nothing to its figure.
   public void begin() {
     conditions = new Conditions();
+    doubts = List.of();
+  }
+
+  /// Measures variants with [InTurn]. Its warnings are added to the results that follow, until the
+  /// next measurement [begins][#begin].
+  public List<Double> medians(int rounds, List<? extends InTurn.Way> ways) throws Exception {
+    List<String> found = new ArrayList<>();
+    List<Double> medians = InTurn.medians(rounds, ways, found::add);
+    begin();
+    doubts = found;
+    return medians;
   }
 
   /// Reports a result, with any warnings from [Conditions] since the previous result or [#begin].
@@ -149,8 +166,9 @@ public final class Report {
       @Nullable Goal goal,
       String note) {
     List<String> notes = new ArrayList<>(note.isEmpty() ? List.of() : List.of(note));
+    notes.addAll(doubts);
     notes.addAll(conditions.doubts());
-    begin();
+    conditions = new Conditions();
     Row row = new Row(part, work, pins, value, unit, goal, String.join("; ", notes));
     rows.add(row);
     people.println(row.line());

@@ -160,7 +160,7 @@ final class ConditionalPart {
         InTurn.warmUp(plan.quick() ? 1 : 2, ways);
         ways.forEach(way -> way.nanos.reset());
         report.note("conditional: measuring");
-        figures(InTurn.medians(plan.rounds(), ways), ways);
+        figures(report.medians(plan.rounds(), ways), ways);
       }
     }
   }

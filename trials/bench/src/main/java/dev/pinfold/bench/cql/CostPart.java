@@ -1,5 +1,6 @@
 package dev.pinfold.bench.cql;
 
+import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
 import dev.pinfold.bench.served.harness.Client;
@@ -74,12 +75,12 @@ final class CostPart {
         report.note("all tables: " + allTables.getLast() + "; pins: " + pinsTable.getLast());
       }
     }
-    figure("database CPU per pin", median(own, Cost::micros), "us", null);
-    figure("statements per pin", median(own, Cost::statements), "", Goal.atMost(16));
-    figure("CPU of the busiest node / mean", median(own, Cost::spread), "times", null);
+    figure("database CPU per pin", InTurn.median(own, Cost::micros), "us", null);
+    figure("statements per pin", InTurn.median(own, Cost::statements), "", Goal.atMost(16));
+    figure("CPU of the busiest node / mean", InTurn.median(own, Cost::spread), "times", null);
     if (baseline != null) {
-      figure("baseline: database CPU per pin", median(other, Cost::micros), "us", null);
-      figure("baseline: statements per pin", median(other, Cost::statements), "", null);
+      figure("baseline: database CPU per pin", InTurn.median(other, Cost::micros), "us", null);
+      figure("baseline: statements per pin", InTurn.median(other, Cost::statements), "", null);
       figure("database CPU / baseline", ratio(own, Cost::micros, other), "times", Goal.atMost(0.5));
       double writes = ratio(allTables, LeastCost::writeMicros, other);
       double conditional = ratio(pinsTable, LeastCost::writeMicros, other);
@@ -99,26 +100,21 @@ final class CostPart {
             .toList();
     report.note(costs.toString());
     String nodes = "nodes: " + plan.nodes();
-    double writes = median(costs, LeastCost::writeMicros);
-    double read = median(costs, LeastCost::readMicros);
+    double writes = InTurn.median(costs, LeastCost::writeMicros);
+    double read = InTurn.median(costs, LeastCost::readMicros);
     report.figure(Plan.Part.BATCH_COST, "database CPU per pin", pins, writes, "us", null, nodes);
     report.figure(Plan.Part.BATCH_COST, "database CPU per read", pins, read, "us", null, nodes);
   }
 
   /// Returns the median of the rounds' ratios, because the machine's speed drifts between rounds.
   private static <T> double ratio(List<T> costs, ToDoubleFunction<T> micros, List<Cost> baseline) {
-    return median(
+    return InTurn.median(
         IntStream.range(0, costs.size()).boxed().toList(),
         round -> micros.applyAsDouble(costs.get(round)) / baseline.get(round).micros());
   }
 
   private void figure(String what, double value, String unit, @Nullable Goal goal) {
     report.figure(Plan.Part.COST, what, pins, value, unit, goal, "nodes: " + plan.nodes());
-  }
-
-  private static <T> double median(List<T> costs, ToDoubleFunction<T> value) {
-    double[] sorted = costs.stream().mapToDouble(value).sorted().toArray();
-    return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
   }
 
   private ServerProcess serve(String keyspace, String name, List<String> build) throws IOException {

@@ -60,7 +60,7 @@ final class ExportPart {
       report.note("export: warming up");
       InTurn.warmUp(plan.quick() ? 1 : 2, ways);
       report.note("export: measuring");
-      figures(InTurn.medians(plan.rounds(), ways));
+      figures(report.medians(plan.rounds(), ways));
     }
   }
 

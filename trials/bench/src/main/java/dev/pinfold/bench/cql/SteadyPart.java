@@ -56,7 +56,7 @@ final class SteadyPart {
   private List<Double> measure(List<Variant> variants) throws Exception {
     InTurn.warmUp(plan.quick() ? 1 : 2, variants);
     variants.forEach(variant -> variant.totals = new Costs.Totals());
-    return InTurn.medians(plan.rounds(), variants);
+    return report.medians(plan.rounds(), variants);
   }
 
   private CqlPinStore open(String keyspace) {

@@ -67,7 +67,7 @@ final class UpsertPart {
         report.note("upsert: warming up");
         InTurn.warmUp(plan.quick() ? 1 : 2, ways);
         report.note("upsert: measuring");
-        figures(InTurn.medians(plan.rounds(), ways), statements(recorded, recorder));
+        figures(report.medians(plan.rounds(), ways), statements(recorded, recorder));
       }
     }
   }

@@ -56,7 +56,7 @@ final class VerificationPart {
       listAll(store, few);
       List<Costs.Totals> totals = List.of(new Costs.Totals(), new Costs.Totals());
       List<Double> seconds =
-          InTurn.medians(
+          report.medians(
               plan.rounds(),
               List.<InTurn.Way>of(
                   () -> costs.measure(totals.getFirst(), () -> listAll(store, few)),

@@ -163,7 +163,7 @@ record BuildComparison(Plan plan, Plan baseline, Report report) {
 
   private void inTurn(String work, int rounds, InTurn.Way ours, InTurn.Way theirs)
       throws Exception {
-    List<Double> medians = InTurn.medians(plan.quick() ? 1 : rounds, List.of(ours, theirs));
+    List<Double> medians = report.medians(plan.quick() ? 1 : rounds, List.of(ours, theirs));
     ratio(work, medians.get(0), medians.get(1));
   }
 

@@ -51,7 +51,7 @@ public final class EnduranceBenchmark {
     this.real = real;
   }
 
-  public static void main(String[] arguments) throws IOException {
+  public static void main(String[] arguments) throws IOException, InterruptedException {
     if (List.of(arguments).contains("--help")) {
       System.out.println(Options.USAGE);
       return;

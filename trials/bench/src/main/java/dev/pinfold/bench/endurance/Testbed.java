@@ -8,7 +8,6 @@ import dev.pinfold.bench.served.harness.PinSets;
 import dev.pinfold.bench.served.harness.Plan;
 import dev.pinfold.bench.served.harness.Schedule;
 import dev.pinfold.bench.served.harness.Scrape;
-import dev.pinfold.bench.served.harness.ServerProcess;
 import dev.pinfold.bench.served.harness.SimulatedPeers;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,7 +31,6 @@ final class Testbed implements AutoCloseable {
   /// exit stops the servers.
   Testbed(Plan plan, boolean cluster, Report report) throws IOException, InterruptedException {
     this.report = report;
-    ServerProcess.archiveClasses(plan);
     deployment = new Deployment(plan, cluster, new PinSets(plan, report));
     simulated = SimulatedPeers.working(deployment.servers(), PinLines.PEERS, PEER_BATCH_TIME);
     workload = new Workload(deployment.servers(), webhooks, plan.pins());

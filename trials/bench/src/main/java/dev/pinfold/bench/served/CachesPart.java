@@ -54,7 +54,7 @@ record CachesPart(Plan plan, PinSets sets, Report report) {
 
   private void measure(ServerProcess plain, ServerProcess one, ServerProcess two) throws Exception {
     each(one, "POST", "/pins/");
-    List<Double> rates = InTurn.medians(5, List.<InTurn.Way>of(() -> rate(plain), () -> rate(two)));
+    List<Double> rates = report.medians(5, List.<InTurn.Way>of(() -> rate(plain), () -> rate(two)));
     figure(
         "reads/s, both levels / none",
         rates.getLast() / rates.getFirst(),
@@ -67,7 +67,7 @@ record CachesPart(Plan plan, PinSets sets, Report report) {
           return each(two, "GET", "/allocations/");
         };
     List<Double> micros =
-        InTurn.medians(
+        report.medians(
             3,
             List.of(
                 () -> each(plain, "GET", "/allocations/"),

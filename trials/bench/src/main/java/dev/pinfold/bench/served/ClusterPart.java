@@ -83,7 +83,7 @@ record ClusterPart(Plan plan, PinSets sets, Report report) {
     }
     ways.add(() -> etcd.rate(CLIENTS, false, bytes, phase()));
     ways.add(() -> etcd.rate(CLIENTS, true, bytes, phase()));
-    List<Double> rates = InTurn.medians(ROUNDS, ways);
+    List<Double> rates = report.medians(ROUNDS, ways);
     ratio("pins at the leader / one server", rates.get(1), rates.get(0), Goal.atLeast(0.4));
     ratio("pins at all members / one server", rates.get(2), rates.get(0), null);
     ratio(
@@ -129,7 +129,7 @@ record ClusterPart(Plan plan, PinSets sets, Report report) {
             () -> rate(List.of(follower), _ -> read),
             () -> rate(List.of(follower), _ -> stale));
     InTurn.warmUp(1, ways);
-    List<Double> rates = InTurn.medians(ROUNDS, ways);
+    List<Double> rates = report.medians(ROUNDS, ways);
     ratio("reads through a follower / at the leader", rates.get(1), rates.get(0), null);
     ratio("reads with Max-Staleness / at the leader", rates.get(2), rates.get(0), null);
   }

@@ -4,6 +4,7 @@ import dev.pinfold.backup.targets.Bucket;
 import dev.pinfold.backup.targets.S3Target;
 import dev.pinfold.backup.targets.Target;
 import dev.pinfold.base.Sha256;
+import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
 import dev.pinfold.bench.served.harness.PinSets;
@@ -33,7 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Backs content up to MinIO and restores it, through a server with a 256 MB heap and with Kubo's
@@ -107,17 +107,17 @@ final class ContentBackupPart {
     }
     String file = mebibytes + " MiB file, ";
     compare(
-        file, "backup", median(rounds, Round::backup), "dag export", median(rounds, Round::export));
+        file,
+        "backup",
+        InTurn.median(rounds, Round::backup),
+        "dag export",
+        InTurn.median(rounds, Round::export));
     compare(
         file,
         "restore",
-        median(rounds, Round::restore),
+        InTurn.median(rounds, Round::restore),
         "dag import",
-        median(rounds, Round::dagImport));
-  }
-
-  private static double median(List<Round> rounds, ToDoubleFunction<Round> rate) {
-    return rounds.stream().mapToDouble(rate).sorted().toArray()[rounds.size() / 2];
+        InTurn.median(rounds, Round::dagImport));
   }
 
   private void compare(String file, String work, double rate, String baseline, double baseRate) {

@@ -1,6 +1,5 @@
 package dev.pinfold.bench.served;
 
-import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.served.harness.Client;
 import dev.pinfold.bench.served.harness.LocalContent;
@@ -60,7 +59,7 @@ record DrainPart(
     await("/v1/overview", "/peers_alive", "2");
     report.begin();
     List<Double> rates =
-        InTurn.medians(
+        report.medians(
             plan.quick() ? 1 : 3, List.of(this::directRate, this::drainRate, this::verifiedRate));
     compare(report, "direct pin/add", rates.get(1), rates.get(0), Report.Goal.atLeast(0.8));
     compare(report, "pin/add, hash and sync", rates.get(1), rates.get(2), null);

@@ -95,7 +95,7 @@ record DriversPart(Plan plan, PinSets sets, Report report) {
         rate(servers.get(0).get(work), 1);
         rate(servers.get(round == 3 ? 3 : 1).get(work), 1);
       }
-      List<Double> rates = InTurn.medians(3, ways);
+      List<Double> rates = report.medians(3, ways);
       for (int peer = 1; peer < rates.size(); peer++) {
         report.figure(
             Plan.Part.DRIVERS,

@@ -70,7 +70,7 @@ final class FollowersPart {
       alone.processorNanos = 0;
       followed.processorNanos = 0;
       int rounds = 7;
-      List<Double> rates = InTurn.medians(rounds, ways);
+      List<Double> rates = report.medians(rounds, ways);
       double pins = 1e3 * rounds * pinsPerRound;
       figure("pinned, no followers", published, rates.getFirst(), alone.processorNanos / pins);
       figure("pinned, 1,000 followers", published, rates.getLast(), followed.processorNanos / pins);

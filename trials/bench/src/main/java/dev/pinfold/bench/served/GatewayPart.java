@@ -223,7 +223,7 @@ final class GatewayPart {
           });
     }
     report.begin();
-    List<Double> medians = InTurn.medians(plan.quick() ? 3 : 5, ways);
+    List<Double> medians = report.medians(plan.quick() ? 3 : 5, ways);
     for (Route route : routes) {
       long micros = cpu.getOrDefault(route, 0L) / 1_000 / counts.getOrDefault(route, 1L);
       report.figure(

@@ -73,7 +73,6 @@ final class IpfsClusterPart {
       report.note("skipped the part " + part.word() + ": " + obstacle);
       return;
     }
-    ServerProcess.archiveClasses(plan);
     switch (part) {
       case IPFS_CLUSTER -> {
         compare(part, "", roundPins, 1, false, this::small);

@@ -85,7 +85,7 @@ final class PinningPart {
     ratio("first pins after a start", List.of(directRate(), pinfoldRate()), null);
     InTurn.warmUp(plan.quick() ? 0 : 4, ways);
     report.begin();
-    ratio("warm", InTurn.medians(plan.quick() ? 1 : 5, ways), Report.Goal.atLeast(0.8));
+    ratio("warm", report.medians(plan.quick() ? 1 : 5, ways), Report.Goal.atLeast(0.8));
     singlePins();
     fairness();
   }

@@ -145,7 +145,7 @@ final class PostPart {
       }
       InTurn.warmUp(1, ways.subList(own.size(), ways.size()));
       report.begin();
-      rates = InTurn.medians(plan.quick() ? 3 : 5, ways);
+      rates = report.medians(plan.quick() ? 3 : 5, ways);
     }
     long pins = server.scrape().pins();
     for (int i = 0; i < own.size(); i++) {

@@ -18,7 +18,7 @@ public final class ServedBenchmark {
 
   private ServedBenchmark() {}
 
-  public static void main(String[] arguments) throws IOException {
+  public static void main(String[] arguments) throws IOException, InterruptedException {
     if (List.of(arguments).contains("--help")) {
       System.out.println(Plan.USAGE);
       return;
@@ -35,14 +35,16 @@ public final class ServedBenchmark {
     System.exit(run(plan) ? 0 : 1);
   }
 
-  /// Exits if the server's jar is missing, and arranges for the cleanup at exit.
-  public static void prepare(Plan plan) {
+  /// Exits if the server's jar is missing, creates its class archives, and arranges for the cleanup
+  /// at exit.
+  public static void prepare(Plan plan) throws IOException, InterruptedException {
     if (!Files.isRegularFile(plan.jar())) {
       System.err.println("server jar not found: " + plan.jar() + "; build it or pass --jar");
       System.exit(2);
     }
     // Also when it is interrupted: the sets take gigabytes.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(plan)));
+    ServerProcess.archiveClasses(plan);
   }
 
   private static void cleanUp(Plan plan) {

@@ -74,7 +74,7 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
                                 .put("things", key + "b", DOCUMENT));
                       }));
       InTurn.warmUp(plan.quick() ? 1 : 3, ways);
-      List<Double> rates = InTurn.medians(ROUNDS, ways);
+      List<Double> rates = report.medians(ROUNDS, ways);
       ratio("two documents with one hash tag / a put", rates.get(1), rates.get(0), null);
       ratio("two documents on any shards / a put", rates.get(2), rates.get(0), null);
       ratio("a batch of two with one hash tag / a put", rates.get(3), rates.get(0), null);
@@ -114,7 +114,7 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
         List.of(
             () -> rate(() -> request.accept(inside)), () -> rate(() -> request.accept(outside)));
     InTurn.warmUp(2, ways);
-    List<Double> rates = InTurn.medians(5, ways);
+    List<Double> rates = report.medians(5, ways);
     report.figure(
         Plan.Part.HOMES,
         "cost of a " + name + " in a home / without one",
@@ -159,7 +159,7 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
                 () -> rate(() -> things.put(id(), DOCUMENT)),
                 () -> pins.pinsAtLeader(nodes.getFirst(), requests));
         InTurn.warmUpWhileCold(plan.quick() ? 1 : 12, ways);
-        List<Double> rates = InTurn.medians(ROUNDS, ways);
+        List<Double> rates = report.medians(ROUNDS, ways);
         ratio(
             "puts on eight shards / replicated pins",
             rates.get(0),

@@ -131,7 +131,7 @@ record SinksPart(Plan plan, PinSets sets, Report report) {
         Source source = kind.words().equals("PostgreSQL") ? plain.withEvents() : plain;
         Supplier<Sink> sinks = () -> kind.sink().create(system, "b" + System.nanoTime(), plain);
         List<Double> rates =
-            InTurn.medians(
+            report.medians(
                 3,
                 List.<InTurn.Way>of(
                     () -> bulk(source, sinks.get()),

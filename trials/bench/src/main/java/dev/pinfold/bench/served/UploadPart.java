@@ -1,6 +1,7 @@
 package dev.pinfold.bench.served;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
 import dev.pinfold.bench.served.harness.PinSets;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Compares a resumable upload to a server with a 256 MB heap with `ipfs add` on the same daemon.
@@ -73,9 +73,9 @@ final class UploadPart {
         rounds.add(part.round(mebibytes));
       }
       double megabytes = mebibytes * 1.048576;
-      double baseline = median(rounds, Round::ipfsAdd);
-      double storing = median(rounds, Round::storing);
-      double total = median(rounds, round -> round.spooling() + round.storing());
+      double baseline = InTurn.median(rounds, Round::ipfsAdd);
+      double storing = InTurn.median(rounds, Round::storing);
+      double total = InTurn.median(rounds, round -> round.spooling() + round.storing());
       String size = mebibytes + " MiB, ";
       figure(report, size + "ipfs add", megabytes / baseline, "MB/s", null);
       figure(report, size + "upload without spooling", megabytes / storing, "MB/s", null);
@@ -102,10 +102,6 @@ final class UploadPart {
   private static void figure(
       Report report, String work, double value, String unit, @Nullable Goal goal) {
     report.figure(Part.UPLOAD, work, 1, value, unit, goal, "");
-  }
-
-  private static double median(List<Round> rounds, ToDoubleFunction<Round> seconds) {
-    return rounds.stream().mapToDouble(seconds).sorted().toArray()[rounds.size() / 2];
   }
 
   /// Stores the same new content in both ways. The daemon lacks it before each.

@@ -48,7 +48,7 @@ final class VerificationPart {
         SimulatedPeers _ = SimulatedPeers.idle(server, ids(MANY))) {
       List<InTurn.Way> listings = List.of(() -> listAll(server, FEW), () -> listAll(server, MANY));
       InTurn.warmUp(plan.quick() ? 1 : ROUNDS, listings);
-      List<Double> millis = InTurn.medians(ROUNDS, listings);
+      List<Double> millis = report.medians(ROUNDS, listings);
       figure("all placements, " + FEW + " peers", millis.getFirst(), "ms");
       figure("all placements, " + MANY + " peers", millis.getLast(), "ms");
       report.figure(
@@ -61,7 +61,7 @@ final class VerificationPart {
           "processor time of the server");
       List<InTurn.Way> digests = List.of(() -> digests(server, FEW), () -> digests(server, MANY));
       InTurn.warmUp(1, digests);
-      millis = InTurn.medians(ROUNDS, digests);
+      millis = report.medians(ROUNDS, digests);
       figure("digests only, " + FEW + " peers", millis.getFirst(), "ms");
       figure("digests only, " + MANY + " peers", millis.getLast(), "ms");
     }
