@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: Pinfold
-  version: 0.1.0
+  version: 1.0.0
   summary: Manage the owners, peers and pins of a Pinfold server
   description: |-
     The admin API provides what the IPFS Cluster API and the Pinning Service API lack: owners and tokens,
