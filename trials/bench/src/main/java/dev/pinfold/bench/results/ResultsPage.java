@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Renders `RESULTS.md` from a directory of `--json` outputs. Its file `rows.txt` selects, orders
@@ -43,7 +44,6 @@ public final class ResultsPage {
 
   /// @throws IllegalArgumentException if a row has no result, or one from uncommitted code
   static String render(Path directory) throws IOException {
-    List<JsonNode> results = read(directory);
     StringBuilder page = new StringBuilder(HEAD);
     for (String line : Files.readAllLines(directory.resolve("rows.txt"))) {
       if (line.isBlank() || line.startsWith("#")) {
@@ -55,9 +55,7 @@ public final class ResultsPage {
         continue;
       }
       List<JsonNode> matches =
-          results.stream()
-              .filter(each -> fields.length == 3 && isResultOf(each, fields[1], fields[2]))
-              .toList();
+          fields.length == 3 ? find(directory.resolve(fields[1] + ".jsonl"), fields[2]) : List.of();
       if (matches.isEmpty()) {
         throw new IllegalArgumentException("no recorded result matches the row: " + line);
       }
@@ -66,20 +64,15 @@ public final class ResultsPage {
     return page.toString();
   }
 
-  private static boolean isResultOf(JsonNode result, String part, String work) {
-    return result.path("part").asText().equals(part) && result.path("work").asText().equals(work);
-  }
-
-  private static List<JsonNode> read(Path directory) throws IOException {
-    List<JsonNode> results = new ArrayList<>();
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : files.filter(each -> each.toString().endsWith(".jsonl")).sorted().toList()) {
-        for (String line : Files.readAllLines(file)) {
-          results.add(JSON.readTree(line));
-        }
+  private static List<JsonNode> find(Path file, String work) throws IOException {
+    List<JsonNode> matches = new ArrayList<>();
+    for (String line : Files.readAllLines(file)) {
+      JsonNode result = JSON.readTree(line);
+      if (result.path("work").asText().strip().equals(work)) {
+        matches.add(result);
       }
     }
-    return results;
+    return matches;
   }
 
   private static String row(String label, JsonNode result) {
@@ -96,8 +89,14 @@ public final class ResultsPage {
             label,
             pins == 0 ? "" : String.format(Locale.ROOT, "%,d", pins),
             value.strip().replace(" /", "/"),
-            FLAG.matcher(result.path("note").asText()).replaceAll("`$1`"),
+            details(result.path("note").asText()),
             result.path("command").asText(),
             commit);
+  }
+
+  private static String details(String note) {
+    return Stream.of(FLAG.matcher(note).replaceAll("`$1`").split("; ", -1))
+        .distinct()
+        .collect(Collectors.joining("; "));
   }
 }
