@@ -32,8 +32,7 @@ import java.util.zip.GZIPInputStream;
 /// Compares the document engine with bare RocksDB and PostgreSQL, each pair in the same run.
 ///
 /// `EngineBenchmark [--quick] [--json] PART…`, where a part is `put`, `get`, `fields`, `writers`,
-/// `hold`,
-/// `import FILE…`, `scale`, or `disk FILE…`.
+/// `hold`, `import FILE…` or `disk FILE…`.
 public final class EngineBenchmark {
 
   private static final int CACHED = 5_000;
