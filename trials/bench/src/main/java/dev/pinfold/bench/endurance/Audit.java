@@ -1,7 +1,6 @@
 package dev.pinfold.bench.endurance;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.endurance.Account.Holding;
 import dev.pinfold.bench.endurance.Account.PinSeconds;
@@ -25,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /// Compares the copies of the data with the load generator's record, after the load has ended. Each
 /// comparison describes its differences, and returns the number of owners that have one.
@@ -120,12 +118,13 @@ final class Audit {
   /// Restores the latest state into a new directory, serves it, and compares that store.
   int backup(Path archive, Path data) throws IOException, InterruptedException {
     ServerProcess.run(plan, "restore", "--from=" + archive, data.toString());
-    List<String> peers = Stream.concat(PinLines.PEERS.stream(), Stream.of(RealPeer.PEER)).toList();
     int listed;
-    try (ServerProcess server = ServerProcess.start(plan, data);
+    try (ServerProcess server = ServerProcess.start(plan, data, Deployment.CLASSES);
         // Without heartbeats, the API soon shows a peer's pins as queued. The peers do no work,
         // because that would hide a pin that was wrongly restored as queued.
-        SimulatedPeers _ = SimulatedPeers.idle(server, peers)) {
+        SimulatedPeers _ = SimulatedPeers.idle(server);
+        SimulatedPeers _ =
+            SimulatedPeers.idle(server, List.of(ContentWorkload.KEPT_PEER), KuboHost.CLASS)) {
       listed = lists(List.of(server));
     }
     return Math.max(listed, store(data));

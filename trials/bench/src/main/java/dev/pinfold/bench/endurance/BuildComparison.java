@@ -110,7 +110,7 @@ record BuildComparison(Plan plan, Plan baseline, Report report) {
   void mixedLoad(Testbed ours, int minutes) throws IOException, InterruptedException {
     double rate = Objects.requireNonNullElse(plan.rate(), DEFAULT_RATE);
     Duration turn = Duration.ofSeconds(plan.quick() ? 1 : 60 / TURNS_PER_MINUTE);
-    try (Testbed theirs = new Testbed(baseline, false, report)) {
+    try (Testbed theirs = new Testbed(baseline, false, false, report)) {
       for (Testbed bed : List.of(ours, theirs)) {
         report.note("warming up");
         bed.burst(turn.multipliedBy(3));

@@ -30,18 +30,29 @@ final class Deployment implements AutoCloseable {
 
   static final String FEED = "lake";
 
+  /// Declares the storage class of the [KuboHost]s.
+  static final String CLASSES =
+      "--set=classes={%1$s: {tags: {kind: %1$s}, replication: {min: 1, max: 1}}}"
+          .formatted(KuboHost.CLASS);
+
   private static final Duration DOWNTIME = Duration.ofSeconds(15);
 
   private final Path archive;
   private final Path lake;
+  private final Path contentBackup;
+  private final int[] gatewayPorts;
   private final List<ServerProcess> servers = new CopyOnWriteArrayList<>();
 
   /// Starts the servers on a copy of the loaded pins, and waits until they are ready.
-  Deployment(Plan plan, boolean cluster, PinSets sets) throws IOException, InterruptedException {
-
+  ///
+  /// @param content whether to add a gateway and a content backup, which no earlier release has
+  Deployment(Plan plan, boolean cluster, boolean content, PinSets sets)
+      throws IOException, InterruptedException {
     this.archive = sets.empty("archive");
     this.lake = sets.empty("lake");
+    this.contentBackup = sets.empty("content");
     int size = cluster ? 3 : 1;
+    this.gatewayPorts = ServerProcess.freePorts(size);
     int[] ports = ServerProcess.freePorts(size);
     String members =
         IntStream.range(0, size)
@@ -52,6 +63,11 @@ final class Deployment implements AutoCloseable {
       List<String> words = new ArrayList<>(commonSettings());
       if (cluster) {
         words.addAll(List.of("--store=replicated", "--cluster=" + members, "--member=" + name));
+      }
+      if (content) {
+        words.add(CLASSES);
+        words.add("--set=gateway.listen=127.0.0.1:" + gatewayPorts[node]);
+        words.add("--set=backup.content.to=" + contentBackup);
       }
       Path data = node == 0 ? sets.copy(sets.loadedOnly(plan.pins()), name) : sets.empty(name);
       servers.add(ServerProcess.launch(plan, data, words.toArray(String[]::new)));
@@ -82,6 +98,14 @@ final class Deployment implements AutoCloseable {
 
   Path archive() {
     return archive;
+  }
+
+  Path contentBackup() {
+    return contentBackup;
+  }
+
+  int[] gatewayPorts() {
+    return gatewayPorts.clone();
   }
 
   Path lake() {

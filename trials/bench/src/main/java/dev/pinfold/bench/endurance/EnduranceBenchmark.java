@@ -23,7 +23,7 @@ public final class EnduranceBenchmark {
 
   private static final Report.Part PART = () -> "endurance";
   private static final Duration MINUTE = Duration.ofMinutes(1);
-  private static final Duration REAL_PEER_STEP = Duration.ofMillis(200);
+  private static final Duration CONTENT_STEP = Duration.ofMillis(200);
 
   private static final double TREND_MAX = 1.1;
 
@@ -38,17 +38,17 @@ public final class EnduranceBenchmark {
   private final PinSets sets;
   private final Testbed bed;
   private final Deployment deployment;
-  private final RealPeer real;
+  private final ContentWorkload content;
 
   private EnduranceBenchmark(
-      Options options, Report report, PinSets sets, Testbed bed, RealPeer real) {
+      Options options, Report report, PinSets sets, Testbed bed, ContentWorkload content) {
     this.options = options;
     this.plan = options.plan();
     this.report = report;
     this.sets = sets;
     this.bed = bed;
     this.deployment = bed.deployment;
-    this.real = real;
+    this.content = content;
   }
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
@@ -79,15 +79,17 @@ public final class EnduranceBenchmark {
       comparison.startup();
       comparison.agents();
     }
-    try (Testbed bed = new Testbed(plan, options.cluster(), report)) {
+    boolean endurance = comparison == null && !options.overload();
+    try (Testbed bed = new Testbed(plan, options.cluster(), endurance, report)) {
       if (comparison != null) {
         comparison.mixedLoad(bed, options.minutes());
       }
       if (options.overload()) {
         new Overload(plan, bed, report).run();
-      } else if (comparison == null) {
-        try (RealPeer real = new RealPeer(plan, bed.deployment.servers(), sets.empty("blocks"))) {
-          new EnduranceBenchmark(options, report, sets, bed, real).run();
+      } else if (endurance) {
+        try (ContentWorkload content =
+            new ContentWorkload(plan, report, bed.deployment, sets.empty("files"))) {
+          new EnduranceBenchmark(options, report, sets, bed, content).run();
         }
       }
     }
@@ -152,8 +154,8 @@ public final class EnduranceBenchmark {
             case 2 -> probe.run(sets.empty("probe"), stopped);
             default -> {
               while (!stopped.getAsBoolean()) {
-                real.step();
-                Thread.sleep(REAL_PEER_STEP);
+                content.step();
+                Thread.sleep(CONTENT_STEP);
               }
             }
           }
@@ -172,6 +174,9 @@ public final class EnduranceBenchmark {
       bed.slow.appendTo(options.out().resolve("slow.csv"));
       double p99 = sampler.get(Sampler.P99).values().getLast();
       report.note("minute " + minute + ": p99 " + Report.print(p99) + " ms");
+      if (minute == options.minutes() / 2) {
+        content.drainFirstHost();
+      }
       if (options.cluster()
           && minute % options.failoverMinutes() == 0
           && minute < options.minutes()) {
@@ -207,20 +212,23 @@ public final class EnduranceBenchmark {
   }
 
   private void audit() throws IOException, InterruptedException {
+    content.finishDrain();
     report.note("waiting for the last expiries");
     Thread.sleep(Workload.expiryTime());
     Await.until("the peers", () -> Sampler.unfinishedPlacements(deployment.scrapeLeader()) == 0);
     List<Account> accounts = new ArrayList<>(bed.workload.accounts());
-    accounts.add(real.account());
+    accounts.add(content.account());
     long settled = System.nanoTime();
     Audit audit = new Audit(plan, report, accounts, bed.workload.loaded());
     List<String> differing = new ArrayList<>();
     compared(differing, "the lists", audit.lists(deployment.servers()), "owners");
     compared(differing, "the bill", audit.bill(deployment.servers()), "owners");
-    compared(differing, "the pins of Kubo", real.differences(), "CIDs");
+    compared(differing, "the pins of Kubo", content.pinDifferences(), "CIDs");
+    compared(differing, "the gateway's responses", content.gatewayDifferences(), "responses");
+    figure("gateway reads", (double) content.reads(), "", Goal.atLeast(1), "");
     compared(
         differing, "the webhook events", bed.webhooks.overdue() + bed.webhooks.gaps(), "events");
-    JsonNode scrub = real.scrub();
+    JsonNode scrub = content.scrub();
     figure("pins scrubbed on Kubo", scrub.path("pins").asDouble(), "", Goal.atLeast(1), "");
     compared(differing, "the scrubbed blocks", scrub.path("damaged").asLong(), "CIDs");
     bed.awaitFeed(Deployment.FEED);
@@ -233,8 +241,11 @@ public final class EnduranceBenchmark {
     compared(differing, "the feed", audit.feed(deployment.lake(), sets.empty("report")), "owners");
     int restored = audit.backup(deployment.archive(), sets.empty("restored"));
     compared(differing, "the restored backup", restored, "owners");
+    content.awaitBackup();
     bed.simulated.close();
     deployment.close();
+    long missing = content.backupDifferences(deployment.contentBackup());
+    compared(differing, "the content backup", missing, "CIDs");
     for (ServerProcess server : deployment.servers()) {
       compared(
           differing,

@@ -29,9 +29,12 @@ final class Testbed implements AutoCloseable {
 
   /// Starts everything, and waits for the initial background work. After a failure, the benchmark's
   /// exit stops the servers.
-  Testbed(Plan plan, boolean cluster, Report report) throws IOException, InterruptedException {
+  ///
+  /// @param content see [Deployment#Deployment]
+  Testbed(Plan plan, boolean cluster, boolean content, Report report)
+      throws IOException, InterruptedException {
     this.report = report;
-    deployment = new Deployment(plan, cluster, new PinSets(plan, report));
+    deployment = new Deployment(plan, cluster, content, new PinSets(plan, report));
     simulated = SimulatedPeers.working(deployment.servers(), PinLines.PEERS, PEER_BATCH_TIME);
     workload = new Workload(deployment.servers(), webhooks, plan.pins());
     generator = new Generator(workload, slow);

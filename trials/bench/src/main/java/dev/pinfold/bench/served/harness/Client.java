@@ -36,8 +36,16 @@ public final class Client implements AutoCloseable {
   private int retries;
 
   private Client(List<ServerProcess> servers, ToIntFunction<ServerProcess> port) {
-    this.ports = servers.stream().mapToInt(port).toArray();
+    this(servers.stream().mapToInt(port).toArray());
+  }
+
+  private Client(int[] ports) {
+    this.ports = ports;
     this.current = ThreadLocalRandom.current().nextInt(ports.length);
+  }
+
+  public static Client of(int[] ports) {
+    return new Client(ports.clone());
   }
 
   public static Client admin(List<ServerProcess> servers) {

@@ -14,18 +14,21 @@ import java.util.concurrent.atomic.LongAdder;
 /// Peers without daemons. They send heartbeats, and optionally acknowledge their pins and unpins.
 public final class SimulatedPeers implements AutoCloseable {
 
+  private static final String SIMULATED = "simulated";
   private static final Duration HEARTBEAT = Duration.ofSeconds(5);
 
   private final List<ServerProcess> servers;
   private final List<String> ids;
+  private final String kind;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<Future<?>> tasks = new ArrayList<>();
   private final LongAdder assignments = new LongAdder();
 
-  private SimulatedPeers(List<ServerProcess> servers, List<String> ids)
+  private SimulatedPeers(List<ServerProcess> servers, List<String> ids, String kind)
       throws IOException, InterruptedException {
     this.servers = servers;
     this.ids = ids;
+    this.kind = kind;
     sendHeartbeats();
     tasks.add(threads.submit(this::keepAlive));
   }
@@ -38,7 +41,13 @@ public final class SimulatedPeers implements AutoCloseable {
   /// Starts peers that only send heartbeats.
   public static SimulatedPeers idle(ServerProcess server, List<String> ids)
       throws IOException, InterruptedException {
-    return new SimulatedPeers(List.of(server), ids);
+    return idle(server, ids, SIMULATED);
+  }
+
+  /// Starts idle peers with the given value of the tag `kind`.
+  public static SimulatedPeers idle(ServerProcess server, List<String> ids, String kind)
+      throws IOException, InterruptedException {
+    return new SimulatedPeers(List.of(server), ids, kind);
   }
 
   /// Starts peers that finish their assignments.
@@ -47,7 +56,7 @@ public final class SimulatedPeers implements AutoCloseable {
   public static SimulatedPeers working(
       List<ServerProcess> servers, List<String> ids, Duration batchTime)
       throws IOException, InterruptedException {
-    SimulatedPeers peers = new SimulatedPeers(servers, ids);
+    SimulatedPeers peers = new SimulatedPeers(servers, ids, SIMULATED);
     ids.forEach(id -> peers.tasks.add(peers.threads.submit(() -> peers.work(id, batchTime))));
     return peers;
   }
@@ -63,10 +72,10 @@ public final class SimulatedPeers implements AutoCloseable {
         // The free space is so large that a real peer gets only the pins that name it.
         String status =
             """
-            {"name": "simulated", "session": "bench", "ipfs":
+            {"name": "simulated", "session": "bench", "tags": {"kind": "%s"}, "ipfs":
               {"up": true, "peer_id": "%s", "free_bytes": 1000000000000000, "repo_bytes": 0}}\
             """
-                .formatted(peer);
+                .formatted(kind, peer);
         client.call("PUT", "/v1/peers/" + peer, status);
       }
     }
