@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.IpfsHost;
 import dev.pinfold.acceptance.fixtures.Pinset;
+import dev.pinfold.acceptance.fixtures.ReleasedBuild;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Damages hosts during their outages, and judges the result by the daemons' blocks.
 @Tag("daemons")
@@ -90,8 +93,10 @@ class ConfirmedReplicasTest {
     }
   }
 
-  @Test
-  void release_keeperHasAReleasedAgentAndLostItsPin_waitsForTheFetch() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void release_keeperHasAReleasedAgentAndLostItsPin_waitsForTheFetch(ReleasedBuild release)
+      throws Exception {
     try (ServerProcess server = serve()) {
       String cid = pinOnBoth(server);
       one.agent().kill();
@@ -99,8 +104,8 @@ class ConfirmedReplicasTest {
       one.daemon().run("repo", "gc");
       keepOnlyOnOne(server, cid);
       one.daemon().connect(two.daemon());
-      two.agent().restartReleased();
-      one.agent().restartReleased();
+      two.agent().restart(release);
+      one.agent().restart(release);
       assertReleaseLosesNothing(cid);
     }
   }
