@@ -5,6 +5,9 @@
 # archive_commands JAVA_HOME FOLDER     creates the ahead-of-time (AOT) cache of the agent and of short commands
 # archive_server JAVA_HOME FOLDER       creates the AOT cache of the server
 
+# Without this value, Jetty starts the JMX server to look it up. It only pads Jetty's queues.
+jetty_padding=-Dorg.eclipse.jetty.util.referencesPerCacheLine=16
+
 # Sets $archive to the path of the cache named $3 for the Java in $1 and the jar in $2. Succeeds if that cache is current.
 #
 # JDK 25.0.3 runs the cached classes even after a jar has changed (JDK-8377932). A cache therefore has the modification time
@@ -40,7 +43,7 @@ archive_classes() (
   # The empty environment keeps the operator's settings away from this run. An empty cache stops the next command from retrying.
   env -i LC_ALL=C.UTF-8 "$java_home/bin/java" -XX:AOTCacheOutput="$archive.new" -XX:+UseG1GC -Xmx512m -XX:TieredStopAtLevel=1 \
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining -XX:-AOTAdapterCaching -Djava.library.path="$folder/native" \
-    --enable-native-access=ALL-UNNAMED -cp "$folder/pinfold.jar" dev.pinfold.cli.CacheTraining "$4" || : >"$archive.new"
+    "$jetty_padding" --enable-native-access=ALL-UNNAMED -cp "$folder/pinfold.jar" dev.pinfold.cli.CacheTraining "$4" || : >"$archive.new"
   touch -r build "$archive.new" && mv -f "$archive.new" "$archive"
   rm -rf "$scratch" "$archive.new.config"
 )
@@ -90,7 +93,7 @@ launch() {
     serve | demo)
       set -- $heap -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=12 -XX:-UseDynamicNumberOfCompilerThreads \
         -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 \
-        -XX:Tier4BackEdgeThreshold=400000 $less_inlining -XX:TrimNativeHeapInterval=60000 "$@"
+        -XX:Tier4BackEdgeThreshold=400000 $less_inlining -XX:TrimNativeHeapInterval=60000 "$jetty_padding" "$@"
       tuned='-XX:+UseG1GC -Xms64m -XX:G1HeapRegionSize=8m -XX:G1PeriodicGCInterval=60000'
       ;;
     agent | follow)

@@ -49,6 +49,7 @@ public record Leader(
     Store store,
     @Nullable DocumentStore documents,
     Jobs jobs,
+    Housekeeping housekeeping,
     Readiness readiness,
     RoleApis apis,
     long startNanos) {
@@ -141,7 +142,6 @@ public record Leader(
     closing.add("metrics", metrics.offer(new PeerPoolMetrics(services.peers())));
     Housekeeping housekeeping = services.housekeeping();
     closing.add("housekeeping", housekeeping::close);
-    housekeeping.start();
     UsageLedger ledger = new UsageLedger(services);
     closing.add("usage ledger", ledger.start());
     closing.add("access counts", new EgressRecorder(services).startCleanup());
@@ -163,7 +163,7 @@ public record Leader(
     }
     components.awaitFirstAttempts(config.member() == null ? STARTUP_GRACE : FAILOVER_GRACE);
     services.peers().markStarted();
-    return new Leader(store, documents, jobs, readiness, apis, startNanos);
+    return new Leader(store, documents, jobs, housekeeping, readiness, apis, startNanos);
   }
 
   /// Creates the upload tracker. Returns null if no IPFS daemon is configured.
@@ -201,12 +201,15 @@ public record Leader(
         .forEach(services.owners()::ensure);
   }
 
-  /// Reports readiness and logs `message`. At shutdown, `closing` first withdraws readiness and
+  /// Reports readiness, starts the housekeeping and logs `message`. At shutdown, `closing` first
+  /// withdraws readiness and
   /// ends the agents' long polls.
   public void announce(String message, Closing closing) {
     closing.add("waiting agents", services().work()::end);
     closing.add("readiness", () -> readiness.hold(SELF, "shutting down"));
     readiness.clear(SELF);
+    // Its scan of all pins would compete with the startup for the processors.
+    housekeeping.start();
     NodeConfig config = store.config();
     LOG.atInfo()
         .addKeyValue("data", config.data())
