@@ -7,7 +7,7 @@
 
   <groupId>dev.pinfold</groupId>
   <artifactId>pinfold-parent</artifactId>
-  <version>1.0.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
 
   <name>Pinfold</name>
