@@ -202,8 +202,7 @@ public record Leader(
   }
 
   /// Reports readiness, starts the housekeeping and logs `message`. At shutdown, `closing` first
-  /// withdraws readiness and
-  /// ends the agents' long polls.
+  /// withdraws readiness and ends the agents' long polls.
   public void announce(String message, Closing closing) {
     closing.add("waiting agents", services().work()::end);
     closing.add("readiness", () -> readiness.hold(SELF, "shutting down"));
