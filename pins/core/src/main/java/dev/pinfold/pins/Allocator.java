@@ -66,7 +66,7 @@ public interface Allocator {
   /// @param leaving the source of a directed move, or null
   /// @param improving whether to add peers to a pin that has enough, for a better spread or because
   ///     it should be on all peers
-  /// @param outOfSpace the number of peers that have failed for lack of disk space
+  /// @param excused the number of failed peers that do not count towards the limit on substitutes
   /// @param tier the tier to choose from as far as the spread allows, or null
   record Constraints(
       String storageClass,
@@ -74,7 +74,7 @@ public interface Allocator {
       List<String> hints,
       @Nullable String leaving,
       boolean improving,
-      int outOfSpace,
+      int excused,
       @Nullable Tier tier) {
 
     public static final Constraints NONE = new Constraints("", 0, List.of(), null, true, 0, null);

@@ -66,7 +66,7 @@ public final class Allocators {
         hints,
         given.leaving(),
         given.improving(),
-        given.outOfSpace(),
+        given.excused(),
         given.tier());
   }
 

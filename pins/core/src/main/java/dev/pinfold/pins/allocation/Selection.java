@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// Of two peers with the same spread, one in the pin's tier is strictly better.
 final class Selection {
 
-  /// The most failures for lack of space that do not count towards the limit on substitutes.
-  private static final int OUT_OF_SPACE_MAX = 8;
+  /// The upper limit of [Allocator.Constraints#excused].
+  private static final int EXCUSED_MAX = 8;
 
   private final Candidates candidates;
   private final Allocator.Demand demand;
@@ -92,7 +92,7 @@ final class Selection {
     int max = Math.min(demand.max(), BalancedAllocator.PEERS_OF_PIN_MAX);
     boolean mayAdd =
         demand.failed().stream().filter(pool::allows).count()
-            <= max + Math.min(constraints.outOfSpace(), OUT_OF_SPACE_MAX);
+            <= max + Math.min(constraints.excused(), EXCUSED_MAX);
     if (candidates.topology().hasDegraded()) {
       addOneUndegraded(mayAdd && constraints.improving());
     }

@@ -82,7 +82,8 @@ public final class PinRules {
             case Command.Recover recover -> recover(require(pin), recover, now, version);
             case Command.Verify verify -> verify(pin, verify, now, version);
           };
-      return DirectRules.complete(change, now, version);
+      return DirectRules.complete(
+          PlacementRules.releaseSuspended(change, now, version), now, version);
     } catch (ProblemException e) {
       return Change.nothing(pin, new Outcome.Refused(e.problem()));
     }

@@ -15,6 +15,7 @@ import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.Topology;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,7 @@ public final class PlacementRules {
   /// The next version of a pin, with the placements that its requests ask for.
   ///
   /// @param request the spec of the request that is being added or changed, or null. Unless it has
-  ///     a storage class, too few peers are a problem
+  ///     a storage class, too few peers for its minimum are a problem
   /// @param events receives one for each assignment that is made or withdrawn
   /// @throws dev.pinfold.base.ProblemException what the allocator throws
   static Pin place(
@@ -133,6 +134,27 @@ public final class PlacementRules {
     return placement.status() == PlacementStatus.QUEUED && placement.due() == null;
   }
 
+  /// Adds the unpins of the suspended placements to a change after which the pin has failed on a
+  /// quota. The other peers remove such content by themselves, but these never report its size.
+  static Change releaseSuspended(Change change, Instant now, long version) {
+    Pin pin = change.after();
+    if (pin == null || !change.changesPin() || !OverQuota.hasFailed(pin)) {
+      return change;
+    }
+    SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
+    List<String> allocations = new ArrayList<>(pin.allocations());
+    List<PinEvent> events = new ArrayList<>(change.events());
+    for (Map.Entry<String, Placement> entry : placements.entrySet()) {
+      if (isSuspended(entry.getValue())) {
+        entry.setValue(Placement.assigned(PlacementStatus.UNPIN_QUEUED, version, now));
+        allocations.remove(entry.getKey());
+        events.add(PinEvent.on(entry.getKey(), PinEvent.Kind.UNASSIGNED, "", now));
+      }
+    }
+    Pin after = pin.withAllocations(allocations).with(placements, pin.status(), now, version);
+    return change.with(after, change.put(), change.removed(), events);
+  }
+
   /// @param peers the chosen peers, followed by the surplus ones that cannot be released yet
   /// @param listed the value for [Pin#allocations]
   /// @param reconfirmed see [SurplusRule#toReconfirm]
@@ -163,6 +185,7 @@ public final class PlacementRules {
             ? peers(pin, PlacementRules::needsSubstitute)
             : Set.of();
     PinSpec leading = PlacementNotes.hasPreference(pin) ? pin.spec() : null;
+    int required = request == null ? 1 : Math.max(1, request.replicationMin());
     List<String> chosen = List.of();
     for (Requirement requirement : requirements) {
       String name = requirement.storageClass();
@@ -170,7 +193,6 @@ public final class PlacementRules {
       if (confirmations != null && !preferred.isEmpty() && current.size() > requirement.max()) {
         preferred = SurplusRule.hashingFirst(preferred, confirmations);
       }
-      boolean strict = name.isEmpty() && request != null && PlacementNotes.label(request) == null;
       // The peers of the previous classes come first, so that overlapping classes share replicas.
       Allocator.Demand demand =
           new Allocator.Demand(
@@ -180,20 +202,22 @@ public final class PlacementRules {
               requirement.min(),
               requirement.max(),
               preferred,
-              strict);
-      chosen =
-          union(
-              chosen,
-              allocator.allocate(
-                  demand,
-                  new Allocator.Constraints(
-                      name,
-                      allocator.bytesOf(pin),
-                      List.of(),
-                      leaving,
-                      improving,
-                      peers(pin, NoSpace::hasFailed).size(),
-                      requirement.tier())));
+              name.isEmpty() && request != null && PlacementNotes.label(request) == null);
+      Allocator.Constraints constraints =
+          new Allocator.Constraints(
+              name,
+              allocator.bytesOf(pin),
+              List.of(),
+              leaving,
+              improving,
+              excusedFailures(pin, requirements, requirement),
+              requirement.tier());
+      if (demand.strict() && required < demand.min()) {
+        // A request is rejected only for its own minimum, and not for that of another request.
+        allocator.allocate(withMinimum(demand, required), constraints);
+        demand = demand.lenient();
+      }
+      chosen = union(chosen, allocator.allocate(demand, constraints));
     }
     List<String> retained =
         confirmations == null
@@ -211,6 +235,29 @@ public final class PlacementRules {
             : SurplusRule.toReconfirm(pin, chosen, retained, confirmations),
         peer -> confirmations != null && confirmations.topology().isOutside(requirements, peer),
         leaving != null && retained.contains(leaving) ? leaving : null);
+  }
+
+  private static Allocator.Demand withMinimum(Allocator.Demand demand, int min) {
+    return new Allocator.Demand(
+        demand.current(),
+        demand.pinned(),
+        demand.failed(),
+        min,
+        demand.max(),
+        demand.preferred(),
+        demand.strict());
+  }
+
+  /// Returns the number of failures that use up no substitute of one class. They are those for lack
+  /// of disk space, and those that the replicas of the other classes can have.
+  private static int excusedFailures(Pin pin, List<Requirement> all, Requirement own) {
+    int excused = peers(pin, NoSpace::hasFailed).size();
+    for (Requirement other : all) {
+      if (!other.equals(own)) {
+        excused += other.isEverywhere() ? pin.placements().size() : other.max();
+      }
+    }
+    return excused;
   }
 
   /// Returns the assigned peers and those whose unpin must be cancelled. If they may be too many,
