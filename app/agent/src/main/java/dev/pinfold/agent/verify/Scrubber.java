@@ -165,7 +165,7 @@ public final class Scrubber {
     Damage damage = BlockChecker.check(blocks, block);
     if (damage == null) {
       new BlockReplacer(blocks).offer(block);
-    } else if (damage.kind() == Damage.Kind.CORRUPT) {
+    } else if (damage.kind() != Damage.Kind.MISSING) {
       ledger.add(damage);
     }
   }

@@ -183,6 +183,9 @@ final class Convergence {
 
   private void checkReplicated(Block root) {
     Layout layout = Layout.of(world, root, active(root));
+    boolean mayHaveSurplus =
+        layout.hasClasses()
+            || layout.hosts().stream().anyMatch(host -> host.space.room() < root.dagBytes());
     for (Layout.Need need : layout.needs().stream().flatMap(Layout.Need::withFallback).toList()) {
       long possible =
           need.among(layout.hosts()).stream()
@@ -190,7 +193,7 @@ final class Convergence {
                   host ->
                       layout.copies().contains(host)
                           || (canReceive(host, root)
-                              && !(layout.hasClasses() && cannotTakeOver(host, root))))
+                              && !(mayHaveSurplus && cannotTakeOver(host, root))))
               .count();
       require(
           need.among(layout.copies()).size() >= Math.min(layout.min(need), possible),
