@@ -466,7 +466,7 @@ public final class PeerWork {
     return IntStream.range(0, told.size())
         .mapToObj(
             i ->
-                withoutUnsafeAction(told.get(i), withoutUnlimitedPin(told.get(i), outcomes.get(i))))
+                withoutUnsafeAction(told.get(i), withoutUncheckedPin(told.get(i), outcomes.get(i))))
         .toList();
   }
 
@@ -511,8 +511,9 @@ public final class PeerWork {
     return placement != null && SizeRules.awaitsSize(placement);
   }
 
-  /// Removes a pin from a stale outcome if it needs instructions that only a work item can carry.
-  private Outcome withoutUnlimitedPin(Command.Acknowledge report, Outcome outcome) {
+  /// Removes a pin from a stale outcome if it would not be handed out as work, or needs
+  /// instructions that only a work item can carry.
+  private Outcome withoutUncheckedPin(Command.Acknowledge report, Outcome outcome) {
     Pin pin =
         outcome instanceof Outcome.Stale(PinIntent now, _) && now == PinIntent.HELD
             ? store.pin(report.cid())
@@ -521,7 +522,10 @@ public final class PeerWork {
     return pin != null
             && placement != null
             && !placement.status().isSettled()
-            && (DirectRules.isNarrowing(pin) || bytesMax(pin) != ByteQuotas.UNLIMITED)
+            && (placement.due() == null
+                || !gate(report.peer(), clock.instant()).admits(pin)
+                || DirectRules.isNarrowing(pin)
+                || bytesMax(pin) != ByteQuotas.UNLIMITED)
         ? new Outcome.Stale(PinIntent.HELD, 0)
         : outcome;
   }
