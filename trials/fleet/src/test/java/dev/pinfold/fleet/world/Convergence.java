@@ -333,7 +333,7 @@ final class Convergence {
 
   /// Returns whether no holder of a root is in one of its classes, so that none gets work for it.
   boolean isOnlyOutsideItsClass(Block root) {
-    Layout layout = Layout.of(world, root, active(root));
+    Layout layout = Layout.of(world, root, keeping(root));
     return layout.hasClasses() && pinning(root).allMatch(layout::isOutside);
   }
 
