@@ -202,12 +202,21 @@ record Replicas(
         everywhere || pin.status() != PinStatus.PINNED ? Stage.SPREADING : Stage.REPLICATED;
     return new Replicas(
         !holders.isEmpty() || wasStored(pin, history) ? stored : Stage.NEVER_STORED,
-        Math.max(1, everywhere ? assigned : pin.replicationMin()),
+        Math.max(everywhere ? assigned : 0, highestMinimum(requirements)),
         Math.max(1, everywhere ? assigned : requirements.stream().mapToInt(Requirement::max).sum()),
         holders,
         fetchers,
         requirements,
         PlacementNotes.hasPreference(pin));
+  }
+
+  /// A request for all peers does not lower the minimum of another request.
+  private static int highestMinimum(List<Requirement> requirements) {
+    int min = 1;
+    for (Requirement requirement : requirements) {
+      min = Math.max(min, requirement.min());
+    }
+    return min;
   }
 
   private static boolean needsHistory(Pin pin) {
