@@ -8,6 +8,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementNotes;
+import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.rules.OverQuota;
@@ -205,9 +206,25 @@ final class Convergence {
 
   private boolean canReceive(Host host, Block root) {
     return canFetch(host, root)
-        && host.space.room() >= root.dagBytes()
+        && host.space.room() - reservedOutsideClass(host, root) >= root.dagBytes()
         && !host.pool.isDegraded()
         && world.operator.isActive(host);
+  }
+
+  /// A placement keeps its reservation while it waits on a host that has left the pin's classes.
+  private long reservedOutsideClass(Host host, Block except) {
+    return Contents.ROOTS.stream()
+        .filter(root -> !root.equals(except.whole()))
+        .filter(
+            root -> {
+              Placement placement = world.servers.placement(host.name, root);
+              return placement != null
+                  && placement.status() != PlacementStatus.PINNED
+                  && keeping(root).findAny().isPresent()
+                  && Layout.of(world, root, keeping(root)).isOutside(host);
+            })
+        .mapToLong(Block::dagBytes)
+        .sum();
   }
 
   private boolean canFetch(Host host, Block root) {
@@ -368,12 +385,12 @@ final class Convergence {
       Layout least = Layout.of(world, root, active(root));
       int min =
           most.hasClasses() ? Math.max(1, pin.replicationMin()) : factor(pin.replicationMin());
-      boolean lacking = copies < min || (most.hasClasses() && !most.hasMinimum());
+      boolean lacking = copies < min || !most.hasMinimum();
       boolean isTrue =
           switch (health) {
             case HEALTHY ->
                 copies >= min
-                    && (!most.hasClasses() || least.hasMinimum())
+                    && least.hasMinimum()
                     && most.copies().stream().noneMatch(most::isOutside);
             case UNDER_REPLICATED -> copies > 0 && lacking;
             case UNAVAILABLE -> copies == 0;

@@ -258,7 +258,9 @@ final class Safety {
   /// Checks that the loss of a drained host is as safe as an unpin of all its replicas.
   void checkRetirement(Host host, long drainStarted) {
     for (Block root : Contents.TARGETS) {
-      if (world.convergence.pinning(root).anyMatch(host::equals) && !isExcess(host.name, root)) {
+      if (world.convergence.pinning(root).anyMatch(host::equals)
+          && !isExcess(host.name, root)
+          && (wasPromised(root) || !world.takedowns.denies(root.cid()))) {
         checkCopies(host, host.name, root, Handout.of(root, drainStarted, world.scheduler.now()));
       }
     }

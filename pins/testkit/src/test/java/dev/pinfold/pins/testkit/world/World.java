@@ -176,6 +176,11 @@ final class World {
       server.service().recover(pin.cid(), null);
     }
     pass(CALM);
+    if (store.page(null, 10_000).stream()
+        .anyMatch(pin -> pin.allocations().stream().anyMatch(id -> peer(id) == null))) {
+      // A peer that an import has named is awaited for an hour.
+      pass((int) Duration.ofHours(1).dividedBy(TICK));
+    }
     judge.settled();
   }
 
