@@ -61,7 +61,7 @@ class ClusterFaultsTest {
         "feeds.receipts.url=" + directory.resolve("receipts-feed").toUri());
     MongoClient driver = keep(machines.driver());
     MemberClients pins = keep(new MemberClients(machines));
-    Bank bank = keep(new Bank(driver));
+    Bank bank = keep(new Bank(keep(machines.driverOf(0)), driver));
     Random random = new Random(1);
     Bank.Moment middle = null;
     // Each fault may roll its split back, so a short run continues until one split has finished.

@@ -191,13 +191,11 @@ final class Clients {
       List<Accepted> replaced =
           own.stream()
               .filter(old -> old.id.equals(id))
-              .flatMap(old -> isWidened(old, root) ? Stream.of(old) : old.replaced.stream())
-              // The direct part of a widened request has the request's current options.
-              .map(
+              .flatMap(
                   old ->
-                      old.id.equals(id)
-                          ? new Accepted(owner, id, old.root, spec, old.since, List.of())
-                          : old)
+                      isWidened(old, root)
+                          ? Stream.of(new Accepted(owner, id, old.root, spec, old.since, List.of()))
+                          : old.replaced.stream())
               .toList();
       accepted.add(new Accepted(owner, id, root, spec, world.scheduler.now(), replaced));
     }
