@@ -41,6 +41,11 @@ class FleetTest {
     assertPasses(Generator.draw(9342));
   }
 
+  @Test
+  void upload_clockIsSetBackBeforeTheSync_keepsTheTemporaryPin() {
+    assertPasses(Generator.draw(34166));
+  }
+
   static List<Path> sequences() throws IOException {
     try (Stream<Path> files = Files.walk(SEQUENCES)) {
       return files.filter(Files::isRegularFile).sorted().toList();

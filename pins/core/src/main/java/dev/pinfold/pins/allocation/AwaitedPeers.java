@@ -6,6 +6,7 @@ import dev.pinfold.pins.allocation.Candidates.Absence;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -84,16 +85,27 @@ public final class AwaitedPeers {
   public boolean takeReturned() {
     store();
     List<Key> over = new ArrayList<>();
+    Map<Key, Long> vanished = new HashMap<>(stored);
     for (RecordKind kind : List.of(RecordKind.AWAITED_PEERS, RecordKind.AWAITED_ROOM)) {
       kind.forEach(
           registry,
           (peer, record) -> {
             Key key = new Key(kind, peer);
+            vanished.remove(key);
             if (isOver.test(key.absence(bytes(record)))) {
               over.add(key);
             }
           });
     }
+    // A server that has not learned of an absence yet takes it for one that is over.
+    vanished.forEach(
+        (key, bytes) -> {
+          stored.remove(key);
+          if (!isOver.test(key.absence(bytes))) {
+            missed.merge(key, bytes, Math::min);
+          }
+        });
+    store();
     for (Key key : over) {
       stored.remove(key);
       key.kind().remove(registry, key.peer());

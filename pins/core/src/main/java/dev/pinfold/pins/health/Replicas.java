@@ -12,6 +12,7 @@ import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.rules.PlacementRules;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -188,7 +189,7 @@ record Replicas(
     for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
       Placement placement = entry.getValue();
       if (placement.status().intent() == PinIntent.HELD) {
-        assigned++;
+        assigned += PlacementRules.isSuspended(placement) ? 0 : 1;
         if (placement.status() == PlacementStatus.PINNED) {
           holders.add(entry.getKey());
         } else if (placement.due() != null) {

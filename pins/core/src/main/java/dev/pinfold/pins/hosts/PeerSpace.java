@@ -66,7 +66,7 @@ public final class PeerSpace {
       long freeBytes, long repoBytes, @Nullable Disk details, Instant at) {
     if (freeBytes >= 0) {
       unmeasuredSince = null;
-    } else if (disk != null) {
+    } else if (free != UNKNOWN) {
       unmeasuredSince = unmeasuredSince == null ? at : unmeasuredSince;
       if (Duration.between(unmeasuredSince, at).abs().compareTo(UNMEASURED_FOR) < 0) {
         return;

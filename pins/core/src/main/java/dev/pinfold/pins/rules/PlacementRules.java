@@ -130,7 +130,8 @@ public final class PlacementRules {
         PlacementStatus.QUEUED, placement.epoch(), 0, OUTSIDE, placement.assigned(), now, null);
   }
 
-  private static boolean isSuspended(Placement placement) {
+  /// Returns whether a peer gets no work for a placement, because it is outside the pin's classes.
+  public static boolean isSuspended(Placement placement) {
     return placement.status() == PlacementStatus.QUEUED && placement.due() == null;
   }
 
@@ -248,10 +249,11 @@ public final class PlacementRules {
         demand.strict());
   }
 
-  /// Returns the number of failures that use up no substitute of one class. They are those for lack
-  /// of disk space, and those that the replicas of the other classes can have.
+  /// Returns the number of failures that use up no substitute of one class. They are those of a
+  /// full
+  /// disk or a damaged replica, and those that the replicas of the other classes can have.
   private static int excusedFailures(Pin pin, List<Requirement> all, Requirement own) {
-    int excused = peers(pin, NoSpace::hasFailed).size();
+    int excused = peers(pin, each -> NoSpace.hasFailed(each) || isDamaged(each)).size();
     for (Requirement other : all) {
       if (!other.equals(own)) {
         excused += other.isEverywhere() ? pin.placements().size() : other.max();
@@ -390,12 +392,14 @@ public final class PlacementRules {
     return placement.status() == PlacementStatus.PINNED;
   }
 
+  private static boolean isDamaged(Placement placement) {
+    return placement.status() == PlacementStatus.FAILED && placement.error().startsWith(DAMAGED);
+  }
+
   /// Returns whether a peer has used up its attempts, or cannot repair its replica in place.
   private static boolean needsSubstitute(Placement placement) {
     return placement.status() == PlacementStatus.FAILED
-        && (placement.due() == null
-            || placement.error().startsWith(DAMAGED)
-            || NoSpace.hasFailed(placement));
+        && (placement.due() == null || isDamaged(placement) || NoSpace.hasFailed(placement));
   }
 
   /// The status of a pin as a whole, with these placements. One that all peers should hold needs

@@ -6,6 +6,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Placement;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Registry;
@@ -80,6 +81,9 @@ public final class Peers {
 
   /// Since when peers could be heard without a gap.
   private volatile Instant started;
+
+  /// When the clock was last set back. Earlier heartbeats only appear to be recent.
+  private volatile Instant setBack = Instant.MIN;
 
   private final HostStates hosts = new HostStates();
   private final Map<String, PeerSpace> spaces = new ConcurrentHashMap<>();
@@ -193,6 +197,7 @@ public final class Peers {
   /// Corrects what was noted by a clock that was ahead.
   synchronized void clockSetBack() {
     Instant now = clock.instant();
+    setBack = now;
     kept.clear();
     downSince.replaceAll((_, since) -> since.isAfter(now) ? now : since);
     for (Peer peer : peers.values()) {
@@ -354,7 +359,7 @@ public final class Peers {
             && before.tags().equals(peer.tags())
             && before.ipfsId().equals(peer.ipfsId())
             && before.error().equals(peer.error())
-            && (before.freeBytes() == 0) == (peer.freeBytes() == 0)
+            && Long.signum(before.freeBytes()) == Long.signum(peer.freeBytes())
             && poolBefore == space(peer.id()).poolHealth()
             && state.isEquivalent(previous);
     if (!same || last == null || Duration.between(last, now).abs().compareTo(keepEvery()) > 0) {
@@ -823,13 +828,21 @@ public final class Peers {
     Candidates candidates =
         new Candidates(
             alive,
-            hosts.snapshot(alive, peer -> !peer.seen().plus(silence()).isBefore(now), topology),
+            hosts.snapshot(alive, peer -> isHeard(peer, now), topology),
             eligible,
             id -> keeping.getOrDefault(id, patient),
             this::queue,
             this::space,
             awaited::miss);
     return new Choice(version, patient, now, until, candidates, new Outages(outages));
+  }
+
+  /// Returns whether a peer's last heartbeat is recent, and was not timed by a clock that was
+  /// ahead.
+  private boolean isHeard(PeerView peer, Instant now) {
+    return !peer.seen().plus(silence()).isBefore(now)
+        && peer.seen().isAfter(setBack)
+        && !peer.seen().isAfter(now.plus(Placement.AHEAD_MAX));
   }
 
   /// Candidates, and the time for which they are as good as new ones.
