@@ -11,6 +11,7 @@ import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.rules.NoSpace;
 import dev.pinfold.pins.rules.OverQuota;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -184,9 +185,10 @@ final class Convergence {
 
   private void checkReplicated(Block root) {
     Layout layout = Layout.of(world, root, active(root));
+    Pin pin = world.servers.store.pin(root.cid());
     boolean mayHaveSurplus =
         layout.hasClasses()
-            || layout.hosts().stream().anyMatch(host -> host.space.room() < root.dagBytes());
+            || (pin != null && pin.allocations().size() > Math.max(pin.replicationMax(), 0));
     for (Layout.Need need : layout.needs().stream().flatMap(Layout.Need::withFallback).toList()) {
       long possible =
           need.among(layout.hosts()).stream()
@@ -207,6 +209,7 @@ final class Convergence {
   private boolean canReceive(Host host, Block root) {
     return canFetch(host, root)
         && host.space.room() - reservedOutsideClass(host, root) >= root.dagBytes()
+        && !seemsFull(host)
         && !host.pool.isDegraded()
         && world.operator.isActive(host);
   }
@@ -214,17 +217,36 @@ final class Convergence {
   /// A placement keeps its reservation while it waits on a host that has left the pin's classes.
   private long reservedOutsideClass(Host host, Block except) {
     return Contents.ROOTS.stream()
-        .filter(root -> !root.equals(except.whole()))
-        .filter(
-            root -> {
-              Placement placement = world.servers.placement(host.name, root);
-              return placement != null
-                  && placement.status() != PlacementStatus.PINNED
-                  && keeping(root).findAny().isPresent()
-                  && Layout.of(world, root, keeping(root)).isOutside(host);
-            })
+        .filter(root -> !root.equals(except.whole()) && isSuspended(host, root))
         .mapToLong(Block::dagBytes)
         .sum();
+  }
+
+  /// Returns whether a placement is unfinished on a host outside its classes, which gets no work.
+  private boolean isSuspended(Host host, Block root) {
+    Placement placement = world.servers.placement(host.name, root);
+    return placement != null
+        && placement.status() != PlacementStatus.PINNED
+        && keeping(root).findAny().isPresent()
+        && Layout.of(world, root, keeping(root)).isOutside(host);
+  }
+
+  /// A released agent confirms a replica by pinning it again, which the only pinned one never does.
+  private boolean isStranded(Host host, Block root) {
+    List<Host> holders =
+        copies(root).stream().filter(holder -> !isSuspended(holder, root)).toList();
+    return isSuspended(host, root)
+        && holders.size() == 1
+        && holders.getFirst().kind == Host.Kind.RELEASED;
+  }
+
+  /// A remote agent cannot measure the file system, so it reports no space after a failed write.
+  private boolean seemsFull(Host host) {
+    return host.kind == Host.Kind.REMOTE
+        && host.daemon.disk.size < Repository.LARGE
+        && Contents.ROOTS.stream()
+            .map(root -> world.servers.placement(host.name, root))
+            .anyMatch(placement -> placement != null && NoSpace.hasFailed(placement));
   }
 
   private boolean canFetch(Host host, Block root) {
@@ -262,7 +284,7 @@ final class Convergence {
     Layout layout = Layout.of(world, root, keeping(root));
     require(
         layout.needs().isEmpty()
-            || pinning(root).noneMatch(layout::isOutside)
+            || pinning(root).filter(host -> !isStranded(host, root)).noneMatch(layout::isOutside)
             || !canBeKeptBy(layout.hosts(), root.whole()),
         "class",
         root,
@@ -309,17 +331,24 @@ final class Convergence {
   }
 
   /// An agent reports only intact leftovers, so the server cannot repeat a lost unpin of a damaged
-  /// one.
-  private boolean isDamagedExcess(Host host, Block root) {
-    return hasExceededQuota(host, root) && !host.daemon.disk.hasCopy(root.whole());
+  /// one. Nor does it repeat an unpin that was held after a restore.
+  private boolean isLeftoverExcess(Host host, Block root) {
+    Pin pin = world.servers.store.pin(root.cid());
+    boolean failed = pin != null && OverQuota.hasFailed(pin) && world.accounts.mayExceed(root);
+    return ((failed || hasExceededQuota(host, root)) && !host.daemon.disk.hasCopy(root.whole()))
+        || (restored && hasExceededQuota(host, root));
   }
 
   private void checkNothingUnwanted(Block root) {
     Layout layout = Layout.of(world, root, keeping(root));
-    int max = layout.max();
+    // A replaced request for all hosts of a tier may be gone, and then lowers no maximum.
+    int max = Math.max(layout.max(), Layout.of(world, root, active(root)).max());
     require(
         !layout.hasMaximum()
-            || pinning(root.alone()).filter(host -> !isDamagedExcess(host, root)).count() <= max,
+            || pinning(root.alone())
+                    .filter(host -> !isLeftoverExcess(host, root) && !isStranded(host, root))
+                    .count()
+                <= max,
         "unwanted",
         root,
         "is pinned on more than " + max + " daemons");
@@ -331,7 +360,8 @@ final class Convergence {
                 .allMatch(
                     host ->
                         world.lies.claims(host, root)
-                            || isDamagedExcess(host, root)
+                            || isLeftoverExcess(host, root)
+                            || isStranded(host, root)
                             || abandoned.contains(new Replica(host.name, root.whole()))),
         "unwanted",
         root,
@@ -356,7 +386,7 @@ final class Convergence {
 
   long honestCopies(Block root) {
     return copies(root).stream()
-        .filter(host -> !world.lies.isAbout(host.name, root))
+        .filter(host -> !world.lies.isAbout(host.name, root) && !isLeftoverExcess(host, root))
         .filter(host -> !(world.lies.isAbout(root) && host.lostMeasurements.contains(root.whole())))
         .count();
   }
@@ -380,18 +410,25 @@ final class Convergence {
     for (Pin pin : world.servers.store.page(null, Contents.ROOTS.size())) {
       Block root = target(Contents.of(pin.cid()));
       PinHealth health = server.process().call(() -> monitor.of(pin));
-      long copies = copies(root).stream().filter(host -> !isDamagedExcess(host, root)).count();
+      long copies =
+          copies(root).stream()
+              .filter(host -> !isLeftoverExcess(host, root) && !isSuspended(host, root))
+              .count();
       Layout most = Layout.of(world, root, keeping(root));
       Layout least = Layout.of(world, root, active(root));
       int min =
-          most.hasClasses() ? Math.max(1, pin.replicationMin()) : factor(pin.replicationMin());
+          most.hasClasses() || least.hasClasses()
+              ? Math.max(1, pin.replicationMin())
+              : factor(pin.replicationMin());
       boolean lacking = copies < min || !most.hasMinimum();
       boolean isTrue =
           switch (health) {
             case HEALTHY ->
                 copies >= min
                     && least.hasMinimum()
-                    && most.copies().stream().noneMatch(most::isOutside);
+                    && most.copies().stream()
+                        .filter(host -> !isSuspended(host, root))
+                        .noneMatch(most::isOutside);
             case UNDER_REPLICATED -> copies > 0 && lacking;
             case UNAVAILABLE -> copies == 0;
             case PENDING -> lacking;

@@ -69,6 +69,11 @@ final class DiskSpace {
     recordRoom(Repository.LARGE);
   }
 
+  /// A server learns nothing while it is down.
+  void serversWereDown(long nanos) {
+    fitted.replaceAll((_, time) -> time + nanos);
+  }
+
   boolean couldStore(Block root) {
     return root.dagBytes() <= disk.usedBytes() + room();
   }
@@ -80,6 +85,18 @@ final class DiskSpace {
   void beforeChange() {
     recordRoom(visibleRoom());
     changed = world.scheduler.now();
+  }
+
+  /// A manual collection can remove blocks that the agent has just found, and the pin call then
+  /// fetches them again. That needs the reserve only if they were in it, or their files were empty.
+  void beforeCollection() {
+    if (room() < 0
+        || Contents.ROOTS.stream()
+            .flatMap(root -> root.dag().stream())
+            .map(disk::file)
+            .anyMatch(file -> file != null && file.data().length == 0)) {
+      beforeChange();
+    }
   }
 
   /// Returns the free bytes outside the reserve, which are negative if the reserve is in use.

@@ -137,6 +137,7 @@ final class Host {
   /// Starts a garbage collection of which the agent knows nothing, as `--enable-gc` does.
   void collectGarbage() {
     if (daemon.process() != null) {
+      space.beforeCollection();
       daemon
           .process()
           .start(

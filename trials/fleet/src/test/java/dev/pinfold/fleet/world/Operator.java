@@ -52,6 +52,11 @@ final class Operator {
       }
       world.scheduler.sleep(POLL);
     }
+    if (Contents.ROOTS.stream()
+        .anyMatch(root -> world.servers.placement(host.secondPeer(), root) != null)) {
+      // The drain says nothing about another peer on the same daemon.
+      return;
+    }
     world.safety.checkRetirement(host, drainsStarted.get(host));
     world.destroy(host);
     world.removePeer(host.name);

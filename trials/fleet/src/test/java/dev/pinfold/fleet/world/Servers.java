@@ -335,6 +335,7 @@ final class Servers {
     kill();
     scheduler.sleep(nanos);
     world.classes.serversWereDown(nanos);
+    world.hosts.values().forEach(host -> host.space.serversWereDown(nanos));
     start();
   }
 

@@ -13,6 +13,7 @@ import dev.pinfold.fleet.runtime.Scheduler;
 import dev.pinfold.fleet.scenario.Scenario;
 import dev.pinfold.fleet.scenario.Violation;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.rules.NoSpace;
@@ -172,7 +173,10 @@ public final class World {
   /// A pin that is larger than the disks of all its peers fails, and needs a recovery once they
   /// have grown.
   private boolean wasOversized(Pin pin) {
-    return !hasSmallDisk()
+    Block root = Contents.of(pin.cid());
+    return (!hasSmallDisk()
+            || (pin.status() == PinStatus.FAILED
+                && hosts.values().stream().anyMatch(host -> host.space.couldStore(root))))
         && pin.placements().values().stream()
             .anyMatch(placement -> placement.due() == null && NoSpace.hasFailed(placement));
   }
