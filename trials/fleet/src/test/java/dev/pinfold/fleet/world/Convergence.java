@@ -435,6 +435,8 @@ final class Convergence {
             case EXEMPT -> copies == 0 && active(root).findAny().isEmpty();
             case MISPLACED ->
                 (most.hasClasses() && !canBeKeptBy(most.hosts(), root.whole()))
+                    || (pin.allocations().size() > Math.max(pin.replicationMax(), 0)
+                        && pinning(root).anyMatch(host -> cannotTakeOver(host, root)))
                     || most.canEnterTier(world.settings.racks(), host -> cannotTakeOver(host, root))
                     || (world.settings.racks()
                         && least.isPoorlySpread(host -> cannotTakeOver(host, root)));
