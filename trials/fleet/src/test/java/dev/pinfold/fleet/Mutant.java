@@ -77,7 +77,11 @@ enum Mutant {
   /// Days that a clock closed in the future do not reopen.
   DAYS_STAY_CLOSED(Patch.returning("pins.usage.LedgerClock", "isCorrectedBy", false)),
   /// A sync from before the clock was set back covers later replicas.
-  FUTURE_SYNC_COUNTS(Patch.returning("pins.Confirmations", "isAhead", false)),
+  FUTURE_SYNC_COUNTS(
+      Patch.returning("pins.Confirmations", "isAhead", false),
+      Patch.returning("pins.service.Peers", "predatesSetBack", false)),
+  /// A dead peer counts as heard after the clock was set back.
+  DEAD_PEER_HEARD(Patch.returning("pins.service.Peers", "predatesSetBack", false)),
   /// The confirmations in a backup stay valid after a restore.
   RESTORED_CONFIRMATIONS(Patch.skip("pins.service.Peers", "withdrawConfirmations")),
   /// A waiting request is pinned after its CID was denied.

@@ -837,12 +837,13 @@ public final class Peers {
     return new Choice(version, patient, now, until, candidates, new Outages(outages));
   }
 
-  /// Returns whether a peer's last heartbeat is recent, and was not timed by a clock that was
-  /// ahead.
   private boolean isHeard(PeerView peer, Instant now) {
-    return !peer.seen().plus(silence()).isBefore(now)
-        && peer.seen().isAfter(setBack)
-        && !peer.seen().isAfter(now.plus(Placement.AHEAD_MAX));
+    return !peer.seen().plus(silence()).isBefore(now) && !predatesSetBack(peer, now);
+  }
+
+  /// Returns whether a peer's last heartbeat was timed by a clock that has been set back since.
+  private boolean predatesSetBack(PeerView peer, Instant now) {
+    return !peer.seen().isAfter(setBack) || peer.seen().isAfter(now.plus(Placement.AHEAD_MAX));
   }
 
   /// Candidates, and the time for which they are as good as new ones.
