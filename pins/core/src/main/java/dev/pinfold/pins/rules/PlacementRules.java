@@ -194,16 +194,14 @@ public final class PlacementRules {
       if (confirmations != null && !preferred.isEmpty() && current.size() > requirement.max()) {
         preferred = SurplusRule.hashingFirst(preferred, confirmations);
       }
+      boolean strict = name.isEmpty() && request != null && PlacementNotes.label(request) == null;
+      // A request is rejected only for its own minimum, and not for that of another request.
+      boolean rejectable = strict && !requirement.isEverywhere();
+      int min = rejectable ? Math.min(required, requirement.min()) : requirement.min();
       // The peers of the previous classes come first, so that overlapping classes share replicas.
       Allocator.Demand demand =
           new Allocator.Demand(
-              union(chosen, current),
-              pinned,
-              failed,
-              requirement.min(),
-              requirement.max(),
-              preferred,
-              name.isEmpty() && request != null && PlacementNotes.label(request) == null);
+              union(chosen, current), pinned, failed, min, requirement.max(), preferred, strict);
       Allocator.Constraints constraints =
           new Allocator.Constraints(
               name,
@@ -213,11 +211,6 @@ public final class PlacementRules {
               improving,
               excusedFailures(pin, requirements, requirement),
               requirement.tier());
-      if (demand.strict() && required < demand.min()) {
-        // A request is rejected only for its own minimum, and not for that of another request.
-        allocator.allocate(withMinimum(demand, required), constraints);
-        demand = demand.lenient();
-      }
       chosen = union(chosen, allocator.allocate(demand, constraints));
     }
     List<String> retained =
@@ -238,20 +231,8 @@ public final class PlacementRules {
         leaving != null && retained.contains(leaving) ? leaving : null);
   }
 
-  private static Allocator.Demand withMinimum(Allocator.Demand demand, int min) {
-    return new Allocator.Demand(
-        demand.current(),
-        demand.pinned(),
-        demand.failed(),
-        min,
-        demand.max(),
-        demand.preferred(),
-        demand.strict());
-  }
-
   /// Returns the number of failures that use up no substitute of one class. They are those of a
-  /// full
-  /// disk or a damaged replica, and those that the replicas of the other classes can have.
+  /// full disk or a damaged replica, and those that the replicas of the other classes can have.
   private static int excusedFailures(Pin pin, List<Requirement> all, Requirement own) {
     int excused = peers(pin, each -> NoSpace.hasFailed(each) || isDamaged(each)).size();
     for (Requirement other : all) {

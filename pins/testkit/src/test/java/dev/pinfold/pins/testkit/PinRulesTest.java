@@ -99,9 +99,8 @@ class PinRulesTest {
       assertEquals(requests.get(request.id()), request.with(request.status()));
     }
     if (after != null && !(command instanceof Command.Assign) && after.replicationMin() > 0) {
-      boolean asked = command instanceof Command.Want && change.changesPin();
-      if (asked) {
-        assertTrue(after.allocations().size() >= after.replicationMin(), "enough peers");
+      if (command instanceof Command.Want want && change.changesPin()) {
+        assertTrue(after.allocations().size() >= want.spec().replicationMin(), "enough peers");
         assertTrue(after.allocations().size() <= after.replicationMax(), "not too many");
       }
     }
