@@ -112,15 +112,20 @@ public final class PlacementRules {
     }
     dueNow(placements, now);
     for (Map.Entry<String, Placement> entry : placements.entrySet()) {
-      String peer = entry.getKey();
-      if (!wanted.contains(peer) && entry.getValue().status().intent() == PinIntent.HELD) {
-        entry.setValue(Placement.assigned(PlacementStatus.UNPIN_QUEUED, version, now));
-        events.add(PinEvent.on(peer, PinEvent.Kind.UNASSIGNED, "", now));
+      if (!wanted.contains(entry.getKey())
+          && entry.getValue().status().intent() == PinIntent.HELD) {
+        scheduleUnpin(entry, now, version, events);
       }
     }
     return PlacementNotes.withLeaving(pin, allocation.leaving())
         .withAllocations(allocation.listed())
         .with(placements, status(pin, placements), now, version);
+  }
+
+  private static void scheduleUnpin(
+      Map.Entry<String, Placement> entry, Instant now, long version, List<PinEvent> events) {
+    entry.setValue(Placement.assigned(PlacementStatus.UNPIN_QUEUED, version, now));
+    events.add(PinEvent.on(entry.getKey(), PinEvent.Kind.UNASSIGNED, "", now));
   }
 
   /// Removes a placement from its peer's queue. It is not unpinned yet, because the daemon may have
@@ -135,8 +140,8 @@ public final class PlacementRules {
     return placement.status() == PlacementStatus.QUEUED && placement.due() == null;
   }
 
-  /// Adds the unpins of the suspended placements to a change after which the pin has failed on a
-  /// quota. The other peers remove such content by themselves, but these never report its size.
+  /// Schedules the unpins of the suspended placements if the pin has failed on a quota. Other peers
+  /// unpin such content automatically after they measure it, which a suspended peer never does.
   static Change releaseSuspended(Change change, Instant now, long version) {
     Pin pin = change.after();
     if (pin == null || !change.changesPin() || !OverQuota.hasFailed(pin)) {
@@ -147,9 +152,8 @@ public final class PlacementRules {
     List<PinEvent> events = new ArrayList<>(change.events());
     for (Map.Entry<String, Placement> entry : placements.entrySet()) {
       if (isSuspended(entry.getValue())) {
-        entry.setValue(Placement.assigned(PlacementStatus.UNPIN_QUEUED, version, now));
+        scheduleUnpin(entry, now, version, events);
         allocations.remove(entry.getKey());
-        events.add(PinEvent.on(entry.getKey(), PinEvent.Kind.UNASSIGNED, "", now));
       }
     }
     Pin after = pin.withAllocations(allocations).with(placements, pin.status(), now, version);

@@ -185,10 +185,7 @@ final class Convergence {
 
   private void checkReplicated(Block root) {
     Layout layout = Layout.of(world, root, active(root));
-    Pin pin = world.servers.store.pin(root.cid());
-    boolean mayHaveSurplus =
-        layout.hasClasses()
-            || (pin != null && pin.allocations().size() > Math.max(pin.replicationMax(), 0));
+    boolean mayHaveSurplus = layout.hasClasses() || hasSurplusPeer(root);
     for (Layout.Need need : layout.needs().stream().flatMap(Layout.Need::withFallback).toList()) {
       long possible =
           need.among(layout.hosts()).stream()
@@ -204,6 +201,11 @@ final class Convergence {
           root,
           "has a source, but too few copies for " + need);
     }
+  }
+
+  private boolean hasSurplusPeer(Block root) {
+    Pin pin = world.servers.store.pin(root.cid());
+    return pin != null && pin.allocations().size() > Math.max(pin.replicationMax(), 0);
   }
 
   private boolean canReceive(Host host, Block root) {
@@ -335,8 +337,8 @@ final class Convergence {
   private boolean isLeftoverExcess(Host host, Block root) {
     Pin pin = world.servers.store.pin(root.cid());
     boolean failed = pin != null && OverQuota.hasFailed(pin) && world.accounts.mayExceed(root);
-    return ((failed || hasExceededQuota(host, root)) && !host.daemon.disk.hasCopy(root.whole()))
-        || (restored && hasExceededQuota(host, root));
+    boolean exceeded = hasExceededQuota(host, root);
+    return host.daemon.disk.hasCopy(root.whole()) ? restored && exceeded : failed || exceeded;
   }
 
   private void checkNothingUnwanted(Block root) {
@@ -435,7 +437,7 @@ final class Convergence {
             case EXEMPT -> copies == 0 && active(root).findAny().isEmpty();
             case MISPLACED ->
                 (most.hasClasses() && !canBeKeptBy(most.hosts(), root.whole()))
-                    || (pin.allocations().size() > Math.max(pin.replicationMax(), 0)
+                    || (hasSurplusPeer(root)
                         && pinning(root).anyMatch(host -> cannotTakeOver(host, root)))
                     || most.canEnterTier(world.settings.racks(), host -> cannotTakeOver(host, root))
                     || (world.settings.racks()

@@ -87,7 +87,7 @@ final class DiskSpace {
     changed = world.scheduler.now();
   }
 
-  /// A manual collection can remove blocks that the agent has just found, and the pin call then
+  /// A daemon's collection can remove blocks that the agent has just found, and the pin call then
   /// fetches them again. That needs the reserve only if they were in it, or their files were empty.
   void beforeCollection() {
     if (room() < 0
