@@ -95,6 +95,10 @@ public class SimulatedProcess {
     List.copyOf(killListeners).forEach(Runnable::run);
   }
 
+  public boolean isSuspended() {
+    return suspended;
+  }
+
   public boolean isAlive() {
     return !killed;
   }

@@ -74,6 +74,12 @@ final class Host {
     }
   }
 
+  /// Returns whether the regular agent can report a running daemon to the server.
+  boolean isReachable() {
+    AgentProcess agent = agents.get(name);
+    return agent != null && !agent.isSuspended() && !partitioned && daemon.process() != null;
+  }
+
   String secondPeer() {
     return name + "b";
   }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -196,9 +197,10 @@ final class Safety {
   }
 
   private boolean counts(Host host, Block root, Handout unpin) {
-    if (hasOlderFlip(host, root, unpin)) {
-      return false;
-    }
+    return !hasOlderFlip(host, root, unpin) && countsUnhashed(host, root, unpin);
+  }
+
+  private boolean countsUnhashed(Host host, Block root, Handout unpin) {
     Replica replica = new Replica(host.name, root);
     long unknownSince = unpin.sent - DETECTION;
     return isCredible(host, root)
@@ -261,9 +263,28 @@ final class Safety {
       if (world.convergence.pinning(root).anyMatch(host::equals)
           && !isExcess(host.name, root)
           && (wasPromised(root) || !world.takedowns.denies(root.cid()))) {
-        checkCopies(host, host.name, root, Handout.of(root, drainStarted, world.scheduler.now()));
+        Handout loss = Handout.of(root, drainStarted, world.scheduler.now());
+        checkCopies(
+            host,
+            host.name,
+            root,
+            requiredOfDrain(root, drainStarted),
+            other ->
+                host.isReachable() ? counts(other, root, loss) : countsUnhashed(other, root, loss));
       }
     }
+  }
+
+  /// Returns the copies that a drain must leave. A later request needs one, unless it is an upload.
+  private int requiredOfDrain(Block root, long drainStarted) {
+    int later =
+        world.clients.requests().stream()
+            .filter(request -> request.root().equals(root))
+            .filter(request -> world.uploader.hasAccepted(request.id()))
+            .mapToInt(Clients.Accepted::minimum)
+            .reduce(1, Math::max);
+    return Math.max(
+        required(root, drainStarted), Math.min(later, required(root, world.scheduler.now())));
   }
 
   private void checkUnpin(Host host, String peer, Handout unpin) {
@@ -277,11 +298,14 @@ final class Safety {
   }
 
   private void checkCopies(@Nullable Host host, String peer, Block root, Handout unpin) {
-    int required = required(root, unpin.sent);
+    checkCopies(host, peer, root, required(root, unpin.sent), other -> counts(other, root, unpin));
+  }
+
+  private void checkCopies(
+      @Nullable Host host, String peer, Block root, int required, Predicate<Host> counts) {
     // An incomplete replica is no copy, but may have the last intact blocks.
     int needed = host == null || host.daemon.disk.hasCopy(root) ? required : Math.min(required, 1);
-    long others =
-        world.allHosts().filter(other -> !other.equals(host) && counts(other, root, unpin)).count();
+    long others = world.allHosts().filter(other -> !other.equals(host)).filter(counts).count();
     if (others < needed && !world.lies.isAbout(peer, root)) {
       throw new Violation(
           "copies",
