@@ -16,10 +16,6 @@ import com.mongodb.client.model.IndexOptions;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
-import dev.pinfold.mongo.access.Login;
-import dev.pinfold.mongo.access.Users;
-import dev.pinfold.mongo.commands.Commands;
-import dev.pinfold.mongo.commands.Exchange;
 import dev.pinfold.mongo.values.CommandException;
 import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
@@ -29,7 +25,6 @@ import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -106,32 +101,6 @@ final class AccessTest {
                 .code());
       }
     }
-  }
-
-  @Test
-  void aWriteThatIsSentAgainIsNotMadeTwiceEvenAfterARestart() {
-    String write =
-        "{findAndModify: 'c', update: {$inc: {n: 1}}, upsert: true, new: true, $db: 'test', lsid: {id: UUID('00000000-0000-4000-8000-000000000001')}, txnNumber: ";
-    List<Integer> told = new ArrayList<>();
-    for (List<Integer> numbers : List.of(List.of(1, 1), List.of(1, 2, 1))) {
-      try (Database database = Database.open(directory)) {
-        Users users = new Users(database, null);
-        Commands commands = new Commands(database, users, Map.of(), () -> 0, Clock.systemUTC());
-        for (int number : numbers) {
-          BsonDocument answer =
-              commands.answer(
-                  json(write + number + "}"),
-                  new Login(users, _ -> null),
-                  new Exchange(commands.memoryBudget(null), () -> false));
-          told.add(
-              (answer.containsKey("code")
-                      ? answer.getInt32("code")
-                      : answer.getDocument("value").getInt32("n"))
-                  .getValue());
-        }
-      }
-    }
-    assertEquals(List.of(1, 1, 217, 2, 225), told);
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.language.TextQuery;
 import dev.pinfold.mongo.store.AutoCommitWorkspace;
 import dev.pinfold.mongo.store.Catalog;
+import dev.pinfold.mongo.store.Change;
 import dev.pinfold.mongo.store.Namespace;
 import dev.pinfold.mongo.store.Store;
 import dev.pinfold.mongo.store.Transaction;
@@ -22,9 +23,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /// A command and its resources, which live until it has responded or its cursor is closed.
 ///
@@ -83,6 +86,11 @@ final class Request implements AutoCloseable {
     // The driver retries after a network error, and a partly applied write cannot be retried.
     limits.finishIf(autoCommit::hasCommitted);
     workspace = autoCommit;
+  }
+
+  /// See [AutoCommitWorkspace#respondWith].
+  void respondWith(Function<List<Change>, @Nullable BsonDocument> response) {
+    autoCommit.respondWith(response);
   }
 
   boolean isInTransaction() {

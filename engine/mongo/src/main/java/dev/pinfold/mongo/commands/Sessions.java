@@ -5,6 +5,7 @@ import dev.pinfold.mongo.store.Locks;
 import dev.pinfold.mongo.store.Store;
 import dev.pinfold.mongo.store.Transaction;
 import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.CommandException;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
@@ -211,14 +212,30 @@ final class Sessions {
         Request request, Store.Receipt receipt, boolean isNew, Supplier<BsonDocument> work) {
       BsonDocument first = answer == null ? null : answer.get();
       if (first == null) {
-        Code.INCOMPLETE_TRANSACTION_HISTORY.unless(
-            isNew || request.server.store.lastReceipt(receipt.session()) != number,
-            "cannot retry the write: it was applied at least in part, and its response is no longer available");
-        request.with(receipt);
-        first = work.get();
+        first = writeOnce(request, receipt, isNew, work);
         answer = new SoftReference<>(first);
       }
       return Values.copy(first);
+    }
+
+    /// Runs a write, or returns the stored response if an earlier attempt has committed.
+    private BsonDocument writeOnce(
+        Request request, Store.Receipt receipt, boolean isNew, Supplier<BsonDocument> work) {
+      Store store = request.server.store;
+      try {
+        Code.INCOMPLETE_TRANSACTION_HISTORY.unless(
+            isNew || store.lastReceipt(receipt.session()) != number,
+            "cannot retry the write: it was applied at least in part, and its response is no longer available");
+        request.with(receipt);
+        return work.get();
+      } catch (CommandException e) {
+        BsonDocument stored =
+            e.code() == Code.INCOMPLETE_TRANSACTION_HISTORY ? store.storedResponse(receipt) : null;
+        if (stored == null) {
+          throw e;
+        }
+        return stored;
+      }
     }
 
     private BsonDocument inTransaction(

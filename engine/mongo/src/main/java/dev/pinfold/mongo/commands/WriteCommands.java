@@ -130,6 +130,9 @@ final class WriteCommands {
 
   private BsonDocument insert() {
     BsonArray documents = given("documents");
+    request.respondWith(
+        changes ->
+            changes.size() == documents.size() ? Values.document("n", changes.size()) : null);
     for (int from = 0; from < documents.size() && goesOn(); from += INSERTED_AT_ONCE) {
       Operation.check();
       int to = Math.min(documents.size(), from + INSERTED_AT_ONCE);
@@ -171,6 +174,9 @@ final class WriteCommands {
           Code.FAILED_TO_PARSE.unless(
               !statement.flag("multi") || !update.isReplacement(),
               "a replacement document cannot be used with multi");
+          if (updates.size() == 1 && !statement.flag("multi")) {
+            request.respondWith(changes -> responseToUpdate(changes.getFirst()));
+          }
           Change change =
               statements.edit(
                   filter,
@@ -179,12 +185,21 @@ final class WriteCommands {
                   statement,
                   context);
           if (change != null && change.before() == null) {
-            upserted.add(
-                Values.document(
-                    "index", index, "_id", Ids.of(Objects.requireNonNull(change.after()))));
+            upserted.add(upsert(index, change));
           }
         });
     return answer().append("nModified", Values.of(statements.modified));
+  }
+
+  private static BsonDocument upsert(int index, Change change) {
+    return Values.document("index", index, "_id", Ids.of(Objects.requireNonNull(change.after())));
+  }
+
+  private static BsonDocument responseToUpdate(Change only) {
+    return only.before() == null
+        ? Values.document(
+            "n", 1, "upserted", new BsonArray(List.of(upsert(0, only))), "nModified", 0)
+        : Values.document("n", 1, "nModified", 1);
   }
 
   private BsonDocument delete() {
@@ -199,6 +214,9 @@ final class WriteCommands {
           Fields statement = deletes.get(index);
           long limit = Numbers.count(statement.value("limit"));
           Code.FAILED_TO_PARSE.unless(limit <= 1, "the limit of a delete must be 0 or 1");
+          if (deletes.size() == 1 && limit == 1) {
+            request.respondWith(_ -> Values.document("n", 1));
+          }
           statements.edit(
               statement.value("q").asDocument(),
               limit == 0 ? null : new BsonDocument(),
@@ -226,18 +244,24 @@ final class WriteCommands {
         command.has("update")
             ? new Update(command.value("update"), filter, command.array("arrayFilters"), context)
             : null;
-    Change change =
+    request.respondWith(changes -> responseToFindAndModify(changes.getFirst(), projection));
+    return responseToFindAndModify(
         Objects.requireNonNullElse(
             statements.edit(filter, command.document("sort"), update, command, context),
-            new Change(null, null, false));
-    BsonDocument shown = command.flag("new") ? change.after() : change.before();
+            new Change(null, null, false)),
+        projection);
+  }
+
+  private BsonDocument responseToFindAndModify(
+      Change change, UnaryOperator<BsonDocument> projection) {
+    BsonDocument shown = request.command.flag("new") ? change.after() : change.before();
     return Values.document(
         "lastErrorObject",
         Values.document(
             "n",
-            statements.count,
+            change.before() == null && change.after() == null ? 0 : 1,
             "updatedExisting",
-            update == null ? null : change.before() != null,
+            request.command.has("update") ? change.before() != null : null,
             "upserted",
             change.before() == null && change.after() != null ? Ids.of(change.after()) : null),
         "value",

@@ -42,12 +42,21 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
   private final Store store;
   private final Set<Snapshot> open = ConcurrentHashMap.newKeySet();
   private Store.@Nullable Receipt receipt;
+  private Function<List<Change>, @Nullable BsonDocument> response = _ -> null;
   private int commits;
 
   /// @param receipt the retryable write's receipt, which is stored with the first commit
   public AutoCommitWorkspace(Store store, Store.@Nullable Receipt receipt) {
     this.store = store;
     this.receipt = receipt;
+  }
+
+  /// Lets the receipt answer a retry.
+  ///
+  /// @param response maps the changes of the first commit to the command's response, or to null if
+  ///     the command is not complete with them
+  public void respondWith(Function<List<Change>, @Nullable BsonDocument> response) {
+    this.response = response;
   }
 
   @Override
@@ -94,12 +103,15 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
     List<String> keys = documents.stream().map(Ids::of).map(Ids::key).toList();
     Access access = store.database.access();
     keys.forEach(key -> access.writes(namespace.stored(), key));
+    List<Change> changes =
+        documents.stream().map(document -> new Change(null, document, false)).toList();
     commit(
         access,
+        () -> changes,
         transaction -> {
           List<Supplier<BsonDocument>> made = new ArrayList<>();
           for (int i = 0; i < keys.size(); i++) {
-            Change change = new Change(null, documents.get(i), false);
+            Change change = changes.get(i);
             store.write(transaction, namespace, keys.get(i), change, WHOLE);
             made.add(() -> store.event(namespace, change));
           }
@@ -128,6 +140,7 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
     AtomicReference<@Nullable Change> made = new AtomicReference<>();
     commit(
         access,
+        () -> Stream.ofNullable(made.get()).toList(),
         transaction -> {
           Change change = edit.of(store.get(namespace, key));
           made.set(change);
@@ -180,9 +193,11 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
 
   /// Commits a change. The first commit is synced in a group commit; [#sync] syncs all later ones.
   private void commit(
-      Access access, Function<DatabaseTransaction, List<Supplier<BsonDocument>>> body) {
-    if (store.commit(
-        access, commits == 0 ? Durability.SYNCED : Durability.BUFFERED, receipt, body)) {
+      Access access,
+      Supplier<List<Change>> changes,
+      Function<DatabaseTransaction, List<Supplier<BsonDocument>>> body) {
+    Durability durability = commits == 0 ? Durability.SYNCED : Durability.BUFFERED;
+    if (store.commit(access, durability, receipt, () -> response.apply(changes.get()), body)) {
       receipt = null;
       commits++;
     }

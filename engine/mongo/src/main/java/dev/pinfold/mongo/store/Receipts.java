@@ -33,6 +33,11 @@ final class Receipts {
   /// The field that distinguishes a receipt on shards from that of an earlier release.
   private static final String KNOWS_TAGS = "tags";
 
+  private static final String RESPONSE = "response";
+
+  /// A larger response is not stored, because it would double the cost of the write.
+  private static final int RESPONSE_BYTES_MAX = 16 << 10;
+
   /// The place of one record.
   record Location(Records records, String id) {}
 
@@ -102,17 +107,36 @@ final class Receipts {
         "cannot retry the write: it has already been processed, and its response is not available on this server");
   }
 
-  /// @param aborted whether the receipt prevents a commit instead of recording one
-  void put(
-      DatabaseTransaction transaction, Receipt receipt, List<Location> locations, boolean aborted) {
+  /// See [Store#storedResponse].
+  @Nullable BsonDocument response(Receipt receipt) {
+    for (Location at : locate(receipt)) {
+      BsonDocument last = at.records().get(at.id());
+      if (last != null && number(last) == receipt.number()) {
+        return last.getDocument(RESPONSE, null);
+      }
+    }
+    return null;
+  }
+
+  void putCommitted(
+      DatabaseTransaction transaction,
+      Receipt receipt,
+      List<Location> locations,
+      @Nullable BsonDocument response) {
+    boolean fits =
+        response != null
+            && response.values().stream().mapToLong(Values::size).sum() <= RESPONSE_BYTES_MAX;
+    put(transaction, receipt, locations, Values.document(RESPONSE, fits ? response : null));
+  }
+
+  private void put(
+      DatabaseTransaction transaction,
+      Receipt receipt,
+      List<Location> locations,
+      BsonDocument outcome) {
     BsonDocument record =
-        Values.document(
-            NUMBER,
-            receipt.number(),
-            VOID,
-            aborted ? true : null,
-            KNOWS_TAGS,
-            database.isSharded() ? true : null);
+        Values.document(NUMBER, receipt.number(), KNOWS_TAGS, database.isSharded() ? true : null);
+    record.putAll(outcome);
     for (Location at : locations) {
       at.records().put(transaction, at.id(), record, clock.instant().plus(KEPT));
     }
@@ -135,7 +159,7 @@ final class Receipts {
                   .filter(last -> number(last) >= receipt.number())
                   .toList();
           if (current.isEmpty()) {
-            put(transaction, receipt, locations, true);
+            put(transaction, receipt, locations, Values.document(VOID, true));
           }
           return current.stream()
               .anyMatch(last -> number(last) == receipt.number() && !last.containsKey(VOID));

@@ -72,6 +72,11 @@ public final class Store {
     return receipts.last(session);
   }
 
+  /// Returns the response of a committed write, or null if its receipt has none.
+  public @Nullable BsonDocument storedResponse(Receipt receipt) {
+    return receipts.response(receipt);
+  }
+
   /// Returns whether another server of the sharded cluster has committed a transaction. If not, it
   /// prevents a later commit.
   public boolean isCommittedElsewhere(Receipt receipt) {
@@ -128,12 +133,14 @@ public final class Store {
 
   /// Runs an engine transaction.
   ///
+  /// @param response supplies the response for the receipt, after the body has changed something
   /// @param body performs the writes and returns their change events, which are built on demand
   /// @return whether anything changed
   boolean commit(
       Access access,
       Durability durability,
       @Nullable Receipt receipt,
+      Supplier<@Nullable BsonDocument> response,
       Function<DatabaseTransaction, List<Supplier<BsonDocument>>> body) {
     List<Receipts.Location> locations =
         receipt == null ? List.of() : receipts.declare(receipt, access);
@@ -149,7 +156,7 @@ public final class Store {
           List<Supplier<BsonDocument>> made = body.apply(transaction);
           changes.record(transaction, made);
           if (receipt != null && !made.isEmpty()) {
-            receipts.put(transaction, receipt, locations, false);
+            receipts.putCommitted(transaction, receipt, locations, response.get());
           }
           return !made.isEmpty();
         });

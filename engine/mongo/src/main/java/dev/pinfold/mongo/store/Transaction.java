@@ -228,6 +228,7 @@ public final class Transaction implements Workspace, AutoCloseable {
         access,
         Durability.SYNCED,
         receipt,
+        () -> null,
         transaction -> {
           written.forEach(
               (namespace, own) -> {

@@ -59,6 +59,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.Document;
 import org.bson.conversions.Bson;
@@ -201,6 +202,11 @@ class ShardOutageTest {
     return response.containsKey("code") ? response.getInt32("code").getValue() : 0;
   }
 
+  private static void assertWroteOne(MongoServer to, BsonDocument command) throws IOException {
+    BsonDocument response = RawMongo.send(to, TOKEN, command);
+    assertEquals(new BsonInt32(1), response.get("n"), response::toJson);
+  }
+
   private static void assertCode(int code, Executable work) {
     assertEquals(code, assertThrows(MongoException.class, work).getCode());
   }
@@ -232,8 +238,7 @@ class ShardOutageTest {
         6, new Records(database, "sessions").get(EARLIER_SESSION).getInt64("n").getValue());
 
     LocalShards.await("isolation", isolation::isIsolationEnabled);
-    assertEquals(
-        ALREADY_PROCESSED, code(freshServer(), BsonDocument.parse(update.formatted(id, 6))));
+    assertWroteOne(freshServer(), BsonDocument.parse(update.formatted(id, 6)));
     assertEquals(1, n(id));
   }
 
@@ -495,10 +500,10 @@ class ShardOutageTest {
       String tag = tags.next();
       MongoServer other = freshServer();
       items.insertOne(item(tag + 1, 0));
-      assertEquals(ALREADY_PROCESSED, code(other, sent.get("insert")));
+      assertWroteOne(other, sent.get("insert"));
       // The retry finds no document, and must not report that nothing matched.
       items.updateOne(Filters.and(within(tag), Filters.eq("n", 0)), Updates.inc("n", 1));
-      assertEquals(ALREADY_PROCESSED, code(other, sent.get("update")));
+      assertWroteOne(other, sent.get("update"));
 
       try (ClientSession session = client.startSession()) {
         session.startTransaction();
@@ -588,7 +593,7 @@ class ShardOutageTest {
       cluster.merge(shards.shardOn(up).id(), shard);
       LocalShards.await(
           "the merge", () -> shards.router(Duration.ofMinutes(1)).map().owners().size() == 1);
-      assertEquals(ALREADY_PROCESSED, code(freshServer(), update));
+      assertWroteOne(freshServer(), update);
       assertEquals(2, n(tag + 2));
     }
   }
