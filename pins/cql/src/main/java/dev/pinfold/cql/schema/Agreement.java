@@ -22,6 +22,10 @@ import java.util.UUID;
 public final class Agreement {
 
   private static final Duration LONGEST = Duration.ofMinutes(1);
+
+  /// The schema version covers all keyspaces, so other applications can change it at any time.
+  private static final Duration SPREAD = Duration.ofSeconds(20);
+
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   private Agreement() {}
@@ -30,27 +34,33 @@ public final class Agreement {
   ///
   /// @throws ProblemException `schema_disagreement`
   public static void await(CqlSession session) {
-    long deadline = System.nanoTime() + LONGEST.toNanos();
-    Map<String, UUID> others = others(session);
-    while (!others.isEmpty()) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new ProblemException(
-            Problem.of(
-                    Kind.UNAVAILABLE,
-                    ErrorCodes.SCHEMA_DISAGREEMENT,
-                    "The database nodes disagree on the schema: run \"nodetool"
-                        + " describecluster\", restart those that differ, and run the command"
-                        + " again.")
-                .with("differing", others));
-      }
-      Pause.of(PAUSE);
-      others = others(session);
+    Map<String, UUID> others = othersAfter(LONGEST, session);
+    if (!others.isEmpty()) {
+      throw new ProblemException(
+          Problem.of(
+                  Kind.UNAVAILABLE,
+                  ErrorCodes.SCHEMA_DISAGREEMENT,
+                  "The database nodes disagree on the schema: run \"nodetool"
+                      + " describecluster\", restart those that differ, and run the command"
+                      + " again.")
+              .with("differing", others));
     }
   }
 
-  /// Returns whether all nodes agree now.
+  /// Returns whether all nodes agree, once a change in progress has had time to spread.
   static boolean holds(CqlSession session) {
-    return others(session).isEmpty();
+    return othersAfter(SPREAD, session).isEmpty();
+  }
+
+  /// Waits for agreement, and returns the nodes that still differ at the timeout.
+  private static Map<String, UUID> othersAfter(Duration timeout, CqlSession session) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    Map<String, UUID> others = others(session);
+    while (!others.isEmpty() && System.nanoTime() - deadline <= 0) {
+      Pause.of(PAUSE);
+      others = others(session);
+    }
+    return others;
   }
 
   /// Nodes with another schema than the leader, the node for schema changes.

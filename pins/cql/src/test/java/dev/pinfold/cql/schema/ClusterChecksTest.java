@@ -20,6 +20,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -87,6 +88,37 @@ class ClusterChecksTest {
         "this ring syncs periodically");
     for (Checked one : found) {
       assertEquals(one.verdict() == Verdict.FINE, one.advice().isEmpty(), one.toString());
+    }
+  }
+
+  @Test
+  void run_whileAnotherKeyspaceChanges_findsNoFault() throws Exception {
+    CqlConfig other = Configs.of(RING, "checks_other");
+    String create =
+        "CREATE KEYSPACE checks_other WITH replication = "
+            + new Replication(Map.of(RING.dataCentre(), 3)).cql();
+    FutureTask<Boolean> changes =
+        new FutureTask<>(
+            () -> {
+              for (int round = 0; round < 4; round++) {
+                drop(other);
+                administer(
+                    other,
+                    session ->
+                        session.execute(
+                            SimpleStatement.newInstance(create)
+                                .setExecutionProfileName(CqlSessions.SCHEMA_PROFILE)));
+              }
+            },
+            true);
+    try (DriverCql cql = CqlSessions.open(GOOD, Observer.NONE)) {
+      ClusterChecks checks = new ClusterChecks(cql, false, Clock.systemUTC());
+      Thread.startVirtualThread(changes);
+      do {
+        assertEquals(List.of(), faults(checks.run()));
+      } while (!changes.isDone());
+    } finally {
+      changes.get();
     }
   }
 
