@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// server's data.
 @Tag("members")
 @Tag("soak")
+@Tag("alone")
 class LeaderLossTest {
 
   private static final int ROUNDS = Integer.getInteger("members.rounds", Scale.of(3, 12));

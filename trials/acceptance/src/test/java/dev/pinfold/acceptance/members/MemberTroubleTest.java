@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// What else befalls the machine of a leader.
 @Tag("members")
 @Tag("soak")
+@Tag("alone")
 class MemberTroubleTest {
 
   @TempDir Path directory;

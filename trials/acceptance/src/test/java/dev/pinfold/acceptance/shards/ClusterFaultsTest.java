@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// shards, writes a backup and runs two feeds. `-Dcluster.rounds=100` runs more rounds.
 @Tag("shards")
 @Tag("soak")
+@Tag("alone")
 class ClusterFaultsTest {
 
   private static final int ROUNDS = Integer.getInteger("cluster.rounds", Scale.of(3, 9));
