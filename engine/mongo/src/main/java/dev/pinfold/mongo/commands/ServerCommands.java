@@ -101,8 +101,7 @@ public final class ServerCommands {
         doing(
             request ->
                 request.subject().asArray().forEach(id -> commands.sessions.end(request, id))));
-    commands.define(
-        "killAllSessions", Needs.ROOT, "", doing(_ -> commands.sessions.sweep(Instant.MAX)));
+    commands.define("killAllSessions", Needs.ROOT, "", doing(_ -> commands.sessions.endAll()));
     commands.define(
         "createUser updateUser",
         Needs.ROOT,

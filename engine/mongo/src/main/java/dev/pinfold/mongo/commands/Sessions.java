@@ -91,9 +91,10 @@ final class Sessions {
                       admit(request)));
       Locks.acquire(session.lock);
       try {
-        if (session.equals(sessions.get(receipt.session()))) {
+        if (!session.ended) {
           return session.run(request, receipt, work);
         }
+        discard(receipt.session(), session);
       } finally {
         session.lock.unlock();
       }
@@ -129,23 +130,49 @@ final class Sessions {
   }
 
   void end(Request request, BsonValue lsid) {
-    sweep(id(request, lsid), Instant.MAX);
+    String id = id(request, lsid);
+    Session session = sessions.get(id);
+    if (session != null) {
+      end(id, session);
+    }
+  }
+
+  void endAll() {
+    sessions.forEach(this::end);
+  }
+
+  /// Ends a session without waiting. If it is locked, its next command or the next sweep discards
+  /// it.
+  private void end(String id, Session session) {
+    session.ended = true;
+    ifUnlocked(session, () -> discard(id, session));
   }
 
   void sweep(Instant now) {
-    sessions.keySet().forEach(id -> sweep(id, now));
+    sessions.forEach((id, session) -> ifUnlocked(session, () -> expire(id, session, now)));
   }
 
-  private void sweep(String id, Instant now) {
-    Session session = sessions.get(id);
-    if (session != null && session.lock.tryLock()) {
+  private void expire(String id, Session session, Instant now) {
+    if (session.ended || session.begun.plus(IDLE_MAX).isBefore(now)) {
+      discard(id, session);
+    } else if (session.begun.plus(TRANSACTION_MAX).isBefore(now)) {
+      session.endTransaction();
+    }
+  }
+
+  /// Aborts the transaction of a session and removes the session. The caller holds its lock.
+  private void discard(String id, Session session) {
+    session.ended = true;
+    session.endTransaction();
+    if (sessions.remove(id, session)) {
+      forget(session.client);
+    }
+  }
+
+  private static void ifUnlocked(Session session, Runnable work) {
+    if (session.lock.tryLock()) {
       try {
-        if (session.begun.plus(TRANSACTION_MAX).isBefore(now)) {
-          session.endTransaction();
-        }
-        if (session.begun.plus(IDLE_MAX).isBefore(now) && sessions.remove(id, session)) {
-          forget(session.client);
-        }
+        work.run();
       } finally {
         session.lock.unlock();
       }
@@ -156,6 +183,10 @@ final class Sessions {
   private static final class Session {
     private final ReentrantLock lock = new ReentrantLock();
     private final String client;
+
+    /// Whether the session accepts no more commands. It may be set without the lock.
+    private volatile boolean ended;
+
     private long number;
     private Instant begun;
     private boolean committed;
