@@ -1,10 +1,12 @@
 package dev.pinfold.mongo;
 
 import static dev.pinfold.mongo.Served.json;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.documents.Database;
+import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.access.Login;
 import dev.pinfold.mongo.access.Users;
 import dev.pinfold.mongo.commands.Commands;
@@ -13,6 +15,7 @@ import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Values;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,9 +23,11 @@ import java.util.function.BooleanSupplier;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class KillSessionsTest {
   private static final String SESSION = "{id: UUID('00000000-0000-4000-8000-000000000001')}";
@@ -31,20 +36,31 @@ final class KillSessionsTest {
   private static final String COMMIT = "commitTransaction: 1";
 
   static final String[] KILLS = {
-    "killAllSessions: []", "killSessions: [" + SESSION + "]", "endSessions: [" + SESSION + "]"
+    "killAllSessions: []",
+    "killAllSessions: [{user: 'alice', db: 'admin'}]",
+    "killSessions: []",
+    "killSessions: [" + SESSION + "]",
+    "endSessions: [" + SESSION + "]"
   };
 
   private Database database;
+  private Users users;
   private Commands commands;
   private Login login;
 
   @BeforeEach
   void startTransaction(@TempDir Path directory) {
     database = Database.open(directory);
-    Users users = new Users(database, null);
+    users = new Users(database, "password");
     commands = new Commands(database, users, Map.of(), () -> 0, Clock.systemUTC());
-    login = new Login(users, _ -> null);
+    logIn("alice");
     assertSucceeds(run(in(SESSION, INSERT)));
+  }
+
+  private void logIn(String user) {
+    login = new Login(users, Account::root);
+    String token = Base64.getEncoder().encodeToString(user.getBytes(UTF_8));
+    assertSucceeds(run("saslStart: 1, mechanism: 'PLAIN', payload: BinData(0, '" + token + "')"));
   }
 
   @AfterEach
@@ -78,6 +94,28 @@ final class KillSessionsTest {
     commands.sweep();
 
     assertSucceeds(run(in(OTHER, INSERT)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "killAllSessions: [{user: 'bob', db: 'admin'}]",
+        "killSessions: []",
+        "killSessions: [" + SESSION + "]"
+      })
+  void kill_sessionsOfAnotherUser_keepsTheTransaction(String kill) {
+    logIn("bob");
+    assertSucceeds(run(kill));
+
+    logIn("alice");
+    assertSucceeds(run(in(SESSION, COMMIT)));
+  }
+
+  @Test
+  void endSessions_emptyList_keepsTheTransaction() {
+    assertSucceeds(run("endSessions: []"));
+
+    assertSucceeds(run(in(SESSION, COMMIT)));
   }
 
   /// Kills the session from another thread, while a long read in it checks its connection.

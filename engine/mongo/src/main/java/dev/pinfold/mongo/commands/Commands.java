@@ -270,6 +270,6 @@ public final class Commands implements AutoCloseable {
   @Override
   public void close() {
     cursors.sweep(Instant.MAX);
-    sessions.endAll();
+    sessions.endAll(_ -> true);
   }
 }

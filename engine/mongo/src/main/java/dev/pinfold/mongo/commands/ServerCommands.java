@@ -94,14 +94,9 @@ public final class ServerCommands {
     // Sessions does the actual work of these commands.
     commands.define(
         "commitTransaction abortTransaction", Needs.AN_ACCOUNT, "", _ -> new BsonDocument());
-    commands.define(
-        "endSessions killSessions",
-        Needs.AN_ACCOUNT,
-        "",
-        doing(
-            request ->
-                request.subject().asArray().forEach(id -> commands.sessions.end(request, id))));
-    commands.define("killAllSessions", Needs.ROOT, "", doing(_ -> commands.sessions.endAll()));
+    commands.define("endSessions", Needs.AN_ACCOUNT, "", doing(commands.sessions::end));
+    commands.define("killSessions", Needs.AN_ACCOUNT, "", doing(commands.sessions::kill));
+    commands.define("killAllSessions", Needs.ROOT, "", doing(commands.sessions::killAll));
     commands.define(
         "createUser updateUser",
         Needs.ROOT,

@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,8 @@ final class Sessions {
   static final Duration IDLE_MAX = Duration.ofMinutes(30);
 
   private static final Duration TRANSACTION_MAX = Duration.ofMinutes(1);
+
+  private static final int UUID_BYTES = 16;
 
   /// The estimated heap size of a session without its transaction.
   private static final int SESSION_BYTES = 600;
@@ -58,9 +62,10 @@ final class Sessions {
   private final Map<String, Session> sessions = new ConcurrentHashMap<>();
   private final Map<String, Integer> counts = new ConcurrentHashMap<>();
 
+  /// Returns the key of a session: its UUID in hexadecimal, followed by the user's name.
   private static String id(Request request, BsonValue lsid) {
     byte[] id = lsid.asDocument().getBinary("id").getData();
-    Code.BAD_VALUE.unless(id.length == 16, "a session id must be a UUID");
+    Code.BAD_VALUE.unless(id.length == UUID_BYTES, "a session id must be a UUID");
     return HexFormat.of().formatHex(id) + request.account.name();
   }
 
@@ -129,16 +134,43 @@ final class Sessions {
         });
   }
 
-  void end(Request request, BsonValue lsid) {
-    String id = id(request, lsid);
-    Session session = sessions.get(id);
-    if (session != null) {
-      end(id, session);
+  /// Implements `endSessions`.
+  void end(Request request) {
+    for (BsonValue lsid : request.subject().asArray()) {
+      String id = id(request, lsid);
+      Session session = sessions.get(id);
+      if (session != null) {
+        end(id, session);
+      }
     }
   }
 
-  void endAll() {
-    sessions.forEach(this::end);
+  /// Implements `killSessions`. An empty list means all sessions of the caller.
+  void kill(Request request) {
+    if (request.subject().asArray().isEmpty()) {
+      endAll(request.account.name()::equals);
+    } else {
+      end(request);
+    }
+  }
+
+  /// Implements `killAllSessions`. An empty list means all users.
+  void killAll(Request request) {
+    Set<String> users =
+        request.subject().asArray().stream()
+            .map(user -> Fields.of("killAllSessions", user, "user db").text("user"))
+            .collect(Collectors.toSet());
+    endAll(user -> users.isEmpty() || users.contains(user));
+  }
+
+  /// Ends the sessions of the users with matching names.
+  void endAll(Predicate<String> users) {
+    sessions.forEach(
+        (id, session) -> {
+          if (users.test(id.substring(2 * UUID_BYTES))) {
+            end(id, session);
+          }
+        });
   }
 
   /// Ends a session without waiting. If it is locked, its next command or the next sweep discards
