@@ -185,10 +185,7 @@ public final class PlacementRules {
         allocator.moveSource() == null ? PlacementNotes.leaving(pin) : allocator.moveSource();
     Set<String> pinned = peers(pin, PlacementRules::isPinned);
     // Content that exceeds its quota would exceed it on a substitute too.
-    Set<String> failed =
-        retry == Retry.NONE && !OverQuota.hasFailed(pin)
-            ? peers(pin, PlacementRules::needsSubstitute)
-            : Set.of();
+    Set<String> failed = retry == Retry.NONE && !OverQuota.hasFailed(pin) ? failed(pin) : Set.of();
     PinSpec leading = PlacementNotes.hasPreference(pin) ? pin.spec() : null;
     int required = request == null ? 1 : Math.max(1, request.replicationMin());
     List<String> chosen = List.of();
@@ -233,6 +230,13 @@ public final class PlacementRules {
             : SurplusRule.toReconfirm(pin, chosen, retained, confirmations),
         peer -> confirmations != null && confirmations.topology().isOutside(requirements, peer),
         leaving != null && retained.contains(leaving) ? leaving : null);
+  }
+
+  /// Returns the peers that need a substitute. While a replica is damaged, they include those that
+  /// are retrying: two damaged replicas whose retries alternate must not count for each other.
+  private static Set<String> failed(Pin pin) {
+    boolean damaged = !peers(pin, PlacementRules::isDamaged).isEmpty();
+    return peers(pin, each -> needsSubstitute(each) || (damaged && isRetrying(each)));
   }
 
   /// Returns the number of failures that use up no substitute of one class. They are those of a
@@ -379,6 +383,10 @@ public final class PlacementRules {
 
   private static boolean isDamaged(Placement placement) {
     return placement.status() == PlacementStatus.FAILED && placement.error().startsWith(DAMAGED);
+  }
+
+  private static boolean isRetrying(Placement placement) {
+    return placement.status() == PlacementStatus.PINNING && placement.attempts() > 0;
   }
 
   /// Returns whether a peer has used up its attempts, or cannot repair its replica in place.

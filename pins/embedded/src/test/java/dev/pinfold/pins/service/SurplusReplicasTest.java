@@ -371,15 +371,33 @@ class SurplusReplicasTest {
       throws InterruptedException {
     run(40, "a", "b");
     stage.work.verify(List.of(new Command.Verify(CID, "a", false)));
-    long epoch = stage.pin(CID).placements().get("a").epoch();
-    stage.work.acknowledge(
-        List.of(
-            new Command.Acknowledge(
-                CID, "a", epoch, Observation.FAILED, "the replica is damaged: block", 0)));
+    failRepair("a");
     assertEquals(List.of("b", "a"), stage.pin(CID).allocations());
     stage.tell(CID, "b", Observation.PINNED);
     hash("b");
     run(10, "a", "b");
     assertTrue(unpins("a"));
+  }
+
+  @Test
+  void acknowledge_retriesOfTwoDamagedReplicasAlternate_allocatesAThirdPeer() {
+    run(40, "a", "b");
+    stage.work.verify(List.of(new Command.Verify(CID, "a", false)));
+    failRepair("a");
+    run(10, "a", "b", "c");
+    stage.tell(CID, "a", Observation.PINNING);
+
+    failRepair("b");
+
+    assertEquals(List.of("c", "a", "b"), stage.pin(CID).allocations());
+    assertEquals(PlacementStatus.PINNING, status("a"));
+  }
+
+  private void failRepair(String peer) {
+    long epoch = stage.pin(CID).placements().get(peer).epoch();
+    stage.work.acknowledge(
+        List.of(
+            new Command.Acknowledge(
+                CID, peer, epoch, Observation.FAILED, "the replica is damaged: block", 0)));
   }
 }
