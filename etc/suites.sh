@@ -16,6 +16,9 @@ readonly RESULTS=${XDG_CACHE_HOME:-$HOME/.cache}/pinfold/test-results
 
 in_repository() { git -C "$root" -c core.quotePath=false "$@"; }
 
+# Runs git grep, and succeeds also if nothing matches.
+matches() { in_repository grep --untracked "$@" || [ $? = 1 ]; }
+
 # Reads lines that start with a path, up to a tab. Prints each line once for each suite that it affects, after the suite's name.
 affected_suites() {
   awk -v all="${ALL_SUITES[*]} soak" '
@@ -34,7 +37,7 @@ affected_suites() {
           (index(list, " tagged ") && (suite == "quick" || (module(path), suite) in tagged))) print suite, $0
       }
     }' part=rules "$root/etc/suite-inputs.txt" \
-    part=tags <(in_repository grep --untracked -o '@Tag("[a-z]*")' -- '*/src/test/*.java') part=paths -
+    part=tags <(matches -o '@Tag("[a-z]*")' -- '*/src/test/*.java') part=paths -
 }
 
 hash_inputs() (
@@ -56,12 +59,25 @@ files_since() {
   in_repository ls-files --others --exclude-standard
 }
 
+# Reads paths, and prints the suites of the test packages that name one of the manual's pages among them.
+suites_reading_pages() {
+  local pages package
+  pages=$(sed -n 's|^docs/\(.*/\)\{0,1\}\(.*\.md\)$|\2"|p')
+  [ -n "$pages" ] || return 0
+  matches -lF -e "$pages" -- '*/src/test/*.java' | sed 's|/[^/]*$||' | sort -u | while read -r package; do
+    matches -hoE "@Tag\(\"($(IFS='|' && echo "${ALL_SUITES[*]}"))\"\)" -- ":(glob)$package/*.java" | cut -d '"' -f 2
+  done
+}
+
 suites_since() {
+  local files
   if ! in_repository rev-parse --quiet --verify --end-of-options "$1^{commit}" >/dev/null; then
     echo "./dev: unknown revision \"$1\"" >&2
     return 2
   fi
-  files_since "$1" | affected_suites | awk '$1 != "soak" && !seen[$1]++ { print $1 }'
+  files=$(files_since "$1") || return
+  [ -n "$files" ] || return 0
+  { affected_suites <<<"$files" && suites_reading_pages <<<"$files"; } | awk '$1 != "soak" && !seen[$1]++ { print $1 }'
 }
 
 print_status() {

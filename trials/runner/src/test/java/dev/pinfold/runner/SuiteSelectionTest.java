@@ -34,7 +34,8 @@ class SuiteSelectionTest {
         """
         cp -R "$SOURCE/dev" "$SOURCE/etc" .
         mkdir -p pins/cql/src/test base docs app/console/src/main/resources
-        printf '@Tag("%s")' nodes >pins/cql/src/test/RingTest.java
+        printf '@Tag("%s")\\n' nodes alone >pins/cql/src/test/RingTest.java
+        echo 'read("docs/guides/ring.md")' >pins/cql/src/test/RingGuide.java
         touch base/Problem.java
         git init -q && git config user.name test && git config user.email test@localhost
         git add . && git commit -qm first
@@ -70,6 +71,18 @@ class SuiteSelectionTest {
             .filter(line -> line.matches("\\w+ +passed +1 tests +2 s.*"))
             .count());
     assertEquals(Set.of("quick"), selected("--since HEAD~"));
+  }
+
+  @Test
+  void since_pageThatALongTestReads_selectsItsSuiteAndKeepsTheResults() throws Exception {
+    shell("mkdir docs/guides && touch docs/guides/ring.md docs/unread.md");
+    assertEquals(Set.of("quick", "nodes"), selected("--since HEAD"));
+    assertEquals(Set.of("none"), selected("--all --resume"));
+  }
+
+  @Test
+  void since_noChange_selectsOnlyTheQuickSuite() throws Exception {
+    assertEquals(Set.of("quick"), selected("--since HEAD"));
   }
 
   @Test
