@@ -35,7 +35,7 @@ class SuiteSelectionTest {
         cp -R "$SOURCE/dev" "$SOURCE/etc" .
         mkdir -p pins/cql/src/test base docs app/console/src/main/resources
         printf '@Tag("%s")\\n' nodes alone >pins/cql/src/test/RingTest.java
-        echo 'read("docs/guides/ring.md")' >pins/cql/src/test/RingGuide.java
+        echo 'read("docs/guides/feeds.md")' >pins/cql/src/test/RingGuide.java
         touch base/Problem.java
         git init -q && git config user.name test && git config user.email test@localhost
         git add . && git commit -qm first
@@ -75,7 +75,7 @@ class SuiteSelectionTest {
 
   @Test
   void since_pageThatALongTestReads_selectsItsSuiteAndKeepsTheResults() throws Exception {
-    shell("mkdir docs/guides && touch docs/guides/ring.md docs/unread.md");
+    shell("mkdir docs/guides && touch docs/guides/feeds.md docs/README.md");
     assertEquals(Set.of("quick", "nodes"), selected("--since HEAD"));
     assertEquals(Set.of("none"), selected("--all --resume"));
   }
