@@ -174,13 +174,15 @@ final class FakeHosts implements AutoCloseable {
         .count();
   }
 
-  /// A store on CQL publishes its changes in real time, so the limit is real time too.
+  /// Runs until the condition holds, and fails only when two limits have passed. A wait may have to
+  /// outlast a lease, however slow the store is, so one limit is in simulated time. A store on CQL
+  /// publishes its changes in real time, so the other is in real time.
   void until(BooleanSupplier condition) {
     long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-    while (!condition.getAsBoolean()) {
+    for (int seconds = 0; !condition.getAsBoolean(); seconds++) {
       Reconciler reconciler = services.sweeps().reconciler();
       assertTrue(
-          System.nanoTime() - end < 0,
+          seconds < 2 * SETTINGS.lease().toSeconds() || System.nanoTime() - end < 0,
           () -> reconciler.status() + " " + reconciler.rebalancer().status());
       run(1);
     }
