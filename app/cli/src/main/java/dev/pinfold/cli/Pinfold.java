@@ -61,6 +61,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -88,7 +89,7 @@ public final class Pinfold implements RootCommand, Runnable {
   private final Map<String, String> environment;
   private final Interruption interruption;
 
-  @Spec CommandSpec spec = CommandSpec.create();
+  @Spec @Nullable CommandSpec spec;
 
   Pinfold(InputStream standardInput, Map<String, String> environment, Interruption interruption) {
     this.standardInput = standardInput;
@@ -168,18 +169,12 @@ public final class Pinfold implements RootCommand, Runnable {
         && !Boolean.getBoolean(AgentPackage.PROPERTY)
         && PinCommand.commands().create(arguments.get(1)) instanceof Callable<?> command) {
       Json.preload();
-      CommandLine lean =
-          LeanCommand.parse(
-              this,
-              "pinfold pin " + arguments.get(1),
-              command,
-              arguments.subList(2, arguments.size()));
-      if (lean != null) {
-        lean.setOut(out).setErr(err);
+      LeanCommand lean = new LeanCommand(this, "pinfold pin " + arguments.get(1), out, err);
+      if (lean.parse(command, arguments.subList(2, arguments.size()))) {
         try {
           return (Integer) Objects.requireNonNull(command.call());
         } catch (Exception e) {
-          return failures.handleExecutionException(e, lean, lean.getParseResult());
+          return failures.handle(e, lean.optionNames(), out, err);
         }
       }
     }
@@ -276,6 +271,7 @@ public final class Pinfold implements RootCommand, Runnable {
 
   @Override
   public void run() {
-    spec.commandLine().usage(spec.commandLine().getOut());
+    CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
+    commandLine.usage(commandLine.getOut());
   }
 }

@@ -7,9 +7,9 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.PemContext;
 import dev.pinfold.cli.command.Address;
+import dev.pinfold.cli.command.CommandMixin;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.NextStep;
-import dev.pinfold.cli.command.RootCommand;
 import dev.pinfold.cli.command.TokenFile;
 import dev.pinfold.node.config.AdminConfig;
 import dev.pinfold.node.config.ClientProfile;
@@ -24,16 +24,13 @@ import java.util.Map;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// Mixin with the server address and credentials.
 ///
 /// In order of precedence, the sources are an explicit option, the profile named by `--profile`,
 /// the environment, and the `default` profile.
-public final class ServerOptions {
+public final class ServerOptions extends CommandMixin {
 
   private static final int PLACE = CommonOptions.LAST - 1;
   private static final String DEFAULT_PROFILE = "default";
@@ -42,7 +39,6 @@ public final class ServerOptions {
       names = "--host",
       paramLabel = "ADDRESS",
       order = PLACE,
-      defaultValue = "${env:PINFOLD_HOST:-http://127.0.0.1:9094}",
       description = "The IPFS Cluster API address (default: http://127.0.0.1:9094).")
   String host = "";
 
@@ -50,7 +46,6 @@ public final class ServerOptions {
       names = {"--admin", "--server"},
       paramLabel = "ADDRESS",
       order = PLACE,
-      defaultValue = "${env:PINFOLD_ADMIN:-http://127.0.0.1:9096}",
       description =
           "The admin API address, or several separated by commas (default:"
               + " http://127.0.0.1:9096).")
@@ -67,7 +62,6 @@ public final class ServerOptions {
       names = "--basic-auth",
       paramLabel = "USER:PASSWORD",
       order = PLACE,
-      defaultValue = "${env:CLUSTER_CREDENTIALS}",
       description = "Credentials for the IPFS Cluster API. Prefer --credentials-file.")
   @Nullable String basicAuth;
 
@@ -82,7 +76,6 @@ public final class ServerOptions {
       names = "--token-file",
       paramLabel = "FILE",
       order = PLACE,
-      defaultValue = "${env:PINFOLD_TOKEN_FILE}",
       description = "A file that contains a token for the admin API.")
   @Nullable Path tokenFile;
 
@@ -117,9 +110,6 @@ public final class ServerOptions {
 
   @Option(names = "--secret", hidden = true)
   @Nullable String secret;
-
-  @Spec(Spec.Target.MIXEE)
-  CommandSpec command = CommandSpec.create();
 
   /// The server selected for an API.
   ///
@@ -247,7 +237,7 @@ public final class ServerOptions {
   }
 
   private boolean isGiven(String option) {
-    return command.commandLine().getParseResult().hasMatchedOption(option);
+    return invocation().isGiven(option);
   }
 
   private @Nullable String variable(String name) {
@@ -256,19 +246,17 @@ public final class ServerOptions {
   }
 
   private Map<String, String> environment() {
-    return ((RootCommand) command.root().userObject()).environment();
+    return invocation().root().environment();
   }
 
   /// @param authorization the header value, or null to use the credentials in the URL, if any
   private ApiClient client(Api api, Choice choice, @Nullable String authorization) {
     if (secret != null && !secret.isEmpty()) {
-      throw new CommandLine.ParameterException(
-          command.commandLine(), "--secret is not supported: Pinfold has no libp2p endpoint");
+      throw invocation().usage("--secret is not supported: Pinfold has no libp2p endpoint");
     }
     SSLContext tls = tls(choice);
     if (staleness != null && DurationText.parse(staleness) == null) {
-      throw new CommandLine.ParameterException(
-          command.commandLine(), "--max-staleness must be a duration such as 5s or 2m");
+      throw invocation().usage("--max-staleness must be a duration such as 5s or 2m");
     }
     List<Access> all = new ArrayList<>();
     for (String one : choice.address().split(",", -1)) {
@@ -289,7 +277,7 @@ public final class ServerOptions {
 
   private @Nullable SSLContext tls(Choice choice) {
     if (trustsAnybody) {
-      command.commandLine().getErr().println("warning: the server's certificate is not verified");
+      invocation().err().println("warning: the server's certificate is not verified");
       return InsecureTrustManager.trusted();
     }
     Path authorities = file("--ca", "PINFOLD_CA", ca, choice, ClientProfile::ca);

@@ -4,11 +4,10 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// Mixin with the options that every command has, and with access to the process's streams and
 /// environment.
@@ -16,7 +15,7 @@ import picocli.CommandLine.Spec;
 /// ```java
 /// @Mixin CommonOptions common = new CommonOptions();
 /// ```
-public final class CommonOptions {
+public final class CommonOptions extends CommandMixin {
 
   /// The sort order of shared options in the help: after the command's own options.
   public static final int LAST = 1_000;
@@ -50,12 +49,9 @@ public final class CommonOptions {
       description = "Show this help.")
   boolean help;
 
-  @Spec(Spec.Target.MIXEE)
-  CommandSpec command = CommandSpec.create();
-
   /// Returns the command's output.
   public Output output() {
-    return new Output(command.commandLine().getOut(), command.commandLine().getErr(), format());
+    return new Output(invocation().out(), invocation().err(), format());
   }
 
   /// Whether the caller used ipfs-cluster-ctl's `--enc` option and so expects its output format.
@@ -88,7 +84,7 @@ public final class CommonOptions {
 
   /// Creates a usage error for arguments that parse but are invalid, alone or in combination.
   public RuntimeException usage(String message) {
-    return new picocli.CommandLine.ParameterException(command.commandLine(), message);
+    return invocation().usage(message);
   }
 
   /// Runs a command of another group as part of this command, sharing its output.
@@ -96,7 +92,7 @@ public final class CommonOptions {
   /// @param arguments the arguments after the group's name
   /// @return its exit code
   public int execute(String name, CommandLine group, List<String> arguments) {
-    CommandLine root = command.root().commandLine();
+    CommandLine root = Objects.requireNonNull(spec).root().commandLine();
     List<String> all = new ArrayList<>(List.of(name));
     all.addAll(arguments);
     return new CommandLine(process())
@@ -109,6 +105,6 @@ public final class CommonOptions {
   }
 
   private RootCommand process() {
-    return (RootCommand) command.root().userObject();
+    return invocation().root();
   }
 }

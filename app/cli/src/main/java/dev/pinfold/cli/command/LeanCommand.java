@@ -4,61 +4,100 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
 import java.lang.classfile.Annotation;
-import java.lang.classfile.AnnotationElement;
-import java.lang.classfile.AnnotationValue;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.FieldModel;
 import java.lang.reflect.Field;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
-import java.util.Arrays;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.IGetter;
-import picocli.CommandLine.Model.ISetter;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParameterException;
 
-/// Parses the arguments of one command without building picocli's model by reflection, which takes
-/// longer than a short command runs.
+/// Parses the plain arguments of one command without picocli, whose initialization takes longer
+/// than a short command runs.
 ///
-/// It reads the same annotations from the class files, because reflection generates a class for
-/// each annotation type. The resulting model has no parent commands and no help, so the caller uses
-/// the full model for help and for invalid arguments.
-public final class LeanCommand {
+/// It reads picocli's annotations from the class files, because reflection generates a class for
+/// each annotation type. It accepts positional parameters, flags, `NAME VALUE` and `NAME=VALUE`.
+/// The caller leaves every other form to picocli, including help and all invalid arguments.
+public final class LeanCommand implements Invocation {
 
-  private LeanCommand() {}
+  private final RootCommand root;
+  private final String name;
+  private final PrintWriter out;
+  private final PrintWriter err;
+  private final List<LeanArgument> declared = new ArrayList<>();
+  private final Map<String, LeanArgument> options = new HashMap<>();
 
-  /// Sets the fields of a command from the arguments after its name.
-  ///
   /// @param name the full name, such as `pinfold pin ls`
-  /// @return null if the arguments need the full model; the command must then be discarded
-  /// @throws IllegalStateException if the command has an unsupported annotation
-  public static @Nullable CommandLine parse(
-      RootCommand root, String name, Object command, List<String> arguments)
-      throws IOException, ReflectiveOperationException {
-    // A file of arguments can be a pipe, which cannot be read twice.
-    if (arguments.stream().anyMatch(argument -> argument.startsWith("@"))) {
-      return null;
-    }
-    CommandSpec spec = CommandSpec.wrapWithoutInspection(root).name(name);
-    addFields(command, spec);
-    CommandLine line = new CommandLine(spec);
-    try {
-      line.parseArgs(ArgumentOrder.of(line, arguments).toArray(String[]::new));
-    } catch (CommandLine.ParameterException _) {
-      // The full model reports the error.
-      return null;
-    }
-    return line.isUsageHelpRequested() ? null : line;
+  public LeanCommand(RootCommand root, String name, PrintWriter out, PrintWriter err) {
+    this.root = root;
+    this.name = name;
+    this.out = out;
+    this.err = err;
   }
 
-  private static void addFields(Object owner, CommandSpec spec)
+  /// Sets the fields of a command from the arguments after its name. Call it once.
+  ///
+  /// @return false if picocli has to parse the arguments; the command must then be discarded
+  /// @throws IllegalStateException if the command has an unsupported annotation or type
+  public boolean parse(Object command, List<String> arguments)
       throws IOException, ReflectiveOperationException {
+    declareFields(command);
+    Queue<String> rest = new ArrayDeque<>(arguments);
+    Queue<String> positional = new ArrayDeque<>();
+    while (!rest.isEmpty()) {
+      String argument = rest.remove();
+      if (isValue(argument)) {
+        positional.add(argument);
+      } else if (!addOption(argument, rest)) {
+        return false;
+      }
+    }
+    for (LeanArgument argument : declared) {
+      while (argument.names().isEmpty()
+          && !positional.isEmpty()
+          && (argument.isRepeatable() || !argument.isGiven())) {
+        argument.add(positional.remove());
+      }
+      if (!argument.store()) {
+        return false;
+      }
+    }
+    return positional.isEmpty();
+  }
+
+  /// picocli reads further arguments from the file that `@FILE` names.
+  private static boolean isValue(String argument) {
+    return !argument.startsWith("-") && !argument.startsWith("@");
+  }
+
+  private boolean addOption(String argument, Queue<String> rest) {
+    int equals = argument.indexOf('=');
+    LeanArgument option = options.get(equals < 0 ? argument : argument.substring(0, equals));
+    if (option == null || (option.isFlag() && equals >= 0)) {
+      return false;
+    }
+    String value =
+        option.isFlag() ? "true" : equals < 0 ? rest.poll() : argument.substring(equals + 1);
+    if (value == null || !isValue(value)) {
+      return false;
+    }
+    option.add(value);
+    return true;
+  }
+
+  private void declareFields(Object owner) throws IOException, ReflectiveOperationException {
+    if (owner instanceof CommandMixin mixin) {
+      mixin.lean = this;
+    }
     Class<?> type = owner.getClass();
     byte[] bytes;
     try (InputStream in =
@@ -71,12 +110,9 @@ public final class LeanCommand {
         field.setAccessible(true);
         for (Annotation annotation : attribute.annotations()) {
           switch (annotation.className().stringValue()) {
-            case "Lpicocli/CommandLine$Mixin;" -> addFields(requireNonNull(field.get(owner)), spec);
-            case "Lpicocli/CommandLine$Spec;" -> field.set(owner, spec);
-            case "Lpicocli/CommandLine$Option;" ->
-                spec.addOption(option(annotation, new Binding(owner, field)));
-            case "Lpicocli/CommandLine$Parameters;" ->
-                spec.addPositional(positional(annotation, new Binding(owner, field)));
+            case "Lpicocli/CommandLine$Mixin;" -> declareFields(requireNonNull(field.get(owner)));
+            case "Lpicocli/CommandLine$Option;", "Lpicocli/CommandLine$Parameters;" ->
+                declare(new LeanArgument(owner, field, annotation));
             default -> throw new IllegalStateException("unsupported annotation on " + field);
           }
         }
@@ -84,86 +120,42 @@ public final class LeanCommand {
     }
   }
 
-  private static OptionSpec option(Annotation annotation, Binding binding)
-      throws IllegalAccessException {
-    OptionSpec.Builder option = OptionSpec.builder(binding.field().getName());
-    for (AnnotationElement element : annotation.elements()) {
-      switch (element.name().stringValue()) {
-        case "names" ->
-            option.names(
-                ((AnnotationValue.OfArray) element.value())
-                    .values().stream().map(LeanCommand::string).toArray(String[]::new));
-        case "defaultValue" -> option.defaultValue(string(element.value()));
-        case "usageHelp" ->
-            option.usageHelp(((AnnotationValue.OfBoolean) element.value()).booleanValue());
-        default -> requireHelpOnly(element, binding);
-      }
-    }
-    return option
-        .type(binding.field().getType())
-        .auxiliaryTypes(binding.elementTypes())
-        .initialValue(binding.get())
-        .getter(binding)
-        .setter(binding)
-        .build();
-  }
-
-  private static PositionalParamSpec positional(Annotation annotation, Binding binding)
-      throws IllegalAccessException {
-    // These are the annotation's defaults, which differ from the builder's.
-    boolean many = binding.field().getType() == List.class;
-    PositionalParamSpec.Builder parameter =
-        PositionalParamSpec.builder().index(many ? "*" : "0+").arity(many ? "0..1" : "1");
-    for (AnnotationElement element : annotation.elements()) {
-      switch (element.name().stringValue()) {
-        case "arity" -> parameter.arity(string(element.value()));
-        case "index" -> parameter.index(string(element.value()));
-        default -> requireHelpOnly(element, binding);
-      }
-    }
-    return parameter
-        .required(parameter.arity().min() > 0)
-        .type(binding.field().getType())
-        .auxiliaryTypes(binding.elementTypes())
-        .initialValue(binding.get())
-        .getter(binding)
-        .setter(binding)
-        .build();
-  }
-
-  private static void requireHelpOnly(AnnotationElement element, Binding binding) {
-    String name = element.name().stringValue();
-    if (!List.of("description", "paramLabel", "order", "hidden").contains(name)) {
-      throw new IllegalStateException("unsupported attribute " + name + " on " + binding.field());
+  private void declare(LeanArgument argument) {
+    declared.add(argument);
+    for (String option : argument.names()) {
+      options.put(option, argument);
     }
   }
 
-  private static String string(AnnotationValue value) {
-    return ((AnnotationValue.OfString) value).stringValue();
+  /// Returns the names of all options that the command accepts.
+  public Set<String> optionNames() {
+    return options.keySet();
   }
 
-  private record Binding(Object owner, Field field) implements IGetter, ISetter {
+  @Override
+  public RootCommand root() {
+    return root;
+  }
 
-    Class<?>[] elementTypes() {
-      Type[] types =
-          field.getGenericType() instanceof ParameterizedType generic
-              ? generic.getActualTypeArguments()
-              : new Type[] {field.getType()};
-      return Arrays.copyOf(types, types.length, Class[].class);
-    }
+  @Override
+  public PrintWriter out() {
+    return out;
+  }
 
-    // The signature is picocli's.
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
-    @Override
-    public <T> @Nullable T get() throws IllegalAccessException {
-      return (T) field.get(owner);
-    }
+  @Override
+  public PrintWriter err() {
+    return err;
+  }
 
-    @Override
-    public <T> @Nullable T set(T value) throws IllegalAccessException {
-      T previous = get();
-      field.set(owner, value);
-      return previous;
-    }
+  @Override
+  public boolean isGiven(String option) {
+    LeanArgument known = options.get(option);
+    return known != null && known.isGiven();
+  }
+
+  @Override
+  public ParameterException usage(String message) {
+    CommandLine command = new CommandLine(CommandSpec.create().name(name)).setErr(err);
+    return new ParameterException(command, message);
   }
 }
