@@ -102,7 +102,7 @@ public final class ServerOptions extends CommandMixin {
   @Option(names = "--force-http", hidden = true)
   boolean forceHttp;
 
-  @Option(names = "--silence", hidden = true, paramLabel = "SECONDS", defaultValue = "0")
+  @Option(names = "--silence", hidden = true, paramLabel = "SECONDS")
   int silenceSeconds;
 
   @Option(names = "--no-check-certificate", hidden = true)

@@ -2,6 +2,7 @@ package dev.pinfold.cli.command;
 
 import static java.util.Objects.requireNonNull;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -17,6 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -50,7 +54,9 @@ public final class LeanCommand implements Invocation {
   /// @throws IllegalStateException if the command has an unsupported annotation or type
   public boolean parse(Object command, List<String> arguments)
       throws IOException, ReflectiveOperationException {
-    declareFields(command);
+    try (ZipFile jar = openJar()) {
+      declareFields(command, jar);
+    }
     Queue<String> rest = new ArrayDeque<>(arguments);
     Queue<String> positional = new ArrayDeque<>();
     while (!rest.isEmpty()) {
@@ -94,29 +100,44 @@ public final class LeanCommand implements Invocation {
     return true;
   }
 
-  private void declareFields(Object owner) throws IOException, ReflectiveOperationException {
+  private void declareFields(Object owner, @Nullable ZipFile jar)
+      throws IOException, ReflectiveOperationException {
     if (owner instanceof CommandMixin mixin) {
       mixin.lean = this;
     }
     Class<?> type = owner.getClass();
-    byte[] bytes;
-    try (InputStream in =
-        type.getModule().getResourceAsStream(type.getName().replace('.', '/') + ".class")) {
-      bytes = in.readAllBytes();
-    }
-    for (FieldModel model : ClassFile.of().parse(bytes).fields()) {
+    for (FieldModel model : ClassFile.of().parse(classFile(type, jar)).fields()) {
       for (var attribute : model.findAttributes(Attributes.runtimeVisibleAnnotations())) {
         Field field = type.getDeclaredField(model.fieldName().stringValue());
         field.setAccessible(true);
         for (Annotation annotation : attribute.annotations()) {
           switch (annotation.className().stringValue()) {
-            case "Lpicocli/CommandLine$Mixin;" -> declareFields(requireNonNull(field.get(owner)));
+            case "Lpicocli/CommandLine$Mixin;" ->
+                declareFields(requireNonNull(field.get(owner)), jar);
             case "Lpicocli/CommandLine$Option;", "Lpicocli/CommandLine$Parameters;" ->
                 declare(new LeanArgument(owner, field, annotation));
             default -> throw new IllegalStateException("unsupported annotation on " + field);
           }
         }
       }
+    }
+  }
+
+  /// Opens the jar that `java -jar` started, if any. The class loader would first parse the jar's
+  /// whole class path, which cached classes do not need.
+  private static @Nullable ZipFile openJar() throws IOException {
+    File jar = new File(System.getProperty("java.class.path", ""));
+    return jar.isFile() ? new ZipFile(jar) : null;
+  }
+
+  private static byte[] classFile(Class<?> type, @Nullable ZipFile jar) throws IOException {
+    String path = type.getName().replace('.', '/') + ".class";
+    ZipEntry entry = jar == null ? null : jar.getEntry(path);
+    try (InputStream in =
+        jar == null || entry == null
+            ? type.getModule().getResourceAsStream(path)
+            : jar.getInputStream(entry)) {
+      return in.readAllBytes();
     }
   }
 
