@@ -39,6 +39,7 @@ public final class ServerOptions extends CommandMixin {
       names = "--host",
       paramLabel = "ADDRESS",
       order = PLACE,
+      defaultValue = "${env:PINFOLD_HOST:-http://127.0.0.1:9094}",
       description = "The IPFS Cluster API address (default: http://127.0.0.1:9094).")
   String host = "";
 
@@ -46,6 +47,7 @@ public final class ServerOptions extends CommandMixin {
       names = {"--admin", "--server"},
       paramLabel = "ADDRESS",
       order = PLACE,
+      defaultValue = "${env:PINFOLD_ADMIN:-http://127.0.0.1:9096}",
       description =
           "The admin API address, or several separated by commas (default:"
               + " http://127.0.0.1:9096).")
@@ -62,6 +64,7 @@ public final class ServerOptions extends CommandMixin {
       names = "--basic-auth",
       paramLabel = "USER:PASSWORD",
       order = PLACE,
+      defaultValue = "${env:CLUSTER_CREDENTIALS}",
       description = "Credentials for the IPFS Cluster API. Prefer --credentials-file.")
   @Nullable String basicAuth;
 
@@ -76,6 +79,7 @@ public final class ServerOptions extends CommandMixin {
       names = "--token-file",
       paramLabel = "FILE",
       order = PLACE,
+      defaultValue = "${env:PINFOLD_TOKEN_FILE}",
       description = "A file that contains a token for the admin API.")
   @Nullable Path tokenFile;
 

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// One option or positional parameter of a [LeanCommand], and the field that stores it.
 final class LeanArgument {
 
+  private static final String VARIABLE = "${env:";
+
   private final Object owner;
   private final Field field;
   private final List<String> names = new ArrayList<>();
@@ -39,7 +41,7 @@ final class LeanArgument {
             names.add(string(name));
           }
         }
-        case "defaultValue" -> defaultValue = string(value);
+        case "defaultValue" -> defaultValue = expand(string(value));
         case "arity" -> arity = string(value);
         case "usageHelp" -> help = true;
         // Positional parameters are declared in the order of their indexes.
@@ -54,6 +56,17 @@ final class LeanArgument {
 
   private static String string(AnnotationValue value) {
     return ((AnnotationValue.OfString) value).stringValue();
+  }
+
+  /// Expands a default of the form `${env:NAME}` or `${env:NAME:-FALLBACK}`.
+  private static @Nullable String expand(String text) {
+    if (!text.startsWith(VARIABLE)) {
+      return text;
+    }
+    int end = text.length() - 1;
+    int fallback = text.indexOf(":-");
+    String value = System.getenv(text.substring(VARIABLE.length(), fallback < 0 ? end : fallback));
+    return value != null || fallback < 0 ? value : text.substring(fallback + 2, end);
   }
 
   /// Returns the names of an option. A positional parameter has none.
