@@ -38,6 +38,10 @@ public final class AdmissionQueue {
   /// A higher value serves more requests, but at 6 the agents already fall behind.
   private static final int RUNNABLE_PER_PROCESSOR = 4;
 
+  /// This many requests always run. Requests that are being rejected are runnable too, and would
+  /// otherwise leave so few accepted ones that they could not share their commits.
+  public static final int RUNNING_PER_PROCESSOR = 8;
+
   /// A caller is not rejected while the average caller has this many times its requests.
   private static final int LIGHT_FACTOR = 4;
 
@@ -215,7 +219,8 @@ public final class AdmissionQueue {
     if (now - congestedUntil >= 0) {
       return waiting;
     }
-    int guaranteed = Math.max(processors - running, now - lastStart >= STALL_MAX.toNanos() ? 1 : 0);
+    int overdue = now - lastStart >= STALL_MAX.toNanos() ? 1 : 0;
+    int guaranteed = Math.max(RUNNING_PER_PROCESSOR * processors - running, overdue);
     return Math.max(guaranteed, (long) RUNNABLE_PER_PROCESSOR * processors - runnable.getAsLong());
   }
 }

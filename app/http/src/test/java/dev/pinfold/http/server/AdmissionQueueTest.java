@@ -23,10 +23,12 @@ import org.junit.jupiter.api.Test;
 /// Each test starts with saturated processors, and with as many requests as never wait.
 class AdmissionQueueTest {
   private static final Duration SHORT = Duration.ofNanos(1);
+  private static final int PROCESSORS = 2;
+  private static final int GUARANTEED = PROCESSORS * AdmissionQueue.RUNNING_PER_PROCESSOR;
 
   private final AtomicLong runnable = new AtomicLong(100);
   private final AtomicLong nanos = new AtomicLong();
-  private final AdmissionQueue queue = new AdmissionQueue(2, runnable::get, nanos::get);
+  private final AdmissionQueue queue = new AdmissionQueue(PROCESSORS, runnable::get, nanos::get);
   private final BlockingQueue<String> results = new LinkedBlockingQueue<>();
 
   @BeforeEach
@@ -89,13 +91,29 @@ class AdmissionQueueTest {
   @Test
   void enter_withOneRequestDuringTheRecovery_waitsForItsTurn() throws InterruptedException {
     sustainOverload();
-    for (int i = 0; i < AdmissionQueue.UNQUEUED_MAX - 1; i++) {
+    for (int i = 0; i < AdmissionQueue.UNQUEUED_MAX; i++) {
       queue.leave("alice");
+    }
+    for (int i = 1; i < GUARANTEED; i++) {
+      assertTrue(queue.enter("caller " + i, SHORT));
     }
     enqueue("bob");
     assertFalse(queue.enter("alice", AdmissionQueue.STALL_MAX));
 
     assertEquals("bob", startedAfter(AdmissionQueue.STALL_MAX));
+  }
+
+  @Test
+  void enter_whileRejectionsSaturateTheProcessors_keepsTheGuaranteedNumberRunning()
+      throws InterruptedException {
+    sustainOverload();
+    for (int i = 0; i <= AdmissionQueue.UNQUEUED_MAX; i++) {
+      queue.leave("alice");
+    }
+    for (int i = 0; i < GUARANTEED; i++) {
+      assertTrue(queue.enter("alice", SHORT));
+    }
+    assertFalse(queue.enter("alice", SHORT));
   }
 
   @Test
