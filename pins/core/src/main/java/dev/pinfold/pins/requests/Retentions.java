@@ -3,6 +3,7 @@ package dev.pinfold.pins.requests;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Charges;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -23,6 +24,7 @@ import dev.pinfold.pins.names.NameRecords;
 import dev.pinfold.pins.rules.SurplusRule;
 import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.PinWriter;
+import java.lang.System.Logger;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,6 +65,7 @@ public final class Retentions {
   /// The maximum number of other retentions that one [#credit] includes.
   private static final int CREDITED_MAX = 1_000;
 
+  private static final Logger LOG = System.getLogger(Retentions.class.getName());
   private static final int PAGE = 200;
   private static final int WATCHED_MAX = 20_000;
   private static final RequestQuery ALL = RequestQuery.of(RequestId.RETENTION_OWNER);
@@ -140,18 +143,19 @@ public final class Retentions {
   }
 
   /// Tries to create a successor, retain the roots for it and remove `replaced` in one commit.
-  /// This requires a CID without a pin, for which every root is certain to be needed.
+  /// Every root is retained, because only the commit shows whether the successor has safe copies.
   ///
   /// @return the outcome of the creation, or null if nothing was written
   public @Nullable Outcome tryReplace(
       PinRequest replaced, Submission creation, Submission removal) {
     Command.Want successor = (Command.Want) creation.command();
-    if (!store.hasTransactions() || store.pin(successor.cid()) != null) {
+    if (!store.hasTransactions()) {
       return null;
     }
     Retention link = Retention.until(successor.cid(), successor.id());
     List<Command.Want> wants =
         roots(replaced, confirmed.get(), clock.instant()).stream()
+            .filter(root -> !root.pin().cid().equals(successor.cid()))
             .limit(ROOTS_MAX)
             .map(root -> want(root.request(), link, replaced.owner()))
             .toList();
@@ -160,7 +164,29 @@ public final class Retentions {
     batch.add(removal);
     List<Outcome> outcomes = writer.tryAtomically(batch);
     wants.forEach(want -> due.add(want.id()));
-    return outcomes.isEmpty() ? null : outcomes.getFirst();
+    if (outcomes.isEmpty()) {
+      return null;
+    }
+    if (outcomes.getFirst() instanceof Outcome.Done(_, PinRequest created, _)
+        && created != null
+        && created.status() == PinStatus.PINNED) {
+      releaseEarly(wants.stream().map(Command.Want::id).toList());
+    }
+    return outcomes.getFirst();
+  }
+
+  /// Checks new retentions before the next step does, which frees the owner's quota at once.
+  private void releaseEarly(List<RequestId> ids) {
+    try {
+      release(stored(ids));
+    } catch (ProblemException e) {
+      // The replacement is committed, so its caller must not see a failure.
+      LOG.log(Logger.Level.DEBUG, "a replaced root stays pinned until the next check", e);
+    }
+  }
+
+  private List<PinRequest> stored(List<RequestId> ids) {
+    return ids.stream().map(store::request).filter(Objects::nonNull).toList();
   }
 
   /// Retains the root block for a request that has just changed from direct to recursive.
@@ -387,7 +413,7 @@ public final class Retentions {
   public synchronized boolean step() {
     List<RequestId> ids = due.stream().limit(PAGE).toList();
     ids.forEach(due::remove);
-    release(ids.stream().map(store::request).filter(Objects::nonNull).toList());
+    release(stored(ids));
     List<PinRequest> page = nextPage();
     release(page.stream().filter(each -> !each.id().isBlockSize()).toList());
     page.stream()

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
@@ -400,22 +403,68 @@ abstract class ReplacementsContract extends ContractSection {
   @Test
   void replace_newCid_takesOneCommitIfTheStoreHasTransactions() {
     PinRequest old = pinned(bob, A, ONE);
+    int events = store.events(A, 100).size();
+    assertEquals(store.hasTransactions() ? 1 : 3, writesToReplace(old, B));
+    assertEquals(events + 2, store.events(A, 100).size());
+    assertEquals(1, copies(A));
+  }
+
+  @Test
+  void replace_sameCid_takesOneCommitIfTheStoreHasTransactions() {
+    assertEquals(store.hasTransactions() ? 1 : 2, writesToReplace(pinned(bob, A, ONE), A));
+    assertEquals(listed(bob.number()), List.of(pin(A).requests().getFirst().id()));
+    assertEquals(List.of(), listed(RequestId.RETENTION_OWNER));
+    assertEquals(1, copies(A));
+  }
+
+  @Test
+  void replace_cidThatIsBeingFetched_takesOneCommitIfTheStoreHasTransactions() {
+    services.pins().want(alice, Wish.of(B, ONE, false));
+    assertEquals(store.hasTransactions() ? 1 : 3, writesToReplace(pinned(bob, A, ONE), B));
+    housekeeping();
+    assertEquals(1, copies(A));
+    reportOneCopy(B, 0);
+    assertReleased(A);
+  }
+
+  @Test
+  void replace_pinnedCidAndTheReleaseOfTheRootFails_succeedsAndReleasesLater() {
+    pinned(alice, B, ONE);
+    PinRequest old = pinned(bob, A, ONE);
+    AtomicInteger failures = new AtomicInteger(store.hasTransactions() ? 1 : 0);
+    services =
+        servicesOn(
+            proxy(
+                (_, method, arguments) -> {
+                  if (method.getName().equals("apply") && failures.getAndDecrement() > 0) {
+                    throw new ProblemException(
+                        Problem.of(Problem.Kind.UNAVAILABLE, ErrorCodes.OVERLOADED, "injected"));
+                  }
+                  return method.invoke(store, arguments);
+                }));
+    heartbeats();
+    services.pins().replace(bob, old.id(), B, ONE, null);
+    assertNull(store.request(old.id()));
+    assertEquals(store.hasTransactions(), !pin(A).isReleased());
+    housekeeping();
+    assertReleased(A);
+  }
+
+  /// Replaces a request of `bob`, and returns the number of writes to the store.
+  private int writesToReplace(PinRequest old, Cid cid) {
     AtomicInteger writes = new AtomicInteger();
-    PinStore counting =
-        (PinStore)
-            Proxy.newProxyInstance(
-                PinStore.class.getClassLoader(),
-                new Class<?>[] {PinStore.class},
+    services =
+        servicesOn(
+            proxy(
                 (_, method, arguments) -> {
                   writes.addAndGet(method.getName().matches("apply|tryAtomically") ? 1 : 0);
                   return method.invoke(store, arguments);
-                });
-    int events = store.events(A, 100).size();
-    servicesOn(counting).pins().replace(bob, old.id(), B, ONE, null);
-    assertEquals(store.hasTransactions() ? 1 : 3, writes.get());
-    assertEquals(events + 2, store.events(A, 100).size());
+                }));
+    heartbeats();
+    writes.set(0);
+    services.pins().replace(bob, old.id(), cid, ONE, null);
     assertNull(store.request(old.id()));
-    assertEquals(1, copies(A));
+    return writes.get();
   }
 
   @Test
@@ -443,6 +492,10 @@ abstract class ReplacementsContract extends ContractSection {
               ? false
               : method.invoke(store, arguments);
         };
+    return proxy(handler);
+  }
+
+  private static PinStore proxy(InvocationHandler handler) {
     return (PinStore)
         Proxy.newProxyInstance(
             PinStore.class.getClassLoader(), new Class<?>[] {PinStore.class}, handler);
