@@ -8,8 +8,12 @@ import dev.pinfold.bench.served.harness.Plan;
 import dev.pinfold.bench.served.harness.Schedule;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -19,10 +23,39 @@ record Overload(Plan plan, Testbed bed, Report report) {
 
   private static final int CLIENTS = 1_000;
 
+  /// @param peak requests per second without an overload
+  /// @param served accepted requests per second
+  private record Round(double peak, double served, double p99Millis, double backlogSeconds) {
+    double ratio() {
+      return served / peak;
+    }
+  }
+
+  /// Reports the medians of several rounds, because a compaction can distort any single one.
   void run() throws IOException, InterruptedException {
-    Duration time = Duration.ofSeconds(plan.quick() ? 3 : 20);
-    // The first burst warms up the server.
-    bed.burst(time.multipliedBy(2));
+    // Compilation and index merges lower the peak at first, which would raise the ratio.
+    bed.burst(Duration.ofSeconds(plan.quick() ? 6 : 80));
+    List<Round> rounds = new ArrayList<>();
+    for (int left = plan.quick() ? 1 : 3; left > 0; left--) {
+      rounds.add(round(Duration.ofSeconds(plan.quick() ? 3 : 20)));
+    }
+    String note =
+        rounds.stream()
+            .map(round -> Report.print(round.served()) + " of " + Report.print(round.peak()))
+            .collect(Collectors.joining("; ", "requests per second: ", ""));
+    figure(
+        "served rate / peak rate", median(rounds, Round::ratio), "times", Goal.atLeast(0.8), note);
+    figure(
+        "p99 of accepted requests", median(rounds, Round::p99Millis), "ms", Goal.atMost(250), "");
+    figure(
+        "time to clear the backlogs",
+        median(rounds, Round::backlogSeconds),
+        "s",
+        Goal.atMost(5),
+        "");
+  }
+
+  private Round round(Duration time) throws IOException, InterruptedException {
     long start = System.nanoTime();
     double peak = bed.burst(time) / secondsSince(start);
 
@@ -55,23 +88,12 @@ record Overload(Plan plan, Testbed bed, Report report) {
     double served = micros.getTotalCount() / secondsSince(schedule.start());
     long end = System.nanoTime();
     bed.awaitBacklogs();
-    double backlog = secondsSince(end);
+    report.note(micros.getTotalCount() + " requests were accepted, and " + rejected + " rejected");
+    return new Round(peak, served, micros.getValueAtPercentile(99) / 1e3, secondsSince(end));
+  }
 
-    String note =
-        "peak %s/s; of %d requests, %d were accepted and %d rejected"
-            .formatted(
-                Report.print(peak),
-                Math.round(2 * peak * time.toSeconds()),
-                micros.getTotalCount(),
-                rejected.get());
-    figure("served rate / peak rate", served / peak, "times", Goal.atLeast(0.8), note);
-    figure(
-        "p99 of accepted requests",
-        micros.getValueAtPercentile(99) / 1e3,
-        "ms",
-        Goal.atMost(250),
-        "");
-    figure("time to clear the backlogs", backlog, "s", Goal.atMost(5), "");
+  private static double median(List<Round> rounds, ToDoubleFunction<Round> value) {
+    return rounds.stream().mapToDouble(value).sorted().toArray()[rounds.size() / 2];
   }
 
   private static double secondsSince(long nanoTime) {
