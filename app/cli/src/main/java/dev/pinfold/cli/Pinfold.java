@@ -33,6 +33,7 @@ import dev.pinfold.cli.command.Failures;
 import dev.pinfold.cli.command.Interruption;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.LeanCommand;
+import dev.pinfold.cli.command.LiteralValues;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.RootCommand;
 import dev.pinfold.cli.command.StandardOutput;
@@ -184,7 +185,7 @@ public final class Pinfold implements RootCommand, Runnable {
         .setErr(err)
         .setExecutionExceptionHandler(failures)
         .setParameterExceptionHandler(failures)
-        .execute(ArgumentOrder.of(commandLine, arguments).toArray(String[]::new));
+        .execute(LiteralValues.escape(commandLine, ArgumentOrder.of(commandLine, arguments)));
   }
 
   /// Rejects arguments that Java could not decode. Under an ASCII locale it substitutes U+FFFD for

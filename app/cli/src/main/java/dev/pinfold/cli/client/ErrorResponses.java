@@ -152,7 +152,7 @@ final class ErrorResponses {
 
   private static Problem.Kind kind(int status) {
     return switch (status) {
-      case 400, 405, 413, 415, 422 -> Problem.Kind.INVALID;
+      case 400, 405, 413, 414, 415, 422, 431 -> Problem.Kind.INVALID;
       case 401, 403 -> Problem.Kind.LIMIT;
       case 404 -> Problem.Kind.NOT_FOUND;
       case 409, 412 -> Problem.Kind.CONFLICT;

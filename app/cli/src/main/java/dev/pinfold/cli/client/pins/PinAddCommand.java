@@ -10,6 +10,7 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -57,7 +58,7 @@ final class PinAddCommand implements Callable<Integer> {
   @Option(
       names = {"-r", "--replication"},
       paramLabel = "N",
-      description = "Replication factor; -1 pins on all peers.")
+      description = "Replication factor; -1 pins on all peers. Overrides --rmin and --rmax.")
   @Nullable Integer replication;
 
   @Option(
@@ -188,10 +189,19 @@ final class PinAddCommand implements Callable<Integer> {
     return options;
   }
 
+  /// The IPFS Cluster API reads every unknown mode as recursive.
+  private @Nullable String checkedMode() {
+    String word = mode == null ? null : mode.toLowerCase(Locale.ROOT);
+    if (word != null && !List.of("", "recursive", "direct").contains(word)) {
+      throw common.usage("--mode must be recursive or direct");
+    }
+    return word;
+  }
+
   private Map<String, @Nullable Object> options(ApiClient cluster) {
     Map<String, @Nullable Object> options = new LinkedHashMap<>();
     options.put("name", name);
-    options.put("mode", mode);
+    options.put("mode", checkedMode());
     options.put("replication", replication);
     options.put("replication-min", replicationMin);
     options.put("replication-max", replicationMax);

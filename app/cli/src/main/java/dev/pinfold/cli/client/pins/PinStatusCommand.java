@@ -39,7 +39,7 @@ public class PinStatusCommand implements Callable<Integer> {
       names = "--filter",
       paramLabel = "STATUS,...",
       defaultValue = "",
-      description = "Show only pins that have one of these statuses on some peer.")
+      description = "Without CIDs, show only pins that have one of these statuses on some peer.")
   String filter = "";
 
   @Mixin LabelOptions labels = new LabelOptions();

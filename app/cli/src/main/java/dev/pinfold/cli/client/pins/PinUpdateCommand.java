@@ -62,17 +62,19 @@ final class PinUpdateCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ApiClient cluster = server.cluster();
+    String from = PinArguments.cid(old, server);
+    String to = PinArguments.cidOrPath(updated, server);
+    if (from.equals(to)) {
+      // The IPFS Cluster API would reset the pin's options, and "pin rm OLD" would then remove it.
+      throw common.usage("OLD and NEW are the same CID; use \"pin add\" to set a pin's options");
+    }
     Map<String, @Nullable Object> options = new LinkedHashMap<>();
-    options.put("pin-update", PinArguments.cid(old, server));
+    options.put("pin-update", from);
     options.put("name", name);
     options.put("expire-in", expireIn);
     options.put("tag", tags);
     options.put("priority", priority);
-    JsonNode pin =
-        cluster.ask(
-            "POST",
-            PinPaths.of(PinArguments.cidOrPath(updated, server)) + PinPaths.query(options),
-            null);
+    JsonNode pin = cluster.ask("POST", PinPaths.of(to) + PinPaths.query(options), null);
     return waiting.print(cluster, pin, "pinned", common, ExitCode.DONE).number();
   }
 }
