@@ -86,13 +86,18 @@ final class DatabaseArchiving implements Archiving {
 
   @Override
   public Verification.Passed verify(Path parent) throws IOException, InterruptedException {
+    // A state from before the base backup cannot be restored, so wait for that backup first.
+    awaitArchived(0, "the base backup has not finished");
     Fingerprint original = database.fingerprint();
-    awaitArchived(Objects.requireNonNull(original.last()).number());
+    awaitArchived(
+        Objects.requireNonNull(original.last()).number(),
+        "the archive is not catching up with the database");
     Path scratch = parent.resolve("backup-trial-" + database.identity());
     return new Verification(new Restoration(archive, clock, (_, _) -> {}), scratch).run(original);
   }
 
-  private void awaitArchived(long entry) throws InterruptedException {
+  /// Waits until the archive has a base backup and reaches a journal entry.
+  private void awaitArchived(long entry, String timeoutReason) throws InterruptedException {
     for (long looks = PATIENCE.plus(config.every()).dividedBy(LOOK); looks > 0; looks--) {
       Archiver.Progress progress = archiver.progress();
       if (progress != null && progress.base() != null && progress.entry() >= entry) {
@@ -100,7 +105,7 @@ final class DatabaseArchiving implements Archiving {
       }
       Thread.sleep(LOOK);
     }
-    throw BackupVerifier.notReady("the archive is not catching up with the database");
+    throw BackupVerifier.notReady(timeoutReason);
   }
 
   @Override
