@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.systems.Hangup;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -113,12 +114,7 @@ class RereadConfigurationTest {
   }
 
   private static void hangUp() throws IOException, InterruptedException {
-    Path status = Path.of("/proc/self/status");
-    assumeFalse(
-        Files.exists(status)
-            && Files.readAllLines(status).stream()
-                .anyMatch(line -> line.matches("SigIgn:.*[13579bdf]")),
-        "the signal is ignored, as under nohup");
+    assumeFalse(Hangup.isIgnored(), Hangup.IGNORED);
     String self = Long.toString(ProcessHandle.current().pid());
     assertEquals(0, new ProcessBuilder("kill", "-HUP", self).start().waitFor());
   }

@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.IpfsHost;
 import dev.pinfold.acceptance.fixtures.Pinset;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
 import dev.pinfold.base.tls.Authority;
+import dev.pinfold.systems.Hangup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -64,6 +66,7 @@ class ServeWithDaemonTest {
 
   @Test
   void agentFollowsTheTokenAndCertificateOfTheAdminApi() throws Exception {
+    assumeFalse(Hangup.isIgnored(), Hangup.IGNORED);
     writeCredentials("first");
     try (IpfsHost host = IpfsHost.start("single-tls");
         ServerProcess server =
