@@ -198,7 +198,7 @@ public final class Daemon {
       fetch(List.of(root), progress);
       disk.pins.remove(root.alone());
       disk.pins.add(root);
-      swarm.everPinned.add(root.cid());
+      swarm.everPinned.putIfAbsent(root.cid(), swarm.scheduler.now());
     } finally {
       pinLock.readLock().unlock();
     }

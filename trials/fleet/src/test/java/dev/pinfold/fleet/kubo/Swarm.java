@@ -5,16 +5,16 @@ import dev.pinfold.fleet.runtime.WaitQueue;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /// The daemons that exchange blocks. All running daemons that are not isolated are connected.
 public final class Swarm {
-  /// The CIDs that any daemon has pinned so far.
-  public final Set<Cid> everPinned = new HashSet<>();
+  /// The CIDs that any daemon has pinned so far, with the time of the first pin.
+  public final Map<Cid, Long> everPinned = new HashMap<>();
 
   final Scheduler scheduler;
   final List<Daemon> daemons = new ArrayList<>();

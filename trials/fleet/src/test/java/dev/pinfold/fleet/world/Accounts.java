@@ -10,6 +10,7 @@ import dev.pinfold.pins.usage.Usage;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,10 +29,16 @@ final class Accounts {
 
   private static final String HEIR = "alice";
 
+  /// The documented time within which a change of an owner reaches the other servers.
+  private static final long PROPAGATION = 10 * Scheduler.SECOND;
+
   /// More days than a wrong clock is ahead.
   private static final int LATER_DAYS = 4;
 
   private record Holding(String owner, Block root) {}
+
+  /// A replaced quota, which other servers may apply until their cached copy expires.
+  private record CachedQuota(String owner, long limit, long until) {}
 
   /// @param storageClass empty for the owner's total
   private record Account(String owner, String storageClass) {}
@@ -45,6 +52,9 @@ final class Accounts {
   /// For all content that an owner has ever requested, the highest quota under which it may have
   /// been stored.
   private final Map<Holding, Long> allowances = new HashMap<>();
+
+  private final Map<Holding, Long> firstRequested = new HashMap<>();
+  private final List<CachedQuota> cachedQuotas = new ArrayList<>();
 
   /// The owners whose requests, taken together, have ever exceeded their quota.
   private final Set<String> overdrawn = new HashSet<>();
@@ -103,6 +113,10 @@ final class Accounts {
 
   void setQuota(String owner, long bytes) {
     world.servers.request("PATCH", "/v1/owners/" + owner, "{\"bytes_max\":" + bytes + "}");
+    // The other servers read an owner only for its requests.
+    if (world.settings.servers() > 1 && requested(owner).findAny().isPresent()) {
+      cachedQuotas.add(new CachedQuota(owner, limit(owner), world.scheduler.now() + PROPAGATION));
+    }
     quotas.put(owner, bytes);
     update();
   }
@@ -117,6 +131,7 @@ final class Accounts {
 
   void requesting(String owner, Block root) {
     allowances.putIfAbsent(new Holding(owner, root), 0L);
+    firstRequested.putIfAbsent(new Holding(owner, root), world.scheduler.now());
     update();
   }
 
@@ -125,7 +140,7 @@ final class Accounts {
         (holding, old) ->
             Math.max(
                 limit(holding.owner),
-                world.swarm.everPinned.contains(holding.root.cid()) ? old : 0));
+                world.swarm.everPinned.containsKey(holding.root.cid()) ? old : 0));
     for (String owner : quotas.keySet()) {
       if (bytes(requested(owner)) > limit(owner)) {
         overdrawn.add(owner);
@@ -220,16 +235,25 @@ final class Accounts {
             .toList();
     long allowed =
         factor
-            * roots.stream()
-                .mapToLong(root -> allowances.get(new Holding(owner, root)))
-                .max()
-                .orElse(0);
+            * roots.stream().mapToLong(root -> allowance(new Holding(owner, root))).max().orElse(0);
     if (bytes(roots.stream()) > allowed) {
       throw new Violation(
           "quota",
           "%s keeps %s, which is %d of %d bytes"
               .formatted(owner, roots, bytes(roots.stream()), allowed));
     }
+  }
+
+  /// Returns the highest quota that any server may have applied to a root.
+  private long allowance(Holding holding) {
+    long stored =
+        Math.max(
+            firstRequested.get(holding),
+            world.swarm.everPinned.getOrDefault(holding.root.cid(), Scheduler.FOREVER));
+    return cachedQuotas.stream()
+        .filter(quota -> quota.owner.equals(holding.owner) && stored <= quota.until)
+        .mapToLong(CachedQuota::limit)
+        .reduce(allowances.get(holding), Math::max);
   }
 
   /// Compares today's usage with the disks. The two limits are equal unless content has no copy, a

@@ -28,7 +28,7 @@ final class Takedowns implements Denylist, ContentFilter {
 
   void deny(Block root) {
     if (denied.add(root.cid())
-        && !world.swarm.everPinned.contains(root.cid())
+        && !world.swarm.everPinned.containsKey(root.cid())
         && !world.lies.isAbout(root)) {
       deniedInTime.add(root.cid());
     }

@@ -1,6 +1,7 @@
 package dev.pinfold.fleet.world;
 
 import dev.pinfold.fleet.kubo.Block;
+import dev.pinfold.fleet.runtime.Scheduler;
 import dev.pinfold.fleet.scenario.Violation;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The owners' own record of their tier policies, with the invariants `stay` and `promotion`.
 final class Tiers {
+  private static final int REVIEW_SECONDS = 15;
 
   /// @param warmAfter in seconds, like `coldAfter`; 0 for never
   private record Policy(String tier, int warmAfter, int coldAfter) {
@@ -101,6 +103,9 @@ final class Tiers {
             });
     Policy policy = byOwner.get(request.owner());
     TierLabel after = label(request);
+    if (!changing && policy != null && after != null && !after.equals(before)) {
+      after = awaitTier(request, policy.tier);
+    }
     if (!changing
         && policy != null
         && before != null
@@ -111,6 +116,19 @@ final class Tiers {
       }
       stays.put(request.id(), now.plusSeconds(policy.firstPeriod()));
     }
+  }
+
+  /// Returns the label once it has a tier, or after a timeout. A promotion that conflicts with a
+  /// concurrent demotion follows in the next review.
+  private @Nullable TierLabel awaitTier(Clients.Accepted request, String tier) {
+    TierLabel label = label(request);
+    for (int seconds = 0;
+        seconds < REVIEW_SECONDS && label != null && !label.tier().word().equals(tier);
+        seconds++) {
+      world.scheduler.sleep(Scheduler.SECOND);
+      label = label(request);
+    }
+    return label;
   }
 
   /// Returns null if the request has no tier or has failed.

@@ -103,6 +103,8 @@ final class TrackedSite implements NameResolver {
       startSchedulers();
     }
     if (stored() == null) {
+      // The promises of an earlier tracking ended with it, even if no commit has followed.
+      promised.clear();
       stale = null;
       PinSpec spec = PinSpec.DEFAULT.toBuilder().replication(1, max).build();
       world.servers.call(
