@@ -110,7 +110,7 @@ final class Acknowledger {
   /// The table's own item has the origins, owner and priority, which a stale response lacks.
   private void offerUnlessKnown(WorkItem item) {
     if (!table.has(item.cid(), item.epoch())) {
-      fetcher.offer(item);
+      fetcher.offerCurrent(item);
     }
   }
 
@@ -121,7 +121,7 @@ final class Acknowledger {
         counters.count(Counter.STALE);
         switch (stale.now()) {
           case NOTHING -> {}
-          case UNPIN -> fetcher.offer(WorkItem.unpin(stale.cid(), stale.epoch()));
+          case UNPIN -> fetcher.offerCurrent(WorkItem.unpin(stale.cid(), stale.epoch()));
           case PIN ->
               offerUnlessKnown(
                   new WorkItem(

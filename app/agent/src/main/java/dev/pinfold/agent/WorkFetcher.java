@@ -8,7 +8,10 @@ import dev.pinfold.agent.session.Heartbeats;
 import dev.pinfold.agent.session.Outbox;
 import dev.pinfold.agent.session.ServerOutageLog;
 import dev.pinfold.base.Backoff;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Fetches work from the server whenever the [WorkTable] has capacity and the daemon is up.
 final class WorkFetcher {
@@ -27,6 +30,11 @@ final class WorkFetcher {
   private final Backoff backoff;
   private final ServerOutageLog server;
   private final Counter.Board counters;
+
+  /// The epochs that stale acknowledgements have revealed since the current request began, by CID.
+  /// A delayed response can contain older items, and the table rejects those only until the newer
+  /// ones are done. Null between requests.
+  private @Nullable Map<String, Long> newerEpochs;
 
   WorkFetcher(
       AgentOptions options,
@@ -51,6 +59,7 @@ final class WorkFetcher {
     int room = table.awaitRoom();
     while (room > 0) {
       try {
+        beginRequest();
         List<WorkItem> items =
             coordinator.work(
                 options.peer(),
@@ -69,9 +78,19 @@ final class WorkFetcher {
       } catch (RuntimeException e) {
         server.failed(ServerOutageLog.Call.WORK, e);
         Thread.sleep(backoff.next());
+      } finally {
+        endRequest();
       }
       room = table.awaitRoom();
     }
+  }
+
+  private synchronized void beginRequest() {
+    newerEpochs = new HashMap<>();
+  }
+
+  private synchronized void endRequest() {
+    newerEpochs = null;
   }
 
   /// The limit shrinks as the queue fills, so that another owner's items always fit.
@@ -94,9 +113,19 @@ final class WorkFetcher {
     return taken;
   }
 
-  /// Queues an item. Returns false if it is a duplicate or the table is full, in which case the
-  /// server hands it out again.
-  boolean offer(WorkItem item) {
-    return !outbox.tellsEndOf(item) && table.offer(item);
+  /// Queues the item with which the server has answered a stale acknowledgement.
+  synchronized void offerCurrent(WorkItem item) {
+    if (newerEpochs != null) {
+      newerEpochs.merge(item.cid(), item.epoch(), Math::max);
+    }
+    offer(item);
+  }
+
+  /// Queues an item. Returns false if it is outdated or a duplicate, or if the table is full, in
+  /// which case the server hands it out again.
+  private synchronized boolean offer(WorkItem item) {
+    return (newerEpochs == null || item.epoch() >= newerEpochs.getOrDefault(item.cid(), 0L))
+        && !outbox.tellsEndOf(item)
+        && table.offer(item);
   }
 }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -89,6 +90,36 @@ final class AgentTest extends AgentFixture {
     await(cid, null);
     assertEquals(Set.of(), pins());
     assertTrue(agent.figures().counts().stale() >= 1);
+  }
+
+  @Test
+  void work_pinThatArrivesAfterANewerUnpin_isIgnored() {
+    String cid = want(absent());
+    Agent agent = agent();
+    await(cid, Status.PINNING);
+    CompletableFuture<Boolean> sent = new CompletableFuture<>();
+    CompletableFuture<Boolean> arrival = new CompletableFuture<>();
+    server.beforeWorkArrives =
+        () -> {
+          sent.complete(true);
+          arrival.join();
+        };
+    long known;
+    try {
+      server.want(WorkItem.pin(cid, 2));
+      Await.until("the response is on its way", sent::isDone);
+      server.wantSilently(WorkItem.unpin(cid, 3));
+      provide(cid);
+      await(cid, null);
+      known = agent.figures().counts().known();
+    } finally {
+      arrival.complete(true);
+    }
+    String other = want(local(1)).getFirst();
+    await(other, Status.PINNED);
+
+    assertEquals(Set.of(other), pins());
+    assertEquals(known + 1, agent.figures().counts().known());
   }
 
   @Test

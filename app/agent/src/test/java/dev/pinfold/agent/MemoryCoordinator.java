@@ -75,6 +75,9 @@ final class MemoryCoordinator implements Coordinator {
   /// Also those that failed.
   final AtomicInteger heartbeatCalls = new AtomicInteger();
 
+  /// Runs before a response with work is returned, and can delay it.
+  volatile Runnable beforeWorkArrives = () -> {};
+
   private static Status queued(WorkItem item) {
     return item.action() == WorkItem.Action.PIN ? Status.QUEUED : Status.UNPIN_QUEUED;
   }
@@ -238,6 +241,14 @@ final class MemoryCoordinator implements Coordinator {
 
   @Override
   public List<WorkItem> work(String peer, int max, Duration wait) {
+    List<WorkItem> items = awaitDue(max, wait);
+    if (!items.isEmpty()) {
+      beforeWorkArrives.run();
+    }
+    return items;
+  }
+
+  private List<WorkItem> awaitDue(int max, Duration wait) {
     lock.lock();
     try {
       requireHere();
