@@ -304,7 +304,10 @@ final class Safety {
   private void checkCopies(
       @Nullable Host host, String peer, Block root, int required, Predicate<Host> counts) {
     // An incomplete replica is no copy, but may have the last intact blocks.
-    int needed = host == null || host.daemon.disk.hasCopy(root) ? required : Math.min(required, 1);
+    int needed = required;
+    if (host != null && !host.daemon.disk.hasCopy(root)) {
+      needed = root.dag().stream().anyMatch(host.daemon.disk::isIntact) ? Math.min(required, 1) : 0;
+    }
     long others = world.allHosts().filter(other -> !other.equals(host)).filter(counts).count();
     if (others < needed && !world.lies.isAbout(peer, root)) {
       throw new Violation(
