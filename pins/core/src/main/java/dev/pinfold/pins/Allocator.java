@@ -57,6 +57,12 @@ public interface Allocator {
     return null;
   }
 
+  /// Returns whether a request or an acknowledgement with this allocator may change the current
+  /// pin. Stores evaluate this precondition atomically with the write.
+  default boolean appliesTo(Pin pin) {
+    return true;
+  }
+
   /// The inputs of an allocation besides its [Demand].
   ///
   /// @param storageClass the class to choose from; empty for all peers

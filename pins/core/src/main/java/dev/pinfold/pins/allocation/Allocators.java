@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Adapts an allocator to the circumstances of one command.
@@ -24,7 +25,9 @@ public final class Allocators {
     }
 
     @Override
-    public abstract List<String> allocate(Demand demand, Constraints constraints);
+    public List<String> allocate(Demand demand, Constraints constraints) {
+      return delegate.allocate(demand, constraints);
+    }
 
     @Override
     public List<String> allocate(Demand demand) {
@@ -45,6 +48,21 @@ public final class Allocators {
     public long bytesOf(Pin pin) {
       return delegate.bytesOf(pin);
     }
+
+    @Override
+    public boolean appliesTo(Pin pin) {
+      return delegate.appliesTo(pin);
+    }
+  }
+
+  /// Adds a [precondition][Allocator#appliesTo].
+  public static Allocator requiring(Allocator allocator, Predicate<Pin> precondition) {
+    return new Adapter(allocator) {
+      @Override
+      public boolean appliesTo(Pin pin) {
+        return precondition.test(pin) && allocator.appliesTo(pin);
+      }
+    };
   }
 
   /// Favors the peers that already have some of the blocks, as far as the spread allows.
@@ -99,11 +117,6 @@ public final class Allocators {
   /// Allocates for content whose size is known before the pin records it.
   public static Allocator sized(Allocator allocator, long bytes) {
     return new Adapter(allocator) {
-      @Override
-      public List<String> allocate(Demand demand, Constraints given) {
-        return allocator.allocate(demand, given);
-      }
-
       @Override
       public long bytesOf(Pin pin) {
         return Math.max(bytes, allocator.bytesOf(pin));

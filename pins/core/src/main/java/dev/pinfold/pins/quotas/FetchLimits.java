@@ -154,10 +154,13 @@ public final class FetchLimits {
   ///
   /// @return one outcome per acknowledgement, in order
   public List<Outcome> acknowledge(List<Acknowledge> reports) {
+    return reports.stream().anyMatch(OverQuota::isReported) || quotas.areInUse()
+        ? QuotaPreconditions.retrying(reports, this::checkAndApply)
+        : applyUnlimited(reports);
+  }
+
+  private List<Outcome> checkAndApply(List<Acknowledge> reports) {
     boolean stopped = reports.stream().anyMatch(OverQuota::isReported);
-    if (!stopped && !quotas.areInUse()) {
-      return applyUnlimited(reports);
-    }
     List<Cid> cids = reports.stream().filter(FetchLimits::endsFetch).map(Acknowledge::cid).toList();
     Batch batch = new Batch();
     List<Outcome> outcomes =
@@ -165,13 +168,20 @@ public final class FetchLimits {
             cids,
             () -> {
               Set<Integer> owners = new HashSet<>();
-              pins(cids).values().forEach(pin -> owners.addAll(batch.check.owners(pin)));
+              Map<Cid, Pin> pins = pins(cids);
+              pins.values().forEach(pin -> owners.addAll(batch.check.owners(pin)));
               return !stopped && owners.isEmpty()
-                  ? applyUnlimited(reports)
+                  ? applyUnlimited(conditional(reports, pins))
                   : quotas.exclusively(owners, () -> batch.run(reports, pins(cids)));
             });
     batch.exceeded.forEach(onExceeded::accept);
     return outcomes;
+  }
+
+  private static List<Acknowledge> conditional(List<Acknowledge> reports, Map<Cid, Pin> checked) {
+    return reports.stream()
+        .map(report -> QuotaPreconditions.unlessJoined(report, checked.get(report.cid())))
+        .toList();
   }
 
   private static boolean endsFetch(Acknowledge report) {
@@ -223,7 +233,7 @@ public final class FetchLimits {
 
     List<Outcome> run(List<Acknowledge> reports, Map<Cid, Pin> pins) {
       List<Acknowledge> decided = reports.stream().map(report -> decide(report, pins)).toList();
-      List<Outcome> outcomes = new ArrayList<>(apply(decided));
+      List<Outcome> outcomes = new ArrayList<>(apply(conditional(decided, pins)));
       for (int i = 0; i < outcomes.size(); i++) {
         Acknowledge report = reports.get(i);
         compare(report, outcomes.get(i));

@@ -52,6 +52,13 @@ public final class PinRules {
   /// The error of a placement whose content was denied while it was waiting. It is not retried.
   public static final String DENIED = "the content is on the server's denylist";
 
+  /// The rejection of a command whose [precondition][Allocator#appliesTo] does not hold.
+  public static final Problem PRECONDITION_FAILED =
+      Problem.of(
+          Problem.Kind.CONFLICT,
+          ErrorCodes.VERSION_CONFLICT,
+          "another server changed the pin during this request; retry the request");
+
   private final RetryPolicy retries;
 
   public PinRules(RetryPolicy retries) {
@@ -133,6 +140,7 @@ public final class PinRules {
 
   private Change acknowledge(
       @Nullable Pin pin, Command.Acknowledge told, Instant now, long version) {
+    checkPrecondition(pin, told.allocator());
     if (pin != null && SizeRules.isVerdict(told)) {
       return SizeRules.judged(pin, told, now, version);
     }
@@ -343,6 +351,12 @@ public final class PinRules {
   static ProblemException notPinned() {
     return new ProblemException(
         Problem.of(Problem.Kind.NOT_FOUND, ErrorCodes.NOT_PINNED, "pin is not part of the pinset"));
+  }
+
+  static void checkPrecondition(@Nullable Pin pin, @Nullable Allocator allocator) {
+    if (pin != null && allocator != null && !allocator.appliesTo(pin)) {
+      throw new ProblemException(PRECONDITION_FAILED);
+    }
   }
 
   static void checkVersion(@Nullable Long expected, long found) {

@@ -46,6 +46,7 @@ final class RequestRules {
       long version) {
     PinSpec spec = want.spec();
     Texts.check(spec);
+    PinRules.checkPrecondition(pin, want.allocator());
     RequestRef mine = pin == null ? null : find(pin, want);
     PinRequest before = mine == null ? null : requests.apply(mine.id());
     PinRules.checkVersion(want.expectedVersion(), before == null ? 0 : before.version());

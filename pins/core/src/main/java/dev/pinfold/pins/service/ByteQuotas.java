@@ -19,6 +19,7 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.quotas.ByteLimits;
+import dev.pinfold.pins.quotas.QuotaPreconditions;
 import dev.pinfold.pins.quotas.SizeCheck;
 import dev.pinfold.pins.quotas.UploadReservations;
 import dev.pinfold.pins.requests.Retentions;
@@ -28,7 +29,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +48,8 @@ public final class ByteQuotas {
 
   /// The remaining quota of an owner without a limit.
   public static final long UNLIMITED = ByteLimits.UNLIMITED;
+
+  private record UploadedSize(Cid cid, PinMode mode, long bytes) {}
 
   private final Registry registry;
   private final PinStore store;
@@ -150,6 +152,15 @@ public final class ByteQuotas {
     if (max(owner) == 0 || submissions.isEmpty()) {
       return apply.apply(submissions);
     }
+    return QuotaPreconditions.retrying(
+        submissions, remaining -> admitOnce(owner, remaining, replaced, apply));
+  }
+
+  private List<Outcome> admitOnce(
+      Owner owner,
+      List<Submission> submissions,
+      @Nullable PinRequest replaced,
+      Function<List<Submission>, List<Outcome>> apply) {
     List<Cid> cids = submissions.stream().map(submission -> submission.command().cid()).toList();
     Map<Integer, Long> excess = new HashMap<>();
     Function<List<@Nullable Pin>, List<Outcome>> write =
@@ -262,7 +273,7 @@ public final class ByteQuotas {
       // make the overlap of its replacement permanent.
       long needed = pending + (Charges.expected(pin, mode) > 0 ? more : 1);
       if (Charges.covers(pin, number, mode) || (more == 0 && added.containsKey(want.cid()))) {
-        fitting.add(submissions.get(i));
+        fitting.add(QuotaPreconditions.unlessGrown(submissions.get(i), pin));
       } else if (needed <= free
           || (replaced != null
               ? fitsAsReplacement(replaced.cid(), replaced.id(), want.cid(), needed)
@@ -271,7 +282,7 @@ public final class ByteQuotas {
                   && fitsAsReplacement(want.cid(), want.id(), null, needed))) {
         pending += more;
         added.merge(want.cid(), more, Long::sum);
-        fitting.add(submissions.get(i));
+        fitting.add(QuotaPreconditions.unlessGrown(submissions.get(i), pin));
       } else {
         excess.put(i, more);
       }
@@ -313,7 +324,7 @@ public final class ByteQuotas {
               () -> {
                 checkFit(owner, roots, PinBatches.abridged(store, cids), check);
                 T created = create.get();
-                storeSizes(owner, roots, PinBatches.abridged(store, cids), check);
+                storeSizes(owner, roots);
                 return created;
               });
         });
@@ -341,37 +352,55 @@ public final class ByteQuotas {
     }
   }
 
-  /// A size also decides the requests of other owners who are waiting for the same content.
-  private void storeSizes(
-      Owner owner, List<PinService.Measured> roots, List<@Nullable Pin> pins, SizeCheck check) {
-    Set<Command> sizes = new LinkedHashSet<>();
-    for (int i = 0; i < roots.size(); i++) {
-      Pin pin = pins.get(i);
-      long bytes = roots.get(i).bytes();
-      PinMode mode = roots.get(i).wish().spec().mode();
-      if (pin == null
-          || bytes == 0
-          || Charges.expected(pin, mode) > 0
-          || !sizes.add(SizeRules.measure(pin.cid(), mode, bytes))
-          || (mode != pin.mode() && !Charges.isSingleBlock(pin))) {
-        continue;
-      }
-      List<RequestRef> failing =
-          check.exceeding(pin, bytes).stream()
-              .filter(ref -> ref.id().payer() != owner.number())
-              .toList();
-      if (!failing.isEmpty()) {
-        pin =
-            Objects.requireNonNullElse(
-                writer.applyVerdict(
-                    SizeRules.reject(pin.cid(), failing, bytes, writer.allocator())),
-                pin);
-        failing.stream().mapToInt(ref -> ref.id().payer()).distinct().forEach(this::report);
-      }
-      check.accept(pin, bytes);
-    }
-    writer.apply(sizes.stream().map(Submission::of).toList()).stream()
+  private void storeSizes(Owner owner, List<PinService.Measured> roots) {
+    List<UploadedSize> sizes =
+        roots.stream()
+            .filter(root -> root.bytes() > 0)
+            .map(
+                root ->
+                    new UploadedSize(root.wish().cid(), root.wish().spec().mode(), root.bytes()))
+            .distinct()
+            .toList();
+    QuotaPreconditions.retrying(sizes, remaining -> storeSizesOnce(owner, remaining)).stream()
         .filter(outcome -> !(outcome instanceof Outcome.Stale))
         .forEach(Outcome::orThrow);
+  }
+
+  /// A verdict has no effect on a pin that has the size already.
+  private List<Outcome> storeSizesOnce(Owner owner, List<UploadedSize> sizes) {
+    List<@Nullable Pin> pins =
+        PinBatches.abridged(store, sizes.stream().map(UploadedSize::cid).toList());
+    SizeCheck check = new SizeCheck(limits, retentions);
+    List<Submission> verdicts = new ArrayList<>();
+    for (int i = 0; i < sizes.size(); i++) {
+      Pin pin = pins.get(i);
+      UploadedSize size = sizes.get(i);
+      if (pin != null
+          && Charges.expected(pin, size.mode()) == 0
+          && (size.mode() == pin.mode() || Charges.isSingleBlock(pin))) {
+        pin = rejectOthers(owner, pin, size.bytes(), check);
+        check.accept(pin, size.bytes());
+      }
+      Command.Acknowledge verdict =
+          SizeRules.measure(size.cid(), size.mode(), size.bytes()).with(writer.allocator());
+      verdicts.add(Submission.of(QuotaPreconditions.unlessJoined(verdict, pin)));
+    }
+    return writer.apply(verdicts);
+  }
+
+  /// Rejects the requests of other owners who are waiting for uploaded content that exceeds their
+  /// quotas, and returns the resulting pin.
+  private Pin rejectOthers(Owner uploader, Pin pin, long bytes, SizeCheck check) {
+    List<RequestRef> failing =
+        check.exceeding(pin, bytes).stream()
+            .filter(ref -> ref.id().payer() != uploader.number())
+            .toList();
+    if (failing.isEmpty()) {
+      return pin;
+    }
+    Pin after =
+        writer.applyVerdict(SizeRules.reject(pin.cid(), failing, bytes, writer.allocator()));
+    failing.stream().mapToInt(ref -> ref.id().payer()).distinct().forEach(this::report);
+    return Objects.requireNonNullElse(after, pin);
   }
 }

@@ -631,10 +631,13 @@ public final class PinService {
     Withdrawal old =
         new Withdrawal(existing.cid(), existing.id(), end(operation), existing.version());
     Outcome whole = retentions.tryReplace(existing, creation, removal(owner, old));
-    return whole != null
-        ? whole
-        : supersede(
-            owner, existing, writer.apply(List.of(creation)).getFirst().orThrow(), operation);
+    if (whole != null) {
+      return whole;
+    }
+    Outcome created = writer.apply(List.of(creation)).getFirst();
+    return created instanceof Outcome.Done done
+        ? supersede(owner, existing, done, operation)
+        : created;
   }
 
   /// Retains the root of a request for its stored successor, and removes the request.

@@ -121,6 +121,13 @@ public abstract class PinStoreContract {
   }
 
   @Nested
+  class QuotaRaces extends QuotaRacesContract {
+    QuotaRaces() {
+      super(PinStoreContract.this);
+    }
+  }
+
+  @Nested
   class Reports extends ReportsContract {
     Reports() {
       super(PinStoreContract.this);
