@@ -1,7 +1,9 @@
 package dev.pinfold.pins.testkit;
 
 import dev.pinfold.documents.Database;
+import dev.pinfold.pins.usage.UsageCounters;
 import dev.pinfold.replication.TestCluster;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -31,7 +33,7 @@ final class TroubledLeader<T> {
 
   /// One that asks once.
   T once() {
-    return proxy((_, method, arguments) -> ask(method, arguments));
+    return proxy(port, (_, method, arguments) -> ask(store -> invoke(store, method, arguments)));
   }
 
   /// One whose leader is stopped or cut off before one of its first calls. That one can have
@@ -54,20 +56,34 @@ final class TroubledLeader<T> {
 
   private T following(Runnable beforeCall) {
     return proxy(
+        port,
         (_, method, arguments) -> {
           beforeCall.run();
           scanned |= method.getName().equals("scan");
-          Object[] answer = new Object[1];
-          calls.readLock().lock();
-          try {
-            cluster.await(
-                "it is answered",
-                () -> TestCluster.ifLeading(() -> answer[0] = ask(method, arguments)));
-          } finally {
-            calls.readLock().unlock();
-          }
-          return answer[0];
+          Function<T, Object> call = store -> invoke(store, method, arguments);
+          return method.getReturnType() == UsageCounters.class
+              ? followingCounters(call)
+              : askUntilAnswered(call);
         });
+  }
+
+  /// A server discards its services after a failover, but a test keeps them and their counters.
+  private UsageCounters followingCounters(Function<T, Object> counters) {
+    return proxy(
+        UsageCounters.class,
+        (_, method, arguments) ->
+            askUntilAnswered(store -> invoke(counters.apply(store), method, arguments)));
+  }
+
+  private Object askUntilAnswered(Function<T, Object> call) {
+    Object[] answer = new Object[1];
+    calls.readLock().lock();
+    try {
+      cluster.await("it is answered", () -> TestCluster.ifLeading(() -> answer[0] = ask(call)));
+    } finally {
+      calls.readLock().unlock();
+    }
+    return answer[0];
   }
 
   private void trouble(boolean stop) {
@@ -84,24 +100,21 @@ final class TroubledLeader<T> {
     }
   }
 
-  private T proxy(java.lang.reflect.InvocationHandler handler) {
-    return port.cast(Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, handler));
+  private static <P> P proxy(Class<P> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
-  private Object ask(Method method, Object[] arguments) {
-    return cluster
-        .leadership()
-        .use(
-            database -> {
-              try {
-                return method.invoke(opened.computeIfAbsent(database, open), arguments);
-              } catch (InvocationTargetException e) {
-                throw e.getCause() instanceof RuntimeException cause
-                    ? cause
-                    : new IllegalStateException(e);
-              } catch (IllegalAccessException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+  private Object ask(Function<T, Object> call) {
+    return cluster.leadership().use(database -> call.apply(opened.computeIfAbsent(database, open)));
+  }
+
+  private static Object invoke(Object target, Method method, Object[] arguments) {
+    try {
+      return method.invoke(target, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException(e);
+    }
   }
 }
