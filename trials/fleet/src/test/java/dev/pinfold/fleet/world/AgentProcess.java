@@ -193,10 +193,16 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
       body.lines().map(AgentProcess::parse).forEach(this::observeReport);
       return world.lies.distort(host, body);
     }
-    if (host.kind == Host.Kind.RELEASED && target.endsWith("/" + name())) {
-      return parse(body).without(List.of("confirmation", "disk", "export")).toString();
+    if (!target.endsWith("/" + name())) {
+      return body;
     }
-    return body;
+    ObjectNode heartbeat = parse(body);
+    if (heartbeat.at("/ipfs/up").asBoolean()) {
+      host.space.report(heartbeat.at("/ipfs/free_bytes").asLong());
+    }
+    return host.kind == Host.Kind.RELEASED
+        ? heartbeat.without(List.of("confirmation", "disk", "export")).toString()
+        : body;
   }
 
   private void observeReport(JsonNode report) {

@@ -37,6 +37,9 @@ final class DiskSpace {
   /// When something other than a prompt fetch last reduced the free space.
   private long changed;
 
+  /// The free bytes in the last heartbeat with a running daemon; negative if they were unknown.
+  private long reported = -1;
+
   DiskSpace(World world, Host host) {
     this.world = world;
     this.host = host;
@@ -67,6 +70,14 @@ final class DiskSpace {
   /// The restored store has the free space of the backup until the next heartbeat.
   void restored() {
     recordRoom(Repository.LARGE);
+  }
+
+  /// Records a heartbeat. The previous size applies until a restarted agent has measured its disk.
+  void report(long freeBytes) {
+    if (freeBytes < 0) {
+      recordRoom(reported);
+    }
+    reported = freeBytes;
   }
 
   /// A server learns nothing while it is down.
