@@ -7,6 +7,7 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.work.WorkGroup;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the copies in flight to and from each peer. A copy counts until its first attempt ends,
-/// so content that cannot be fetched does not occupy a window.
+/// so content that cannot be fetched does not occupy a window. A suspended placement is never
+/// attempted, and does not count.
 ///
 /// The placements in the store are the truth. Reports to this server end a copy at once, and
 /// [#refresh] finds the other changes.
@@ -167,6 +169,7 @@ final class Transfers {
         && placement.status().intent() == PinIntent.HELD
         && placement.status() != PlacementStatus.PINNED
         && placement.attempts() == 0
+        && !PlacementRules.isSuspended(placement)
         && state.isLive(peer);
   }
 
