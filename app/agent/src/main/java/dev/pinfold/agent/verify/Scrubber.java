@@ -23,6 +23,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -75,13 +77,16 @@ public final class Scrubber {
   private final CountDownLatch loaded = new CountDownLatch(1);
   private final Seldom throttle = new Seldom();
 
+  /// The damaged replicas of earlier sessions that this one has yet to read.
+  private final Queue<String> inherited = new ConcurrentLinkedQueue<>();
+
   /// The server's last response. Written under the lock, which orders the reports.
   private volatile @Nullable ScrubState stored;
 
   /// The corrupt blocks of the last report. Older servers do not return them.
   private volatile List<String> reportedBlocks = List.of();
 
-  /// Used only by passes.
+  /// Used only by [#runPasses].
   private long nextReadNanos = System.nanoTime();
 
   /// @param onMissingRoot runs for the first replica of a pass that has lost its root block
@@ -174,11 +179,26 @@ public final class Scrubber {
   public void runPasses() throws InterruptedException {
     repeat(
         () -> {
+          recheckInherited();
           ScrubState last = stored;
           if (last != null && (last.running() || last.requested() || isDue(last.verified()))) {
             pass(last.running() ? last.cursor() : null);
           }
         });
+  }
+
+  /// Forgets the damage of replicas that an earlier session repaired after its last report.
+  /// Verifications skip damaged replicas, and a pass reads only those with a pinned placement.
+  private void recheckInherited() throws InterruptedException {
+    while (!inherited.isEmpty()) {
+      watch.awaitUp();
+      String cid = inherited.element();
+      if (ledger.has(cid)
+          && new BlockChecker(blocks, cid, true, _ -> true, this::limitRate).next().isEmpty()) {
+        ledger.markIntact(cid);
+      }
+      inherited.remove();
+    }
   }
 
   /// Finds the other replicas that contain a damaged block, and forgets blocks that have recovered.
@@ -223,6 +243,7 @@ public final class Scrubber {
     }
     if (stored == null) {
       ledger.load(now);
+      inherited.addAll(now.damaged());
       pins.set(now.pins());
       bytes.set(now.bytes());
     }
@@ -344,6 +365,10 @@ public final class Scrubber {
 
   private void pace(long read) throws InterruptedException {
     bytes.addAndGet(read);
+    limitRate(read);
+  }
+
+  private void limitRate(long read) throws InterruptedException {
     long now = System.nanoTime();
     long cost = Math.max(read, BLOCK_BYTES_MIN) * 1_000_000_000L / options.scrub().bytesPerSecond();
     nextReadNanos = Math.max(nextReadNanos + cost - now, 0) + now;

@@ -112,6 +112,27 @@ class ScrubTest {
   }
 
   @Test
+  void restart_repairWasNotReported_forgetsOnlyTheDamageOfThatReplica() throws Exception {
+    String absent = sound.daemon().add(content(4), "--only-hash");
+    String intact = sound.daemon().add(content(5));
+    String path = "/v1/peers/" + sound.id() + "/scrub";
+    String lastReport =
+        """
+        {"running":false,"pins":0,"bytes":0,"repaired":0,"damaged_cids":["%s","%s"]}
+        """
+            .formatted(absent, intact);
+    sound.agent().close();
+    server.admin().send("PUT", path, lastReport).expect(200);
+
+    sound.join(server, FAST_REPAIR, "--scrub", "0");
+
+    Await.until(
+        "only the absent content counts as damaged",
+        () -> server.admin().get(path).expect(200).json().path("damaged_cids"),
+        damaged -> damaged.size() == 1 && damaged.get(0).asText().equals(absent));
+  }
+
+  @Test
   void lastCopyThatIsDamagedFailsUntilItsContentReturns() throws Exception {
     byte[] content = content(2);
     String cid = scrubbed.daemon().add(content, "--cid-version=1");
