@@ -7,6 +7,7 @@ import dev.pinfold.model.PlacementStatus;
 import java.time.Instant;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The failure of a placement for lack of disk space. It is recognized by its error, so stores and
 /// older versions treat it as any other failure.
@@ -46,19 +47,24 @@ public final class NoSpace {
       return pin;
     }
     SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
-    placements.replaceAll(
-        (_, old) ->
-            isTooLarge(old)
-                ? new Placement(
-                    old.status(),
-                    old.epoch(),
-                    old.attempts(),
-                    old.error(),
-                    old.assigned(),
-                    old.observed(),
-                    null)
-                : old);
+    placements.replaceAll((_, old) -> isTooLarge(old) ? withDue(old, null) : old);
     return pin.with(placements, PlacementRules.status(pin, placements), now, version);
+  }
+
+  /// Resumes the retries that [#failIfOversized] has ended, once another peer has stored the pin.
+  static Placement resumed(Placement placement, Instant now) {
+    return isTooLarge(placement) && placement.due() == null ? withDue(placement, now) : placement;
+  }
+
+  private static Placement withDue(Placement old, @Nullable Instant due) {
+    return new Placement(
+        old.status(),
+        old.epoch(),
+        old.attempts(),
+        old.error(),
+        old.assigned(),
+        old.observed(),
+        due);
   }
 
   /// Returns an error without the sizes of the peer's disk, which are of no use to an owner.

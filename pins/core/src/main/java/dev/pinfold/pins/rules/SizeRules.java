@@ -160,7 +160,7 @@ public final class SizeRules {
         (_, placement) ->
             OverQuota.hasFailed(placement) || awaitsSize(placement)
                 ? Placement.assigned(PlacementStatus.QUEUED, version, now)
-                : placement);
+                : NoSpace.resumed(placement, now));
     return pin.withSize(bytes)
         .with(placements, PlacementRules.status(pin, placements), now, version);
   }
