@@ -382,7 +382,13 @@ final class Convergence {
 
   /// Returns whether no holder of a root is in one of its classes, so that none gets work for it.
   boolean isOnlyOutsideItsClass(Block root) {
-    Layout layout = Layout.of(world, root, keeping(root));
+    // The class of a replaced request no longer applies once its retention is released.
+    Pin pin = world.servers.store.pin(root.cid());
+    boolean retained =
+        pin != null
+            && pin.requests().stream()
+                .anyMatch(ref -> ref.id().isRetention() && !ref.id().isBlockSize());
+    Layout layout = Layout.of(world, root, retained ? keeping(root) : active(root));
     return layout.hasClasses() && pinning(root).allMatch(layout::isOutside);
   }
 
