@@ -14,6 +14,7 @@ import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.rules.NoSpace;
 import dev.pinfold.pins.rules.OverQuota;
+import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Services;
 import java.time.Duration;
@@ -101,10 +102,7 @@ final class RestorePlanner {
       }
       Map<String, Placement> assigned = new TreeMap<>(pin.placements());
       assigned.values().removeIf(each -> each.status().intent() != PinIntent.HELD);
-      // A queued placement without a due time is outside the storage class, and fetches nothing.
-      assigned
-          .values()
-          .removeIf(each -> each.status() == PlacementStatus.QUEUED && each.due() == null);
+      assigned.values().removeIf(PlacementRules::isSuspended);
       if (assigned.keySet().stream().allMatch(peer -> isGone(peer, now))
           && inFlight < IN_FLIGHT_MAX) {
         stranded.add(pin);
