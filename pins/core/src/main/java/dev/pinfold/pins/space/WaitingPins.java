@@ -12,6 +12,7 @@ import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.rules.NoSpace;
 import dev.pinfold.pins.work.PinWriter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// they would wait for their backoff. Used by one thread.
 final class WaitingPins {
   private static final int PAGE = 500;
+
+  /// The room for the root blocks from which an agent reads the sizes of unmeasured pins.
+  private static final long ROOT_BYTES = 2 << 20;
 
   private final PinStore store;
   private final PinWriter writer;
@@ -66,13 +70,12 @@ final class WaitingPins {
     String from = token;
     token = null;
     PinStore.PinPage page = store.unsettled(peer, Set.of(PlacementStatus.FAILED), PAGE, from);
-    List<Submission> retries =
+    List<Pin> waiting =
         page.pins().stream()
-            .filter(
-                pin ->
-                    isWaiting(pin.placements().get(peer))
-                        && space.fits(PeerSpace.bytesOf(pin, fleet.spaces()))
-                        && !hasSubstitutes(pin))
+            .filter(pin -> isWaiting(pin.placements().get(peer)) && !hasSubstitutes(pin))
+            .toList();
+    List<Submission> retries =
+        reserveRoom(waiting, space).stream()
             .map(pin -> Submission.of(new Command.Recover(pin.cid(), peer)))
             .toList();
     if (!retries.isEmpty()) {
@@ -82,6 +85,26 @@ final class WaitingPins {
     if (token == null) {
       due.remove(peer);
     }
+  }
+
+  /// Returns the pins that fit together. The others would waste room on their root blocks, and
+  /// their pending bytes would make a rebalance move content away.
+  private List<Pin> reserveRoom(List<Pin> waiting, PeerSpace space) {
+    List<Pin> fitting = new ArrayList<>();
+    List<Pin> unmeasured = new ArrayList<>();
+    for (Pin pin : waiting) {
+      long bytes = PeerSpace.bytesOf(pin, fleet.spaces());
+      if (bytes == 0) {
+        unmeasured.add(pin);
+      } else if (space.fits(bytes)) {
+        space.reserve(bytes);
+        fitting.add(pin);
+      }
+    }
+    if (space.fits(fitting.isEmpty() ? 0 : ROOT_BYTES)) {
+      fitting.addAll(unmeasured);
+    }
+    return fitting;
   }
 
   /// Returns whether enough other peers have or are fetching a pin, so that a retry would only

@@ -67,23 +67,35 @@ class FleetSpaceTest {
   }
 
   private void want(int factor) {
+    want(CID, factor);
+  }
+
+  private void want(Cid cid, int factor) {
     stage.want(
         stage.owners.ensure("alice"),
-        CID,
+        cid,
         PinSpec.DEFAULT.toBuilder().replication(factor, factor).build());
   }
 
   private Placement on(String peer) {
-    return Objects.requireNonNull(stage.pin(CID).placements().get(peer), peer);
+    return on(CID, peer);
+  }
+
+  private Placement on(Cid cid, String peer) {
+    return Objects.requireNonNull(stage.pin(cid).placements().get(peer), peer);
   }
 
   private void report(String peer, String error, long size) {
+    report(CID, peer, error, size);
+  }
+
+  private void report(Cid cid, String peer, String error, long size) {
     stage.work.acknowledge(
         List.of(
             new Command.Acknowledge(
-                CID,
+                cid,
                 peer,
-                on(peer).epoch(),
+                on(cid, peer).epoch(),
                 error.isEmpty() ? Observation.PINNED : Observation.FAILED,
                 error,
                 size)));
@@ -180,6 +192,27 @@ class FleetSpaceTest {
     assertEquals(
         List.of(PlacementStatus.QUEUED, PlacementStatus.FAILED),
         List.of(on("a").status(), on("b").status()));
+  }
+
+  @Test
+  void waitingPinsAreRetriedOnlyIfTheyFitTogether() {
+    used("a", 0);
+    used("b", 900);
+    List<Cid> measured = List.of(Stage.cid(2), Stage.cid(3), Stage.cid(4));
+    for (Cid cid : measured) {
+      want(cid, -1);
+      report(cid, "a", "", 300);
+      report(cid, "b", "not enough disk space: the content needs more", 0);
+    }
+    want(-1);
+    report("b", "not enough disk space: the content needs more", 0);
+    used("b", 300);
+    settle();
+    assertEquals(
+        2,
+        measured.stream().filter(cid -> on(cid, "b").status() == PlacementStatus.QUEUED).count());
+    assertEquals(600, space("b").pendingBytes());
+    assertEquals(PlacementStatus.FAILED, on("b").status());
   }
 
   @Test
