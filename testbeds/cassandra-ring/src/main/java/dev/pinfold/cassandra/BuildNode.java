@@ -63,9 +63,18 @@ record BuildNode(ProcessHandle build, Path rings) {
       if (running.isPresent()) {
         return running.get();
       }
+      preserveLogs(directory);
       Ring ring = Ring.start(1, directory, options, build, NOT_KEPT);
       tell(directory, ring);
       return ring;
+    }
+  }
+
+  /// Moves the logs of a node that has exited, because its replacement would delete them.
+  private static void preserveLogs(Path directory) throws IOException {
+    Path logs = new NodeFiles(directory.resolve(Ring.name(0))).logs();
+    if (Files.exists(logs)) {
+      Files.move(logs, Files.createTempDirectory(directory, "exited-").resolve("logs"));
     }
   }
 

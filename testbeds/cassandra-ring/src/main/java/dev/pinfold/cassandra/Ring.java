@@ -210,7 +210,7 @@ public final class Ring implements AutoCloseable {
         owner);
   }
 
-  private static String name(int node) {
+  static String name(int node) {
     return "node" + (node + 1);
   }
 

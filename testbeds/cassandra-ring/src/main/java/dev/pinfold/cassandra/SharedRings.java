@@ -23,6 +23,10 @@ final class SharedRings {
   /// For runs of many minutes: the optimizing compiler, and a heap of which tables get a good part.
   private static final String OPTIMIZED = "pinfold.cassandra.optimized";
 
+  /// The node of a build retains the keyspaces of all suites. Each takes about 20 MB of heap even
+  /// with few rows, mostly for one memtable slab per table. The heap grows only on demand.
+  private static final int BUILD_HEAP_MEGABYTES = 3_072;
+
   private static final Path RINGS_OF_MODULE = Path.of("target", "rings");
 
   private static final Object LOCK = new Object();
@@ -61,7 +65,7 @@ final class SharedRings {
       Optional<BuildNode> ofBuild = nodes == 1 ? BuildNode.find() : Optional.empty();
       if (ofBuild.isPresent()) {
         deleteLeft(ofBuild.get().rings());
-        return ofBuild.get().ring(options);
+        return ofBuild.get().ring(options.withHeapMegabytes(BUILD_HEAP_MEGABYTES));
       }
       deleteLeft(RINGS_OF_MODULE);
       return Ring.start(

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +50,24 @@ class BuildNodeTest {
       assertFalse(second.node(0).isUp());
     } finally {
       build.destroyForcibly();
+    }
+  }
+
+  @Test
+  @Tag("cassandra")
+  @Tag("nodes")
+  void replacingAnExitedNodePreservesItsLog() throws Exception {
+    BuildNode node = new BuildNode(ProcessHandle.current(), directory);
+    String log;
+    try (Ring first = node.ring(RingOptions.defaults())) {
+      first.node(0).kill();
+      log = first.node(0).log();
+    }
+    try (Ring second = node.ring(RingOptions.defaults());
+        DirectoryStream<Path> exited =
+            Files.newDirectoryStream(SharedRings.directory(directory, node.build()), "exited-*")) {
+      assertTrue(second.node(0).isUp());
+      assertEquals(log, Files.readString(exited.iterator().next().resolve("logs/system.log")));
     }
   }
 }
