@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class WaitingPins {
   private static final int PAGE = 500;
 
-  /// The room for the root blocks from which an agent reads the sizes of unmeasured pins.
+  /// The most disk space that an agent needs for the root block that declares a pin's size.
   private static final long ROOT_BYTES = 2 << 20;
 
   private final PinStore store;
@@ -71,11 +71,9 @@ final class WaitingPins {
     token = null;
     PinStore.PinPage page = store.unsettled(peer, Set.of(PlacementStatus.FAILED), PAGE, from);
     List<Pin> waiting =
-        page.pins().stream()
-            .filter(pin -> isWaiting(pin.placements().get(peer)) && !hasSubstitutes(pin))
-            .toList();
+        page.pins().stream().filter(pin -> isWaiting(pin.placements().get(peer))).toList();
     List<Submission> retries =
-        reserveRoom(waiting, space).stream()
+        reserveSpace(waiting, space).stream()
             .map(pin -> Submission.of(new Command.Recover(pin.cid(), peer)))
             .toList();
     if (!retries.isEmpty()) {
@@ -87,22 +85,27 @@ final class WaitingPins {
     }
   }
 
-  /// Returns the pins that fit together. The others would waste room on their root blocks, and
+  /// Returns the pins that fit together. The others would waste space on their root blocks, and
   /// their pending bytes would make a rebalance move content away.
-  private List<Pin> reserveRoom(List<Pin> waiting, PeerSpace space) {
+  private List<Pin> reserveSpace(List<Pin> waiting, PeerSpace space) {
     List<Pin> fitting = new ArrayList<>();
     List<Pin> unmeasured = new ArrayList<>();
     for (Pin pin : waiting) {
       long bytes = PeerSpace.bytesOf(pin, fleet.spaces());
+      if (!space.fits(bytes) || hasSubstitutes(pin)) {
+        continue;
+      }
       if (bytes == 0) {
         unmeasured.add(pin);
-      } else if (space.fits(bytes)) {
+      } else {
         space.reserve(bytes);
         fitting.add(pin);
       }
     }
-    if (space.fits(fitting.isEmpty() ? 0 : ROOT_BYTES)) {
-      fitting.addAll(unmeasured);
+    // Root blocks must not take the space of a pin that is known to fit.
+    long bytesEach = fitting.isEmpty() ? 0 : ROOT_BYTES;
+    for (int i = 0; i < unmeasured.size() && space.fits((i + 1) * bytesEach); i++) {
+      fitting.add(unmeasured.get(i));
     }
     return fitting;
   }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Every peer has a capacity of 1,000 bytes.
+/// A peer has a capacity of 1,000 bytes unless a test sets another.
 class FleetSpaceTest {
   private static final Cid CID = Stage.cid(1);
   private static final String TOO_LARGE = "not enough disk space: the content is too large";
@@ -50,6 +50,10 @@ class FleetSpaceTest {
   }
 
   private void used(String id, long bytes) {
+    used(id, bytes, 1_000);
+  }
+
+  private void used(String id, long bytes, long capacity) {
     stage.work.heartbeat(
         new Peer(
             id,
@@ -57,7 +61,7 @@ class FleetSpaceTest {
             "ipfs-" + id,
             List.of(),
             "",
-            1_000 - bytes,
+            capacity - bytes,
             bytes,
             Map.of(),
             "1",
@@ -213,6 +217,26 @@ class FleetSpaceTest {
         measured.stream().filter(cid -> on(cid, "b").status() == PlacementStatus.QUEUED).count());
     assertEquals(600, space("b").pendingBytes());
     assertEquals(PlacementStatus.FAILED, on("b").status());
+  }
+
+  @Test
+  void unmeasuredPinsAreRetriedOnlyIfTheirRootsFitBesideMeasuredPins() {
+    used("a", 0, 100 << 20);
+    used("b", 99 << 20, 100 << 20);
+    want(-1);
+    report("a", "", 10 << 20);
+    report("b", "not enough disk space: the content needs more", 0);
+    List<Cid> unmeasured = List.of(Stage.cid(2), Stage.cid(3), Stage.cid(4));
+    for (Cid cid : unmeasured) {
+      want(cid, -1);
+      report(cid, "b", "not enough disk space: the content needs more", 0);
+    }
+    used("b", 85 << 20, 100 << 20);
+    settle();
+    assertEquals(PlacementStatus.QUEUED, on("b").status());
+    assertEquals(
+        2,
+        unmeasured.stream().filter(cid -> on(cid, "b").status() == PlacementStatus.QUEUED).count());
   }
 
   @Test
