@@ -90,6 +90,7 @@ record NodeFiles(Path directory) {
     if (identity.certificates() != null) {
       yaml.append(encryption(identity.certificates(), options.clientEncryption()));
     }
+    // TRUNCATE waits for a flush, so it keeps its default timeout of one minute.
     String timeout = options.requestTimeout().toMillis() + "ms";
     for (String kind :
         List.of(
@@ -98,7 +99,6 @@ record NodeFiles(Path directory) {
             "write_request",
             "counter_write_request",
             "cas_contention",
-            "truncate_request",
             "request")) {
       line(yaml, kind + "_timeout", timeout);
     }

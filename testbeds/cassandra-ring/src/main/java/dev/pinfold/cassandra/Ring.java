@@ -127,6 +127,13 @@ public final class Ring implements AutoCloseable {
     return SharedRings.get(nodes);
   }
 
+  /// Returns a one-node ring that only this JVM uses, for tests that drop keyspaces. For each
+  /// dropped table, Cassandra flushes the tables of all keyspaces. On the node that a build shares,
+  /// that would delay the truncations and schema changes of other tests.
+  public static Ring scratch() {
+    return SharedRings.scratch();
+  }
+
   /// A ring of one that another JVM has started in that directory.
   static Ring join(Path directory, RingOptions options, LoopbackBlock block, ProcessHandle process)
       throws IOException {

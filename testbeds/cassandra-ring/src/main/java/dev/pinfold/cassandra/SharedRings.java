@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The shared rings of this JVM, one per size. The one-node ring is shared by the whole build, and
 /// larger rings only within the JVM.
@@ -34,16 +35,24 @@ final class SharedRings {
   @GuardedBy("LOCK")
   private static final Map<Integer, Ring> RINGS = new HashMap<>();
 
+  @GuardedBy("LOCK")
+  private static @Nullable Ring scratch;
+
   private SharedRings() {}
 
   static Ring get(int nodes) {
     synchronized (LOCK) {
-      Ring ring = RINGS.get(nodes);
-      if (ring == null) {
-        ring = start(nodes);
-        RINGS.put(nodes, ring);
+      return RINGS.computeIfAbsent(
+          nodes, _ -> start(nodes, nodes == 1 ? BuildNode.find().orElse(null) : null));
+    }
+  }
+
+  static Ring scratch() {
+    synchronized (LOCK) {
+      if (scratch == null) {
+        scratch = start(1, new BuildNode(ProcessHandle.current(), RINGS_OF_MODULE));
       }
-      return ring;
+      return scratch;
     }
   }
 
@@ -52,7 +61,7 @@ final class SharedRings {
     return rings.resolve(Long.toString(process.pid()));
   }
 
-  private static Ring start(int nodes) {
+  private static Ring start(int nodes, @Nullable BuildNode ofBuild) {
     Optional<GivenCluster> given = nodes == 1 ? GivenCluster.find() : Optional.empty();
     if (given.isPresent()) {
       return new Ring(given.get());
@@ -62,10 +71,9 @@ final class SharedRings {
       options = options.withOptimizingCompiler().withHeapMegabytes(2_048);
     }
     try {
-      Optional<BuildNode> ofBuild = nodes == 1 ? BuildNode.find() : Optional.empty();
-      if (ofBuild.isPresent()) {
-        deleteLeft(ofBuild.get().rings());
-        return ofBuild.get().ring(options.withHeapMegabytes(BUILD_HEAP_MEGABYTES));
+      if (ofBuild != null) {
+        deleteLeft(ofBuild.rings());
+        return ofBuild.ring(options.withHeapMegabytes(BUILD_HEAP_MEGABYTES));
       }
       deleteLeft(RINGS_OF_MODULE);
       return Ring.start(

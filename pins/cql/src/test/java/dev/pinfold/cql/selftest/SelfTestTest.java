@@ -12,11 +12,12 @@ import dev.pinfold.cql.Configs;
 import dev.pinfold.cql.Emptying;
 import dev.pinfold.cql.schema.Checked;
 import dev.pinfold.cql.schema.Schema;
-import dev.pinfold.cql.scylla.AsScylla;
+import dev.pinfold.cql.scylla.ScyllaProxy;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.CqlConfig;
 import dev.pinfold.cql.session.CqlSessions;
 import dev.pinfold.cql.session.Observer;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 @Tag("contracts")
 class SelfTestTest {
 
-  private final CqlConfig direct = Configs.of(Ring.shared(1), "unused");
+  private final CqlConfig direct = Configs.of(Ring.scratch(), "unused");
   private final List<Checked> results = new ArrayList<>();
 
   private void assertDropped(SelfTest test) {
@@ -36,12 +37,16 @@ class SelfTestTest {
   }
 
   @Test
-  void passesWhenTheDatabaseBehavesLikeScylla() {
-    SelfTest test = new SelfTest(AsScylla.config("unused"), results::add, () -> {});
-    assertTrue(test.run(null), () -> results.getLast().toString());
-    assertTrue(results.getFirst().found().contains("ScyllaDB"), results::toString);
-    assertEquals("consistency", results.getLast().subject());
-    assertDropped(test);
+  void passesWhenTheDatabaseBehavesLikeScylla() throws IOException {
+    try (ScyllaProxy proxy = new ScyllaProxy(Ring.scratch().contactPoints().getFirst())) {
+      CqlConfig config =
+          Configs.with(CqlConfig.of(List.of(proxy.contact()), "unused"), Configs.patient());
+      SelfTest test = new SelfTest(config, results::add, () -> {});
+      assertTrue(test.run(null), () -> results.getLast().toString());
+      assertTrue(results.getFirst().found().contains("ScyllaDB"), results::toString);
+      assertEquals("consistency", results.getLast().subject());
+      assertDropped(test);
+    }
   }
 
   @Test

@@ -16,6 +16,7 @@ import dev.pinfold.acceptance.fixtures.Pinset;
 import dev.pinfold.acceptance.fixtures.Programs;
 import dev.pinfold.acceptance.fixtures.Samples;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
+import dev.pinfold.cassandra.Ring;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +81,9 @@ class CqlServerTest {
   @Test
   void theSelfTestPassesAndTheStatusHasPartitionStatistics() throws Exception {
     String keyspace = "statistics_" + ProcessHandle.current().pid();
-    Programs.Ended tested = PinfoldCommand.run(OnCql.command(keyspace, "selftest")).expect(0);
+    List<String> selfTest = new ArrayList<>(List.of("cql", "selftest"));
+    selfTest.addAll(OnCql.where(Ring.scratch(), keyspace));
+    Programs.Ended tested = PinfoldCommand.run(selfTest.toArray(String[]::new)).expect(0);
     assertTrue(tested.output().contains("ok       consistency"), tested::toString);
     try (ServerProcess server =
         ServerProcess.start(

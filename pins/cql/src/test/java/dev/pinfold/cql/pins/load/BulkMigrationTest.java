@@ -42,7 +42,7 @@ class BulkMigrationTest {
 
   private static final int PINS = 30;
 
-  private final LoadFixture keyspace = new LoadFixture(Ring.shared(1), 1);
+  private final LoadFixture keyspace = new LoadFixture(Ring.scratch(), 1);
 
   @TempDir Path directory;
   private CqlPinStore source;

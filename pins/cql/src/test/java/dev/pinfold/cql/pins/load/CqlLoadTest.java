@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("contracts")
 class CqlLoadTest {
 
-  private final LoadFixture keyspace = new LoadFixture(Ring.shared(1), 1);
+  private final LoadFixture keyspace = new LoadFixture(Ring.scratch(), 1);
 
   @TempDir Path directory;
 

@@ -39,7 +39,7 @@ class SsTableLoadTest {
 
   @Test
   void nodetoolImportsIntoOneNode() throws Exception {
-    Ring ring = Ring.shared(1);
+    Ring ring = Ring.scratch();
     try (LoadFixture keyspace = new LoadFixture(ring, 1)) {
       loadAndImport(
           keyspace,
@@ -96,7 +96,7 @@ class SsTableLoadTest {
   @Test
   void anUnsuitableInstallationIsReportedBeforeTheInputIsRead() throws IOException {
     Installation cassandra = Installation.in(directory.resolve("cassandra"));
-    try (LoadFixture keyspace = new LoadFixture(Ring.shared(1), 1)) {
+    try (LoadFixture keyspace = new LoadFixture(Ring.scratch(), 1)) {
       assertRejected("cassandra_not_found", keyspace, options(directory, cassandra.java()));
       String missing = directory.resolve("java").toString();
       assertRejected("sstable_writer_failed", keyspace, options(cassandra.home(), missing));
