@@ -30,7 +30,9 @@ public final class WorkerMain {
         .parent()
         .ifPresent(
             runner -> {
-              var _ = runner.onExit().thenRun(WorkerMain::abandon);
+              // Shutdown hooks wait for child processes through the common pool, which may have
+              // only one thread. Exiting on that thread would deadlock.
+              var _ = runner.onExit().thenRun(() -> Thread.ofPlatform().start(WorkerMain::abandon));
             });
     try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(arguments[1]))) {
       DataInputStream in = new DataInputStream(Channels.newInputStream(socket));
