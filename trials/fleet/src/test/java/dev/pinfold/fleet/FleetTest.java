@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,11 +30,15 @@ class FleetTest {
   private static final int SCHEDULES = Scale.of(Boolean.getBoolean("tests.atLength") ? 3 : 1, 3);
   private static final Simulator SIMULATOR = new Simulator();
 
-  @Test
-  void drawnScenariosKeepAllInvariants() {
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      assertPasses(Generator.draw(seed));
-    }
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, SEEDS);
+  }
+
+  /// Each seed is a separate test, so that the timeout does not depend on the number of seeds.
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void scenario_drawnFromSeed_keepsAllInvariants(long seed) {
+    assertPasses(Generator.draw(seed));
   }
 
   @Test
