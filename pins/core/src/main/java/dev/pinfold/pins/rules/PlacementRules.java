@@ -64,6 +64,16 @@ public final class PlacementRules {
         && topology.isOutside(Requirement.of(pin), peer);
   }
 
+  /// Returns whether a peer with unknown tags has work that only the peers of a class may do. A
+  /// removed peer has no tags, but its last poll can still be waiting.
+  public static boolean fetchesWithUnknownTags(Pin pin, String peer, Topology topology) {
+    Placement placement = pin.placements().get(peer);
+    return placement != null
+        && !topology.nodes().containsKey(peer)
+        && isFetching(placement)
+        && Requirement.of(pin).stream().noneMatch(each -> each.storageClass().isEmpty());
+  }
+
   private static boolean isFetching(Placement placement) {
     return placement.status().intent() == PinIntent.HELD && placement.due() != null;
   }

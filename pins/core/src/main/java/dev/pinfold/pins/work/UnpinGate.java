@@ -58,6 +58,9 @@ public final class UnpinGate {
       return false;
     }
     Confirmations confirmations = confirmed.get();
+    if (PlacementRules.fetchesWithUnknownTags(pin, peer, confirmations.topology())) {
+      return false;
+    }
     if (PlacementRules.fetchesOutside(pin, peer, confirmations.topology())) {
       needed.add(pin.cid());
       return false;

@@ -375,6 +375,19 @@ abstract class ClassesContract extends ContractSection {
   }
 
   @Test
+  void work_removedPeer_withholdsFetchesUntilItRejoinsTheClass() throws InterruptedException {
+    want(bob, A, PinSpec.DEFAULT);
+    Peer removed = Objects.requireNonNull(services.peers().remove("us1"));
+    assertEquals(List.of(), services.work().work("us1", 10, Duration.ZERO));
+    assertEquals(List.of(), services.work().work("us1", 10, 10, Duration.ZERO));
+
+    services.work().heartbeat(removed, "next session");
+    assertEquals(
+        List.of(A),
+        services.work().work("us1", 10, 10, Duration.ZERO).stream().map(Pin::cid).toList());
+  }
+
+  @Test
   void start_classRemovedAndRedefined_keepsAndThenMovesItsReplicas() {
     want(alice, A, Samples.some(1, 2));
     run();
