@@ -93,10 +93,10 @@ public final class Confirmer {
   /// Reports the lost replicas of one page, and returns the cursor of the next page.
   private @Nullable String confirmPage(@Nullable String after) throws InterruptedException {
     Placement.Page page = coordinator.placements(options.peer(), after, options.limits().page());
-    List<Drift> lost = new ArrayList<>();
+    List<String> lost = new ArrayList<>();
     for (Placement placement : page.placements()) {
       if (placement.status() == Placement.Status.PINNED && !isPresent(placement)) {
-        lost.add(new Drift(placement.cid(), false));
+        lost.add(placement.cid());
       }
     }
     if (!lost.isEmpty()) {
@@ -105,9 +105,9 @@ public final class Confirmer {
     return page.next();
   }
 
-  private void report(List<Drift> lost) {
+  private void report(List<String> lost) {
     List<String> queued = new ArrayList<>();
-    for (Drift.Answer answer : coordinator.drift(options.peer(), lost)) {
+    for (Drift.Answer answer : scrubber.reportLost(lost)) {
       if (answer.action() == Drift.Action.IGNORED) {
         scrubber.forget(answer.cid());
       } else if (answer.action() == Drift.Action.QUEUED) {

@@ -146,6 +146,14 @@ public final class Scrubber {
     return found.isEmpty();
   }
 
+  /// Reports replicas as missing or damaged. The known damage is stored first: a restarted agent
+  /// needs it for their repair, and to find the other replicas that share their blocks.
+  List<Drift.Answer> reportLost(List<String> cids) {
+    sync();
+    return coordinator.drift(
+        options.peer(), cids.stream().map(cid -> new Drift(cid, false)).toList());
+  }
+
   /// Exchanges the known damage with the server, and offers the blocks that other peers need.
   public void runSync() throws InterruptedException {
     Deadline due = Deadline.in(poll);
@@ -344,11 +352,8 @@ public final class Scrubber {
     if (found.isEmpty()) {
       return null;
     }
-    // The damage must be stored before the server hands the pin out again.
     ledger.add(cid, found);
-    sync();
-    Drift.Answer answer =
-        coordinator.drift(options.peer(), List.of(new Drift(cid, false))).getFirst();
+    Drift.Answer answer = reportLost(List.of(cid)).getFirst();
     if (answer.action() == Drift.Action.IGNORED && !daemon.provides(cid, placement.recursive())) {
       // The pin was removed, and perhaps collected, since the page was read.
       ledger.forget(cid);

@@ -178,8 +178,10 @@ public final class Verifier {
       // delay every release by minutes.
       confirmation.markDirty();
     }
-    if (!intact || !busy.test(cid)) {
-      coordinator.drift(options.peer(), List.of(new Drift(cid, intact, intact ? rootBytes : 0)));
+    if (!intact) {
+      scrubber.reportLost(List.of(cid));
+    } else if (!busy.test(cid)) {
+      coordinator.drift(options.peer(), List.of(new Drift(cid, true, rootBytes)));
     }
   }
 
