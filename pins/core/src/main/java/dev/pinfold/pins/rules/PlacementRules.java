@@ -229,6 +229,12 @@ public final class PlacementRules {
             ? List.of()
             : SurplusRule.retained(pin, current, chosen, confirmations);
     List<String> peers = union(chosen, retained);
+    // A move ends once all chosen replicas are confirmed, even if its source has to stay.
+    boolean moving =
+        leaving != null
+            && confirmations != null
+            && retained.contains(leaving)
+            && SurplusRule.confirmed(pin, chosen, confirmations).size() < chosen.size();
     Requirement first = requirements.getFirst();
     return new Allocation(
         peers,
@@ -239,7 +245,7 @@ public final class PlacementRules {
             ? List.of()
             : SurplusRule.toReconfirm(pin, chosen, retained, confirmations),
         peer -> confirmations != null && confirmations.topology().isOutside(requirements, peer),
-        leaving != null && retained.contains(leaving) ? leaving : null);
+        moving ? leaving : null);
   }
 
   /// Returns the peers that need a substitute. While a replica is damaged, they include those that
