@@ -160,7 +160,9 @@ final class SimulatedPeer {
   }
 
   private void tell(PeerWork work, Pin pin, long epoch, Observation observation) {
-    String error = observation == Observation.FAILED ? "it did not work" : "";
+    // The server recognizes a full disk by the error, as the agent protocol specifies.
+    String cause = hasRoom() ? "it did not work" : "not enough disk space: the disk is full";
+    String error = observation == Observation.FAILED ? cause : "";
     world.story(() -> id + " tells of " + world.name(pin.cid()) + ": " + observation);
     work.acknowledge(
         List.of(new Command.Acknowledge(pin.cid(), id, epoch, observation, error, SIZE)));

@@ -43,9 +43,9 @@ class WorldTest {
 
   /// A lost peer behind one that returns; an unpin that is taken back before it is done; a new peer
   /// that was to unpin a failed pin, and is given it; a full peer with an older agent that has the
-  /// content; a suspended repair; an imported peer that is still awaited.
+  /// content; a suspended repair; an imported peer that is still awaited; a full substitute.
   @ParameterizedTest
-  @ValueSource(longs = {2_464, 53_581, 38_468, 62_453, 862, 4_740, 11_358})
+  @ValueSource(longs = {2_464, 53_581, 38_468, 62_453, 862, 4_740, 11_358, 22_811})
   void copiesAreKeptInRareWorlds(long seed) {
     run(seed, 1, MemoryPinStore::new);
   }
