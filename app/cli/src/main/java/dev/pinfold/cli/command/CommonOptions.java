@@ -97,6 +97,8 @@ public final class CommonOptions extends CommandMixin {
     all.addAll(arguments);
     return new CommandLine(process())
         .addSubcommand(name, group)
+        // The outer command has already expanded the argument files.
+        .setExpandAtFiles(false)
         .setOut(root.getOut())
         .setErr(root.getErr())
         .setExecutionExceptionHandler(root.getExecutionExceptionHandler())

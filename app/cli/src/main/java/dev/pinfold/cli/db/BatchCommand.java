@@ -93,7 +93,8 @@ final class BatchCommand extends DatabaseAction {
         };
     try {
       String[] arguments = words.subList(1, words.size()).toArray(String[]::new);
-      for (OptionSpec option : new CommandLine(command).parseArgs(arguments).matchedOptions()) {
+      CommandLine parser = new CommandLine(command).setExpandAtFiles(false);
+      for (OptionSpec option : parser.parseArgs(arguments).matchedOptions()) {
         if (!option.longestName().equals(PutCommand.NEW)) {
           throw invalid(
               option.longestName() + " applies to the whole batch and is not allowed on a line");

@@ -7,6 +7,7 @@ import dev.pinfold.cli.CommandRun;
 import dev.pinfold.cli.command.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,17 @@ class BatchCommandTest {
     assertEquals("{\"sizes\":[3,7]}\n", database.good("get", "fruit", "apple").out());
     assertEquals("\"Conference pear\"\n", database.good("get", "fruit", "pear", "name").out());
     assertEquals(5, database.good("changes", "--after", "1").out().lines().count());
+  }
+
+  @Test
+  void batch_idStartsWithAtSign_isStoredLiterally() throws Exception {
+    Path file = Files.writeString(directory.resolve("handle"), "apple");
+    for (String id : List.of("@" + file, "@" + directory, "@@pear")) {
+      CommandRun run = database.withInput("put fruit '" + id + "' '{}'\n", "batch");
+      assertEquals(ExitCode.DONE.number(), run.code(), run.err());
+      String stored = database.good("export", "fruit").out();
+      assertTrue(stored.contains("\"" + id + "\""), stored);
+    }
   }
 
   @Test
