@@ -80,8 +80,8 @@ public final class WebhooksPart implements Part {
     } else if (now - status.gapAt() < GAP_ALERT.toMillis()) {
       alerts.put(
           "webhook_events_missed",
-          "events may be missing, because the change log had a gap or too many pins were"
-              + " unavailable; receivers were notified");
+          "events may be missing, because the store was restored or migrated, the change log had"
+              + " a gap, or too many pins were unavailable; receivers were notified");
     }
     if (status.stalled() != null) {
       alerts.put("webhooks_stalled", "cannot collect events: " + status.stalled());
