@@ -2,8 +2,7 @@ package dev.pinfold.cql.pins;
 
 import org.junit.jupiter.api.Tag;
 
-/// The CQL store keeps the contract at length where each row has three replicas and two decide:
-/// that is what is run in earnest. It takes a quarter of an hour on two cores.
+/// Runs the contract with large sizes on three replicas with a quorum of two, as in production.
 @Tag("cassandra")
 @Tag("long")
 class CqlPinStoreOnThreeNodesTest extends CqlPinStoreContract {
