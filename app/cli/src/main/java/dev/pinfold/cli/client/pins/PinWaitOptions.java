@@ -8,6 +8,9 @@ import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.model.GoDuration;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -15,6 +18,9 @@ import picocli.CommandLine.Option;
 final class PinWaitOptions {
 
   private static final Duration EVERY = Duration.ofMillis(500);
+
+  /// The statuses that a peer has only while some request wants the content.
+  private static final Set<String> REQUESTED = Set.of("pin_queued", "pinning", "pinned");
 
   @Option(
       names = {"-w", "--wait"},
@@ -73,26 +79,47 @@ final class PinWaitOptions {
     common.interruption().watch();
     long start = System.nanoTime();
     while (true) {
-      JsonNode info = cluster.ask("GET", PinPaths.of(cid), null);
-      boolean done = info != null && !info.path("peer_map").isEmpty();
+      JsonNode info = Objects.requireNonNull(cluster.ask("GET", PinPaths.of(cid), null));
+      List<String> statuses = statuses(info);
+      boolean done = !statuses.isEmpty();
       boolean failed = false;
-      if (info != null) {
-        for (JsonNode peer : info.path("peer_map")) {
-          String status = peer.path("status").asText();
-          // An unavailable peer may recover, so keep waiting.
-          failed |= status.endsWith("_error") && !status.equals("cluster_error");
-          done &= status.equals(wanted) || status.equals("remote") || status.equals("sharded");
-        }
+      for (String status : statuses) {
+        // An unavailable peer may recover, so keep waiting.
+        failed |= status.endsWith("_error") && !status.equals("cluster_error");
+        done &= status.equals(wanted) || status.equals("remote") || status.equals("sharded");
       }
+      String obstacle = obstacle(statuses, wanted);
       boolean late = !longest.isZero() && System.nanoTime() - start > longest.toNanos();
-      if (info != null && (done || failed || late)) {
+      if (done || failed || late || obstacle != null) {
         printer.info(info);
+        if (obstacle != null) {
+          common.output().note(cid + " " + obstacle);
+        }
         return done ? code : ExitCode.FAILED;
       }
       if (common.interruption().await(EVERY)) {
         return ExitCode.INTERRUPTED;
       }
     }
+  }
+
+  /// Returns the status on each peer. An unknown CID is unpinned even if there are no peers.
+  private static List<String> statuses(JsonNode info) {
+    return PinPrinter.isUnknown(info)
+        ? List.of("unpinned")
+        : info.path("peer_map").findValuesAsText("status");
+  }
+
+  /// Returns why the peers will not reach the status `wanted`, or null if they still can.
+  private static @Nullable String obstacle(List<String> statuses, String wanted) {
+    if (wanted.equals("pinned")) {
+      return statuses.contains("unpinned")
+          ? "will not be pinned: the request has expired, was removed, or exceeds a byte quota"
+          : null;
+    }
+    return statuses.stream().anyMatch(REQUESTED::contains)
+        ? "will not be unpinned: the request was removed, but another one keeps the content"
+        : null;
   }
 
   private Duration timeout(CommonOptions common) {
