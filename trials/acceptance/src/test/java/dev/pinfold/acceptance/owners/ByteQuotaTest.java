@@ -142,6 +142,9 @@ class ByteQuotaTest {
               .expect(0)
               .output()
               .startsWith("{\"cid\":\"" + inCar));
+      assertEquals(
+          inCar,
+          asAlice(server, "add", "--car", "-o", "name", car.toString()).expect(0).output().strip());
       long stored = blocksSize(daemon, root) + 100_000;
       assertEquals(stored, admin.get("/v1/owners/alice").json().path("bytes").asLong());
       assertEquals(QUOTA, admin.get("/v1/owners/alice").json().path("bytes_max").asLong());

@@ -129,21 +129,16 @@ public final class AddCommand implements Callable<Integer> {
         String cid = root.path("cid").asText();
         String url = root.path("url").textValue();
         String failure = wait ? await(admin, cid, longest) : null;
-        if (common.output().isJson()) {
-          common
-              .output()
-              .json(
-                  JsonNodeFactory.instance
-                      .objectNode()
-                      .put("cid", cid)
-                      .put("path", path.toString())
-                      .put("url", url)
-                      .put("error", failure));
-        } else {
-          common.output().line(cid + "  " + path + (url == null ? "" : "  " + url));
-          if (failure != null) {
-            common.output().note(cid + " is not pinned: " + failure);
-          }
+        JsonNode result =
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("cid", cid)
+                .put("path", path.toString())
+                .put("url", url)
+                .put("error", failure);
+        common.output().thing(result, cid, cid + "  " + path + (url == null ? "" : "  " + url));
+        if (failure != null) {
+          common.output().note(cid + " is not pinned: " + failure);
         }
         code = failure == null ? code : ExitCode.FAILED;
       }
