@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
       "",
       "Example:",
       "  pinfold backup status",
-      "Exits with 1 if an alert is firing or no backup is configured."
+      "Exits with 1 if it reports an alert, or if no backup is configured."
     })
 final class StatusCommand implements Callable<Integer> {
 

@@ -15,7 +15,7 @@ public record Obstacle(Reason reason, long pins, String example) {
     NO_SOURCE("no live peer has the content; restart a holder, or remove the pins"),
     PEER_DOWN("another peer of the pin is down; restart or drain that peer"),
     SUSPENDED("reallocation is suspended; see \"pinfold peer repair\""),
-    TRANSFER_FAILED("a transfer has failed; \"pinfold pin recover\" retries it immediately"),
+    TRANSFER_FAILED("a transfer has failed; \"pinfold pin recover --all\" retries it immediately"),
     UPLOAD("an upload to the peer's daemon has too few replicas; send uploads to another daemon"),
     SLOW("a transfer or its confirmation is taking more than a minute");
 
