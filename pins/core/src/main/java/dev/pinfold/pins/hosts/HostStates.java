@@ -27,37 +27,41 @@ public final class HostStates {
 
   private record Claim(PeerView peer, HostState.Daemon daemon) {}
 
+  /// @param up whether the daemon was up at the heartbeat that led to the state
+  private record Entry(HostState state, boolean up) {}
+
   private static final Comparator<Claim> EARLIEST =
       Comparator.<Claim, Instant>comparing(claim -> claim.daemon().claimed())
           .thenComparing(claim -> claim.peer().id());
 
-  private final Map<String, HostState> states = new ConcurrentHashMap<>();
+  private final Map<String, Entry> entries = new ConcurrentHashMap<>();
 
   @GuardedBy("this")
   private final Map<String, Set<String>> peersByDaemon = new HashMap<>();
 
   /// Returns a peer's state, or that of a new peer if it has none.
   public HostState of(PeerView peer) {
-    HostState state = states.get(peer.id());
-    return state == null ? HostState.joining(peer.seen()) : state;
+    Entry entry = entries.get(peer.id());
+    return entry == null ? HostState.joining(peer.seen()) : entry.state();
   }
 
-  public synchronized void put(String peer, HostState state) {
-    unlink(peer, states.put(peer, state));
+  /// Records the state of a peer as of a heartbeat.
+  public synchronized void put(PeerView peer, HostState state) {
+    unlink(peer.id(), entries.put(peer.id(), new Entry(state, peer.error().isEmpty())));
     if (!state.daemon().id().isEmpty()) {
-      peersByDaemon.computeIfAbsent(state.daemon().id(), _ -> new TreeSet<>()).add(peer);
+      peersByDaemon.computeIfAbsent(state.daemon().id(), _ -> new TreeSet<>()).add(peer.id());
     }
   }
 
   public synchronized void remove(String peer) {
-    unlink(peer, states.remove(peer));
+    unlink(peer, entries.remove(peer));
   }
 
   @GuardedBy("this")
-  private void unlink(String peer, @Nullable HostState old) {
+  private void unlink(String peer, @Nullable Entry old) {
     if (old != null) {
       peersByDaemon.computeIfPresent(
-          old.daemon().id(),
+          old.state().daemon().id(),
           (_, peers) -> {
             peers.remove(peer);
             return peers.isEmpty() ? null : peers;
@@ -88,6 +92,8 @@ public final class HostStates {
 
   /// Returns the confirmations of the live peers, with one peer per daemon.
   ///
+  /// @param live the peers that were live when the caller read them. The caller holds no lock, so
+  ///     those that have reported an outage or were removed since then are omitted
   /// @param heard see [HostState#snapshot]
   public Confirmations snapshot(
       Collection<? extends PeerView> live, Predicate<PeerView> heard, Topology topology) {
@@ -95,8 +101,9 @@ public final class HostStates {
     Set<String> daemons = new HashSet<>();
     for (Claim claim : live.stream().map(this::claim).sorted(EARLIEST).toList()) {
       PeerView peer = claim.peer();
-      if (peer.ipfsId().isEmpty() || daemons.add(peer.ipfsId())) {
-        hosts.put(peer.id(), of(peer).snapshot(heard.test(peer)));
+      Entry entry = entries.get(peer.id());
+      if ((peer.ipfsId().isEmpty() || daemons.add(peer.ipfsId())) && entry != null && entry.up()) {
+        hosts.put(peer.id(), entry.state().snapshot(heard.test(peer)));
       }
     }
     return new Confirmations(hosts, topology);

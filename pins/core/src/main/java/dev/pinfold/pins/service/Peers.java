@@ -133,7 +133,7 @@ public final class Peers {
     } else {
       downSince.put(peer.id(), PeerRecord.downSince(record));
     }
-    hosts.put(peer.id(), PeerRecord.host(peer, record));
+    hosts.put(peer, PeerRecord.host(peer, record));
     reportSpace(peer, PeerRecord.disk(record));
     space(peer.id()).reportPool(PeerRecord.pool(record));
     if (PeerRecord.predatesByteCounters(record) && peer.seen().isAfter(uncounted)) {
@@ -201,7 +201,7 @@ public final class Peers {
     kept.clear();
     downSince.replaceAll((_, since) -> since.isAfter(now) ? now : since);
     for (Peer peer : peers.values()) {
-      hosts.put(peer.id(), hosts.of(peer).unconfirmed(now));
+      hosts.put(peer, hosts.of(peer).unconfirmed(now));
       if (peer.seen().isAfter(now)) {
         Peer heard = peer.seen(now);
         peers.put(peer.id(), heard);
@@ -346,7 +346,7 @@ public final class Peers {
       downSince.putIfAbsent(
           peer.id(), before == null || isAlive(before, now) ? now : heard(before));
     }
-    hosts.put(peer.id(), state);
+    hosts.put(peer, state);
     reportSpace(peer, report.disk());
     PoolReport.Health poolBefore = space(peer.id()).poolHealth();
     space(peer.id()).reportPool(report.pool());
