@@ -3,6 +3,7 @@ package dev.pinfold.acceptance.daemons;
 import static dev.pinfold.acceptance.fixtures.AgentProcess.FAST_REPAIR;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.acceptance.fixtures.Await;
@@ -12,6 +13,8 @@ import dev.pinfold.acceptance.fixtures.ReleasedBuild;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -29,11 +32,23 @@ class ConfirmedReplicasTest {
   @TempDir Path directory;
   @AutoClose private IpfsHost one;
   @AutoClose private IpfsHost two;
+  @AutoClose private RpcRecorder rpcOfTwo;
+
+  /// The pins of `one` at the moment when the agent of `two` first asks its daemon to unpin.
+  private final CompletableFuture<Set<String>> keptAtUnpin = new CompletableFuture<>();
 
   @BeforeEach
   void startDaemons() throws Exception {
     one = IpfsHost.start("confirmed-one");
     two = IpfsHost.start("confirmed-two");
+    rpcOfTwo =
+        RpcRecorder.before(
+            two.daemon().api(),
+            command -> {
+              if (command.equals("pin/rm")) {
+                keptAtUnpin.complete(one.held());
+              }
+            });
   }
 
   /// With this heartbeat interval, the server notices no outage and receives no sync before it.
@@ -43,7 +58,7 @@ class ConfirmedReplicasTest {
 
   private String pinOnBoth(ServerProcess server, String... agentOptions) throws Exception {
     one.join(server, agentOptions);
-    two.join(server, agentOptions);
+    two.join(server, rpcOfTwo.api(), agentOptions);
     String cid = one.add(CONTENT);
     two.add(CONTENT);
     Pinset pinset = Pinset.of(server);
@@ -57,10 +72,12 @@ class ConfirmedReplicasTest {
     Pinset.of(server).pin(cid, "replication", "1", "user-allocations", one.id());
   }
 
-  /// Waits until `two` unpins, and checks that `one` has the content without it.
+  /// Waits until `two` unpins, and checks that `one` has the content without it. A pin that
+  /// is missing from the daemon's list proves no unpin: Kubo omits a pin while it is added again.
   private void assertReleaseLosesNothing(String cid) throws Exception {
-    Await.until("the surplus replica is unpinned", () -> !two.holds(cid));
+    Await.until("the surplus replica is unpinned", () -> keptAtUnpin.isDone() && !two.holds(cid));
     two.daemon().kill();
+    assertEquals(Set.of(cid), keptAtUnpin.get());
     assertTrue(one.holds(cid));
     assertArrayEquals(CONTENT, one.daemon().pipe(new byte[0], "cat", "--offline", cid));
   }

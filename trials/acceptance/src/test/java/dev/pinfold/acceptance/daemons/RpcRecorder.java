@@ -19,22 +19,33 @@ import java.util.concurrent.Executors;
 /// Stands between an agent and its daemon, passes everything on, and remembers what was asked.
 final class RpcRecorder implements AutoCloseable {
 
+  /// Receives each command before the daemon does.
+  interface Observer {
+    void observe(String command) throws IOException, InterruptedException;
+  }
+
   private final URI daemon;
+  private final Observer observer;
   private final HttpServer server;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final List<String> commands = new CopyOnWriteArrayList<>();
 
-  private RpcRecorder(URI daemon, HttpServer server) {
+  private RpcRecorder(URI daemon, HttpServer server, Observer observer) {
     this.daemon = daemon;
     this.server = server;
+    this.observer = observer;
   }
 
   static RpcRecorder before(URI daemon) throws IOException {
+    return before(daemon, _ -> {});
+  }
+
+  static RpcRecorder before(URI daemon, Observer observer) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    RpcRecorder recorder = new RpcRecorder(daemon, server);
+    RpcRecorder recorder = new RpcRecorder(daemon, server, observer);
     server.createContext("/", recorder::pass);
     server.setExecutor(recorder.threads);
     server.start();
@@ -54,7 +65,9 @@ final class RpcRecorder implements AutoCloseable {
     try (exchange) {
       String path = exchange.getRequestURI().getRawPath();
       String query = exchange.getRequestURI().getRawQuery();
-      commands.add(path.replaceFirst("^/api/v0/", ""));
+      String command = path.replaceFirst("^/api/v0/", "");
+      observer.observe(command);
+      commands.add(command);
       HttpRequest request =
           HttpRequest.newBuilder(daemon.resolve(query == null ? path : path + "?" + query))
               .method(
