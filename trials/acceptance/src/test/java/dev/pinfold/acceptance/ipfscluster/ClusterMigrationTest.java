@@ -181,9 +181,11 @@ class ClusterMigrationTest {
           "all agents have joined",
           () -> run(0, list),
           text -> List.of("peer0", "peer1", "peer2").stream().allMatch(text::contains));
-      // Every pin is on the peers that it had, with the fields that it had.
-      Map<String, JsonNode> copied = byCid(run(0, "pinfold export"));
-      assertEquals(frozen, copied);
+      // If a pin moved between two rounds, its earlier peer stays until the others have confirmed.
+      Await.until(
+          "every pin has the peers and fields that it had",
+          () -> byCid(run(0, "pinfold export")),
+          frozen::equals);
 
       stop(peers);
       stop(List.of(hidden));
