@@ -17,12 +17,18 @@ final class Await {
 
   /// @throws IllegalStateException after the timeout
   static void until(String what, Condition condition) throws IOException, InterruptedException {
+    until(what, Duration.ofMillis(250), condition);
+  }
+
+  /// @throws IllegalStateException after the timeout
+  static void until(String what, Duration interval, Condition condition)
+      throws IOException, InterruptedException {
     long start = System.nanoTime();
     while (!condition.isMet()) {
       if (System.nanoTime() - start > TIMEOUT.toNanos()) {
         throw new IllegalStateException("timed out waiting for " + what);
       }
-      Thread.sleep(250);
+      Thread.sleep(interval);
     }
   }
 }

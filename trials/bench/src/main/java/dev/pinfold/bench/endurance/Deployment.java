@@ -1,5 +1,6 @@
 package dev.pinfold.bench.endurance;
 
+import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.served.harness.PinSets;
 import dev.pinfold.bench.served.harness.Plan;
 import dev.pinfold.bench.served.harness.RawHttp;
@@ -169,13 +170,26 @@ final class Deployment implements AutoCloseable {
   }
 
   /// Kills the leader, and restarts it after the others have had time to elect a new one.
-  void failOver() throws IOException, InterruptedException {
+  ///
+  /// @return the time from the kill until a surviving member has served a linearizable read
+  Duration failOver() throws IOException, InterruptedException {
     int node = leader();
     ServerProcess killed = servers.get(node);
+    ServerProcess survivor = servers.get((node + 1) % servers.size());
+    long start = System.nanoTime();
     killed.kill();
-    Thread.sleep(DOWNTIME);
+    Await.until("a new leader", Duration.ofMillis(10), () -> servesReads(survivor));
+    Duration outage = Duration.ofNanos(System.nanoTime() - start);
+    Thread.sleep(DOWNTIME.minus(outage));
     servers.set(node, killed.restart());
     servers.get(node).awaitReady();
+    return outage;
+  }
+
+  private static boolean servesReads(ServerProcess server) throws IOException {
+    String path = "/allocations/" + PinLines.cid(1);
+    int status = RawHttp.ask(server.clusterPort(), "GET", path, "", "").status();
+    return status == 200 || status == 404;
   }
 
   @Override

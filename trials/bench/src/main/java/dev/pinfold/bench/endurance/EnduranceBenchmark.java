@@ -39,6 +39,7 @@ public final class EnduranceBenchmark {
   private final Testbed bed;
   private final Deployment deployment;
   private final ContentWorkload content;
+  private final List<Long> failoverMillis = new ArrayList<>();
 
   private EnduranceBenchmark(
       Options options, Report report, PinSets sets, Testbed bed, ContentWorkload content) {
@@ -181,7 +182,7 @@ public final class EnduranceBenchmark {
           && minute % options.failoverMinutes() == 0
           && minute < options.minutes()) {
         report.note("killing the leader");
-        deployment.failOver();
+        failoverMillis.add(deployment.failOver().toMillis());
       }
     }
   }
@@ -201,6 +202,12 @@ public final class EnduranceBenchmark {
         "ms",
         options.cluster() ? null : Goal.atMost(Testbed.P99_MILLIS_MAX),
         late + " of " + options.minutes() + " minutes are above the limit for one server");
+    if (!failoverMillis.isEmpty()) {
+      List<Long> sorted = failoverMillis.stream().sorted().toList();
+      String note =
+          "worst of " + sorted.size() + ": " + Report.print(sorted.getLast() / 1e3) + " s";
+      figure("median failover", sorted.get(sorted.size() / 2) / 1e3, "s", null, note);
+    }
     for (Series series : sampler.all()) {
       // A trend compares thirds of the run.
       if (series.noise() > 0 && options.minutes() >= 3) {
