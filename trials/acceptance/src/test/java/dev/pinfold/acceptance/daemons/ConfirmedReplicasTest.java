@@ -11,6 +11,7 @@ import dev.pinfold.acceptance.fixtures.IpfsHost;
 import dev.pinfold.acceptance.fixtures.Pinset;
 import dev.pinfold.acceptance.fixtures.ReleasedBuild;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -56,9 +57,10 @@ class ConfirmedReplicasTest {
     return ServerProcess.start("confirmed", directory.resolve("data"), "--set", "heartbeat=5m");
   }
 
-  private String pinOnBoth(ServerProcess server, String... agentOptions) throws Exception {
+  private String pinOnBoth(ServerProcess server, URI apiOfTwo, String... agentOptions)
+      throws Exception {
     one.join(server, agentOptions);
-    two.join(server, rpcOfTwo.api(), agentOptions);
+    two.join(server, apiOfTwo, agentOptions);
     String cid = one.add(CONTENT);
     two.add(CONTENT);
     Pinset pinset = Pinset.of(server);
@@ -85,7 +87,7 @@ class ConfirmedReplicasTest {
   @Test
   void release_keeperLostAnUnsyncedBlock_waitsForTheRepair() throws Exception {
     try (ServerProcess server = serve()) {
-      String cid = pinOnBoth(server);
+      String cid = pinOnBoth(server, rpcOfTwo.api());
       one.agent().kill();
       Files.delete(one.blockFile(one.daemon().run("refs", cid).lines().findFirst().orElseThrow()));
       one.daemon().restart();
@@ -99,7 +101,7 @@ class ConfirmedReplicasTest {
   @Test
   void release_keeperHasASilentlyCorruptLeaf_keepsAnIntactCopy() throws Exception {
     try (ServerProcess server = serve()) {
-      String cid = pinOnBoth(server, FAST_REPAIR);
+      String cid = pinOnBoth(server, two.daemon().api(), FAST_REPAIR);
       one.corrupt(one.daemon().run("refs", cid).lines().findFirst().orElseThrow());
       one.daemon().connect(two.daemon());
       keepOnlyOnOne(server, cid);
@@ -115,7 +117,7 @@ class ConfirmedReplicasTest {
   void release_keeperHasAReleasedAgentAndLostItsPin_waitsForTheFetch(ReleasedBuild release)
       throws Exception {
     try (ServerProcess server = serve()) {
-      String cid = pinOnBoth(server);
+      String cid = pinOnBoth(server, rpcOfTwo.api());
       one.agent().kill();
       one.unpin(cid);
       one.daemon().run("repo", "gc");

@@ -181,15 +181,37 @@ class ClusterMigrationTest {
           "all agents have joined",
           () -> run(0, list),
           text -> List.of("peer0", "peer1", "peer2").stream().allMatch(text::contains));
-      // If a pin moved between two rounds, its earlier peer stays until the others have confirmed.
       Await.until(
           "every pin has the peers and fields that it had",
-          () -> byCid(run(0, "pinfold export")),
-          frozen::equals);
+          () -> differences(frozen, byCid(run(0, "pinfold export")), writers),
+          List::isEmpty);
 
       stop(peers);
       stop(List.of(hidden));
       return startServer(guide.next("pinfold serve"));
+    }
+
+    /// A pin that moved between two rounds of the import keeps the peers that confirm it first, so
+    /// only the number of its peers is preserved.
+    private static List<String> differences(
+        Map<String, JsonNode> source, Map<String, JsonNode> copy, List<ClusterWriter> writers) {
+      assertEquals(source.keySet(), copy.keySet());
+      List<String> differences = new ArrayList<>();
+      source.forEach(
+          (cid, expected) -> {
+            JsonNode actual = copy.get(cid);
+            boolean mayHaveMoved = writers.stream().anyMatch(each -> each.hasPinnedAgain(cid));
+            if (mayHaveMoved
+                ? !withPeerCount(expected).equals(withPeerCount(actual))
+                : !expected.equals(actual)) {
+              differences.add(expected + " became " + actual);
+            }
+          });
+      return differences;
+    }
+
+    private static JsonNode withPeerCount(JsonNode pin) {
+      return pin.<ObjectNode>deepCopy().put("allocations", pin.path("allocations").size());
     }
 
     private void rollBack(Process server) throws Exception {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,6 +22,8 @@ final class ClusterWriter {
 
   private final int number;
   private final Map<String, String> names = new ConcurrentHashMap<>();
+  private final Set<String> pinned = ConcurrentHashMap.newKeySet();
+  private final Set<String> pinnedAgain = ConcurrentHashMap.newKeySet();
   private final AtomicInteger writes = new AtomicInteger();
   private final FutureTask<Map<String, String>> task = new FutureTask<>(this::run);
   private volatile Http api;
@@ -43,6 +46,11 @@ final class ClusterWriter {
     Await.until("writer " + number + " makes progress", writes::get, done -> done >= goal);
   }
 
+  /// Returns whether it has pinned a CID more than once, which can change the pin's peers.
+  boolean hasPinnedAgain(String cid) {
+    return pinnedAgain.contains(cid);
+  }
+
   /// Finishes the current write.
   ///
   /// @return the name of each pin that must exist, by CID
@@ -59,6 +67,9 @@ final class ClusterWriter {
         send("DELETE", "/pins/" + cid);
         names.remove(cid);
       } else {
+        if (!pinned.add(cid)) {
+          pinnedAgain.add(cid);
+        }
         send("POST", "/pins/" + cid + "?name=w" + step + "&replication=" + (1 + random.nextInt(2)));
         names.put(cid, "w" + step);
       }
