@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.cli.CommandRun;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.systems.Poll;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +65,33 @@ class PinWaitTest {
   }
 
   @Test
+  void add_peerIsDown_namesTheCauseAndTheTimeout() throws Exception {
+    try (RunningServer server = RunningServer.start(data, Map.of("heartbeat", "1m"), 0)) {
+      put(server, "/v1/peers/down", "{\"session\":\"s\",\"ipfs\":{\"up\":true,\"peer_id\":\"i\"}}");
+      assertEquals(0, server.run("pin", "add", "--replication=-1", CID).code());
+      put(server, "/v1/peers/down", "{\"session\":\"s\",\"ipfs\":{\"up\":false}}");
+      CommandRun run = server.run("pin", "add", "--wait", "--wt=3s", "--replication=-1", CID);
+      assertFails("waits for an unavailable peer", run);
+      assertFails("the wait timed out", run);
+    }
+  }
+
+  @Test
+  void add_serverStops_reportsThatTheRequestWasAccepted() throws Exception {
+    FutureTask<CommandRun> waiting;
+    try (RunningServer server = RunningServer.start(data, Map.of(), 0)) {
+      String host = server.server().clusterUri().toString();
+      waiting =
+          new FutureTask<>(
+              () -> CommandRun.of("--host", host, "pin", "add", "--wait", "--replication=-1", CID));
+      Thread.startVirtualThread(waiting);
+      Poll.growing(20, 200, Duration.ofMinutes(1))
+          .until("the pin exists", () -> server.run("pin", "ls", CID).code() == 0);
+    }
+    assertFails("has accepted the change of " + CID, waiting.get());
+  }
+
+  @Test
   void remove_withoutPeers_succeeds() {
     try (RunningServer server = RunningServer.start(data, Map.of(), 0)) {
       assertEquals(0, server.run("pin", "add", "--replication=-1", CID).code());
@@ -78,7 +108,7 @@ class PinWaitTest {
       assertEquals(0, server.run("owner", "create", "alice").code());
       put(server, "/v1/owners/alice/pins/" + CID, "{}");
       assertEquals(0, server.run("pin", "add", "--wait", CID).code());
-      assertFails("will not be unpinned", server.run("pin", "rm", "--wait", CID));
+      assertFails("stays pinned", server.run("pin", "rm", "--wait", CID));
     }
   }
 }

@@ -185,6 +185,7 @@ public final class AddCommand implements Callable<Integer> {
         pin = Objects.requireNonNull(admin.ask("GET", "/v1/pins/" + cid, null));
       } catch (ProblemException e) {
         if (e.problem().kind() != Problem.Kind.NOT_FOUND) {
+          common.output().note(PinWaitOptions.statusUnknown(cid));
           throw e;
         }
         return "the request was removed, by a user or because it exceeds the byte quota";

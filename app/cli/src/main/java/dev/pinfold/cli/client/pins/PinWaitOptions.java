@@ -78,8 +78,15 @@ final class PinWaitOptions {
     Duration longest = timeout(common);
     common.interruption().watch();
     long start = System.nanoTime();
+    boolean warned = false;
     while (true) {
-      JsonNode info = Objects.requireNonNull(cluster.ask("GET", PinPaths.of(cid), null));
+      JsonNode info;
+      try {
+        info = Objects.requireNonNull(cluster.ask("GET", PinPaths.of(cid), null));
+      } catch (ProblemException e) {
+        common.output().note(statusUnknown(cid));
+        throw e;
+      }
       List<String> statuses = statuses(info);
       boolean done = !statuses.isEmpty();
       boolean failed = false;
@@ -88,12 +95,20 @@ final class PinWaitOptions {
         failed |= status.endsWith("_error") && !status.equals("cluster_error");
         done &= status.equals(wanted) || status.equals("remote") || status.equals("sharded");
       }
+      if (!warned && statuses.contains("cluster_error")) {
+        warned = true;
+        common.output().note(cid + " waits for an unavailable peer; see pinfold pin status " + cid);
+      }
       String obstacle = obstacle(statuses, wanted);
       boolean late = !longest.isZero() && System.nanoTime() - start > longest.toNanos();
       if (done || failed || late || obstacle != null) {
         printer.info(info);
         if (obstacle != null) {
           common.output().note(cid + " " + obstacle);
+        } else if (!done && !failed) {
+          common
+              .output()
+              .note(cid + " is not " + wanted + " on all of its peers: the wait timed out");
         }
         return done ? code : ExitCode.FAILED;
       }
@@ -101,6 +116,11 @@ final class PinWaitOptions {
         return ExitCode.INTERRUPTED;
       }
     }
+  }
+
+  /// Returns the message for a wait that ends because the server does not report the status.
+  static String statusUnknown(String cid) {
+    return "the server has accepted the change of " + cid + ", but its status is unknown";
   }
 
   /// Returns the status on each peer. An unknown CID is unpinned even if there are no peers.
@@ -118,7 +138,8 @@ final class PinWaitOptions {
           : null;
     }
     return statuses.stream().anyMatch(REQUESTED::contains)
-        ? "will not be unpinned: the request was removed, but another one keeps the content"
+        ? "stays pinned: the request was removed, but another request or an unfinished replacement"
+            + " keeps the content"
         : null;
   }
 
