@@ -162,6 +162,10 @@ final class Restorer {
         try (DiskBudget.Claim _ = disk.claimBytes(run, block.getValue().length)) {
           new BlockReplacer(blocks).overwrite(block.getKey(), block.getValue(), run::touch);
         }
+        // Otherwise, new damage to the block would count as known, and start no search.
+        if (BlockChecker.check(blocks, block.getKey()) == null) {
+          damage.forgetBlock(block.getKey());
+        }
       }
     }
   }
