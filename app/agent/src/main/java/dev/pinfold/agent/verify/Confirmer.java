@@ -59,6 +59,8 @@ public final class Confirmer {
       scrubber.awaitLoaded();
       // A pin that was completed before the outage must be listed, or it would escape the check.
       outbox.awaitDelivery();
+      // A restored store can have pinned placements that the last search did not see.
+      scrubber.searchAgain();
       confirm(round);
     }
   }

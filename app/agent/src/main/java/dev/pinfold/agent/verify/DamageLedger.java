@@ -103,6 +103,13 @@ public final class DamageLedger {
     return findings;
   }
 
+  /// Requires another search for the known damaged blocks.
+  synchronized void searchAgain() {
+    if (suspectsAnyBlock()) {
+      findings++;
+    }
+  }
+
   synchronized boolean needsSearch() {
     return findings != findingsSearched && suspectsAnyBlock();
   }

@@ -127,6 +127,11 @@ public final class Scrubber {
     return ledger.needsSearch();
   }
 
+  /// Starts another search for the replicas that contain a block that is known to be damaged.
+  void searchAgain() {
+    ledger.searchAgain();
+  }
+
   /// Forgets the damage of a replica that is no longer wanted.
   void forget(String cid) {
     ledger.forget(cid);
