@@ -206,6 +206,12 @@ public final class DiskBudget {
         now == null
             ? SizeHint.UNKNOWN
             : SizeHint.of(daemon.blocks(), root, now.free(), now.limit(), fetch::touch);
+    if (now != null && now.free() <= 0 && hint == SizeHint.UNKNOWN) {
+      // A full peer fetches no root for the hint. If it has space again, the hint is read again.
+      remeasure();
+      claimBlock(fetch).close();
+      return claimDag(fetch, root);
+    }
     if (now != null && now.free() <= 0 && hint == 0 && !isStored(root)) {
       throw noSpace("the peer is full");
     }
