@@ -291,6 +291,14 @@ public final class Retentions {
       return pin.hasRejected(request.id());
     }
 
+    /// Returns whether a direct request shares or has just shared its pin with a recursive one. Its
+    /// peers can then have the block although their placements are queued.
+    boolean isShared() {
+      return request.spec().mode() == PinMode.DIRECT
+          && Charges.blockSize(pin) != null
+          && !isRejected();
+    }
+
     long copies() {
       return isRejected()
           ? 0
@@ -322,6 +330,7 @@ public final class Retentions {
     }
     // Daemons can hold content that they have not reported yet, as they do after an import.
     if (newest.copies() > 0
+        || newest.isShared()
         || (roots.isEmpty() && newest.pin().statusOf(replaced.id()) != PinStatus.FAILED)) {
       // A widened request retains its own block. That retention would take the id of the whole
       // DAG's.
