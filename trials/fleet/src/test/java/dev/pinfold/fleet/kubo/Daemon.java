@@ -33,6 +33,9 @@ public final class Daemon {
 
   public boolean isolated;
 
+  /// When the daemon last completed a pin of each CID.
+  public final Map<Cid, Long> lastPinned = new HashMap<>();
+
   /// The CIDs on the daemon's own denylist. It rejects the calls that name one.
   public final Set<Cid> blocked = new HashSet<>();
 
@@ -199,6 +202,7 @@ public final class Daemon {
       disk.pins.remove(root.alone());
       disk.pins.add(root);
       swarm.everPinned.putIfAbsent(root.cid(), swarm.scheduler.now());
+      lastPinned.put(root.cid(), swarm.scheduler.now());
     } finally {
       pinLock.readLock().unlock();
     }

@@ -11,6 +11,7 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,12 +19,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The owners and their quotas, with the invariants `quota`, `rejection` and `ledger`. Sizes come
 /// from the model's blocks, and ownership from the clients' record.
 final class Accounts {
+  /// The time from the end of a fetch until its size is stored.
+  private static final long COMMIT = 2 * Scheduler.SECOND;
+
   /// A quota that only a wrong report can exceed.
   static final long AMPLE = 1_000_000;
 
@@ -236,7 +241,7 @@ final class Accounts {
     long allowed =
         factor
             * roots.stream().mapToLong(root -> allowance(new Holding(owner, root))).max().orElse(0);
-    if (bytes(roots.stream()) > allowed) {
+    if (bytes(withoutConcurrent(owner, roots)) > allowed) {
       throw new Violation(
           "quota",
           "%s keeps %s, which is %d of %d bytes"
@@ -244,12 +249,27 @@ final class Accounts {
     }
   }
 
+  /// Omits the roots whose sizes another server may not have stored when the last one was checked.
+  private Stream<Block> withoutConcurrent(String owner, List<Block> roots) {
+    ToLongFunction<Block> stored = root -> storedAt(new Holding(owner, root));
+    Block last = roots.stream().max(Comparator.comparingLong(stored)).orElse(null);
+    return roots.stream()
+        .filter(
+            root ->
+                world.settings.servers() == 1
+                    || root.equals(last)
+                    || stored.applyAsLong(last) - stored.applyAsLong(root) > COMMIT);
+  }
+
+  private long storedAt(Holding holding) {
+    return Math.max(
+        firstRequested.get(holding),
+        world.swarm.everPinned.getOrDefault(holding.root.cid(), Scheduler.FOREVER));
+  }
+
   /// Returns the highest quota that any server may have applied to a root.
   private long allowance(Holding holding) {
-    long stored =
-        Math.max(
-            firstRequested.get(holding),
-            world.swarm.everPinned.getOrDefault(holding.root.cid(), Scheduler.FOREVER));
+    long stored = storedAt(holding);
     return cachedQuotas.stream()
         .filter(quota -> quota.owner.equals(holding.owner) && stored <= quota.until)
         .mapToLong(CachedQuota::limit)

@@ -183,8 +183,16 @@ final class Convergence {
     return configured < 0 ? Math.max(1, world.hosts.size()) : configured;
   }
 
-  private void checkReplicated(Block root) {
+  /// Returns the layout of the active requests, unless a replaced one keeps the pin in a hotter
+  /// tier.
+  private Layout required(Block root) {
     Layout layout = Layout.of(world, root, active(root));
+    Layout retained = Layout.of(world, root, keeping(root));
+    return !retained.tier().equals(layout.tier()) && retained.hasMinimum() ? retained : layout;
+  }
+
+  private void checkReplicated(Block root) {
+    Layout layout = required(root);
     boolean mayHaveSurplus = layout.hasClasses() || hasSurplusPeer(root);
     for (Layout.Need need : layout.needs().stream().flatMap(Layout.Need::withFallback).toList()) {
       long possible =
@@ -341,6 +349,16 @@ final class Convergence {
     return host.daemon.disk.hasCopy(root.whole()) ? restored && exceeded : failed || exceeded;
   }
 
+  /// Returns whether a released agent cannot finish a damaged replica, and no current agent has a
+  /// copy whose confirmation would release it.
+  private boolean isStalled(Host host, Block root) {
+    Placement placement = world.servers.placement(host.name, root);
+    return cannotTakeOver(host, root)
+        && placement != null
+        && placement.status() == PlacementStatus.PINNING
+        && copies(root).stream().allMatch(holder -> holder.kind == Host.Kind.RELEASED);
+  }
+
   private void checkNothingUnwanted(Block root) {
     Layout layout = Layout.of(world, root, keeping(root));
     // A replaced request for all hosts of a tier may be gone, and then lowers no maximum.
@@ -349,6 +367,7 @@ final class Convergence {
         !layout.hasMaximum()
             || pinning(root.alone())
                     .filter(host -> !isLeftoverExcess(host, root) && !isStranded(host, root))
+                    .filter(host -> !isStalled(host, root))
                     .count()
                 <= max,
         "unwanted",
@@ -433,7 +452,7 @@ final class Convergence {
           switch (health) {
             case HEALTHY ->
                 copies >= min
-                    && least.hasMinimum()
+                    && required(root).hasMinimum()
                     && most.copies().stream()
                         .filter(host -> !isSuspended(host, root))
                         .noneMatch(most::isOutside);

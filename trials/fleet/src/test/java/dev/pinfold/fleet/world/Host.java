@@ -41,6 +41,10 @@ final class Host {
   final Set<Block> lostMeasurements = new HashSet<>();
 
   boolean partitioned;
+
+  /// When a request of an agent last reached a server.
+  long lastContact;
+
   boolean dropsResponses;
 
   private final World world;

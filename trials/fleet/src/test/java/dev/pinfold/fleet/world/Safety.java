@@ -262,7 +262,8 @@ final class Safety {
     for (Block root : Contents.TARGETS) {
       if (world.convergence.pinning(root).anyMatch(host::equals)
           && !isExcess(host.name, root)
-          && (wasPromised(root) || !world.takedowns.denies(root.cid()))) {
+          && (wasPromised(root)
+              || !(world.takedowns.denies(root.cid()) || isUnreported(host, root)))) {
         Handout loss = Handout.of(root, drainStarted, world.scheduler.now());
         checkCopies(
             host,
@@ -273,6 +274,12 @@ final class Safety {
                 host.isReachable() ? counts(other, root, loss) : countsUnhashed(other, root, loss));
       }
     }
+  }
+
+  /// Returns whether content arrived on a host after it had lost contact with the server.
+  private boolean isUnreported(Host host, Block root) {
+    return !host.isReachable()
+        && host.daemon.lastPinned.getOrDefault(root.cid(), 0L) >= host.lastContact;
   }
 
   /// Returns the copies that a drain must leave. A later request needs one, unless it is an upload.

@@ -52,13 +52,14 @@ final class TrackedSite implements NameResolver {
   /// The requests that were left behind when an earlier tracking stopped and kept its pins.
   private final Set<RequestId> ordinary = new HashSet<>();
 
-  /// The last versions that were reported as current, the newest first.
+  /// The last versions that were reported as complete, the newest first.
   private final List<Version> promised = new ArrayList<>();
 
   private Set<RequestId> ordinaryAtBackup = Set.of();
   private @Nullable TrackedNames names;
   private @Nullable String id;
   private @Nullable Block stale;
+  private @Nullable Version pending;
   private boolean failing;
 
   TrackedSite(World world) {
@@ -152,16 +153,16 @@ final class TrackedSite implements NameResolver {
 
   void dropPending() {
     TrackedName name = stored();
-    Version pending = name == null ? null : name.versions().pending();
-    if (pending != null && name.versions().creation() == null) {
-      dropped.add(pending.request());
+    Version version = name == null ? null : name.versions().pending();
+    if (version != null && name.versions().creation() == null) {
+      dropped.add(version.request());
       world.servers.call(
           services ->
               services
                   .pins()
                   .release(
                       services.owners().require(OWNER),
-                      List.of(Withdrawal.of(pending.cid(), pending.request()))));
+                      List.of(Withdrawal.of(version.cid(), version.request()))));
     }
   }
 
@@ -180,6 +181,7 @@ final class TrackedSite implements NameResolver {
     stale = null;
     released.clear();
     promised.clear();
+    pending = null;
     ordinary.retainAll(ordinaryAtBackup);
   }
 
@@ -258,17 +260,24 @@ final class TrackedSite implements NameResolver {
     TrackedName name = stored();
     if (name == null || name.removal() != TrackedName.Removal.NONE) {
       promised.clear();
+      pending = null;
       if (name != null && name.removal() == TrackedName.Removal.KEEP_PINS) {
         ordinary.addAll(requests.keySet());
       }
       return;
     }
-    Version current = name.versions().current();
-    if (current != null
-        && (promised.isEmpty() || !promised.getFirst().cid().equals(current.cid()))) {
-      promised.removeIf(version -> version.cid().equals(current.cid()));
-      promised.addFirst(current);
-      promised.subList(Math.min(promised.size(), name.settings().keep()), promised.size()).clear();
+    // A version is never current if the name returns to an earlier one as it becomes complete.
+    Version completed = pending == null ? null : name.versions().find(pending.cid());
+    pending = name.versions().pending();
+    promise(completed, name.settings().keep());
+    promise(name.versions().current(), name.settings().keep());
+  }
+
+  private void promise(@Nullable Version next, int keep) {
+    if (next != null && (promised.isEmpty() || !promised.getFirst().cid().equals(next.cid()))) {
+      promised.removeIf(version -> version.cid().equals(next.cid()));
+      promised.addFirst(next);
+      promised.subList(Math.min(promised.size(), keep), promised.size()).clear();
     }
   }
 
