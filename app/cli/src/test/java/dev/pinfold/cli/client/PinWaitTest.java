@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class PinWaitTest {
   private static final String CID = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy";
+  private static final String OTHER_CID =
+      "bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku";
 
   @TempDir Path data;
 
@@ -73,6 +76,22 @@ class PinWaitTest {
       CommandRun run = server.run("pin", "add", "--wait", "--wt=3s", "--replication=-1", CID);
       assertFails("waits for an unavailable peer", run);
       assertFails("the wait timed out", run);
+    }
+  }
+
+  @Test
+  void addAndUpdate_allPeersAreCordoned_waitForAPeer() throws Exception {
+    try (RunningServer server = RunningServer.start(data, Map.of("heartbeat", "1m"), 0)) {
+      put(server, "/v1/peers/idle", "{\"session\":\"s\",\"ipfs\":{\"up\":true,\"peer_id\":\"i\"}}");
+      assertEquals(0, server.run("peer", "cordon", "idle").code());
+      for (CommandRun run :
+          List.of(
+              server.run("pin", "add", "--wait", "--wt=1s", "--replication=-1", CID),
+              server.run("pin", "update", "--wait", "--wt=1s", CID, OTHER_CID))) {
+        assertFails("is not allocated to any peer", run);
+        assertFails("the wait timed out", run);
+      }
+      assertEquals(0, server.run("pin", "rm", "--wait", CID).code());
     }
   }
 

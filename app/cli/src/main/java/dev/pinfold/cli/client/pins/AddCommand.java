@@ -188,7 +188,7 @@ public final class AddCommand implements Callable<Integer> {
           common.output().note(PinWaitOptions.statusUnknown(cid));
           throw e;
         }
-        return "the request was removed, by a user or because it exceeds the byte quota";
+        return "the request has expired or was removed";
       }
       String status = pin.path("status").asText();
       if (status.equals("pinned")) {

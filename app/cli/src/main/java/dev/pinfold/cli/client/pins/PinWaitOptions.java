@@ -8,6 +8,7 @@ import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.model.GoDuration;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -78,7 +79,7 @@ final class PinWaitOptions {
     Duration longest = timeout(common);
     common.interruption().watch();
     long start = System.nanoTime();
-    boolean warned = false;
+    Set<String> reported = new HashSet<>();
     while (true) {
       JsonNode info;
       try {
@@ -88,16 +89,22 @@ final class PinWaitOptions {
         throw e;
       }
       List<String> statuses = statuses(info);
-      boolean done = !statuses.isEmpty();
+      boolean unallocated = wanted.equals("pinned") && statuses.stream().allMatch("remote"::equals);
+      boolean done = !statuses.isEmpty() && !unallocated;
       boolean failed = false;
       for (String status : statuses) {
         // An unavailable peer may recover, so keep waiting.
         failed |= status.endsWith("_error") && !status.equals("cluster_error");
         done &= status.equals(wanted) || status.equals("remote") || status.equals("sharded");
       }
-      if (!warned && statuses.contains("cluster_error")) {
-        warned = true;
-        common.output().note(cid + " waits for an unavailable peer; see pinfold pin status " + cid);
+      if (unallocated || statuses.contains("cluster_error")) {
+        String delay =
+            unallocated
+                ? " is not allocated to any peer yet; see pinfold peer ls"
+                : " waits for an unavailable peer; see pinfold pin status " + cid;
+        if (reported.add(delay)) {
+          common.output().note(cid + delay);
+        }
       }
       String obstacle = obstacle(statuses, wanted);
       boolean late = !longest.isZero() && System.nanoTime() - start > longest.toNanos();
