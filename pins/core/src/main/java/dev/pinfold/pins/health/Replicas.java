@@ -48,7 +48,7 @@ record Replicas(
     /// Running fetches create first replicas. This is permanent for a pin on all peers, because
     /// peers can join at any time.
     SPREADING,
-    /// Running fetches are repairs or moves.
+    /// Running fetches are repairs or moves, or a required peer is full or has a damaged replica.
     REPLICATED
   }
 
@@ -186,6 +186,7 @@ record Replicas(
     List<String> holders = new ArrayList<>();
     List<String> fetchers = new ArrayList<>();
     int assigned = 0;
+    int blocked = 0;
     for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
       Placement placement = entry.getValue();
       if (placement.status().intent() == PinIntent.HELD) {
@@ -194,16 +195,22 @@ record Replicas(
           holders.add(entry.getKey());
         } else if (placement.due() != null) {
           fetchers.add(entry.getKey());
+          blocked += PlacementRules.needsSubstitute(placement) ? 1 : 0;
         }
       }
     }
     boolean everywhere = pin.replicationMin() < 0 || pin.replicationMax() < 0;
     List<Requirement> requirements = Requirement.of(pin);
+    int min = Math.max(everywhere ? assigned : 0, highestMinimum(requirements));
+    // A full peer retries without a limit, and would keep the pin pending without an alert.
+    boolean stalled = blocked > 0 && holders.size() + fetchers.size() - blocked < min;
     Stage stored =
-        everywhere || pin.status() != PinStatus.PINNED ? Stage.SPREADING : Stage.REPLICATED;
+        !stalled && (everywhere || pin.status() != PinStatus.PINNED)
+            ? Stage.SPREADING
+            : Stage.REPLICATED;
     return new Replicas(
         !holders.isEmpty() || wasStored(pin, history) ? stored : Stage.NEVER_STORED,
-        Math.max(everywhere ? assigned : 0, highestMinimum(requirements)),
+        min,
         Math.max(1, everywhere ? assigned : requirements.stream().mapToInt(Requirement::max).sum()),
         holders,
         fetchers,

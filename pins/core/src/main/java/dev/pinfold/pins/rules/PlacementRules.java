@@ -406,7 +406,7 @@ public final class PlacementRules {
   }
 
   /// Returns whether a peer has used up its attempts, or cannot repair its replica in place.
-  private static boolean needsSubstitute(Placement placement) {
+  public static boolean needsSubstitute(Placement placement) {
     return placement.status() == PlacementStatus.FAILED
         && (placement.due() == null || isDamaged(placement) || NoSpace.hasFailed(placement));
   }

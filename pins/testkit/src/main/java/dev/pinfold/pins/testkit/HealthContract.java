@@ -17,6 +17,7 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.rules.NoSpace;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,6 +78,23 @@ abstract class HealthContract extends ContractSection {
     clock.advance(Duration.ofSeconds(2));
     done(keyed(BOB, cid, recursive, ANY));
     assertEquals(PinHealth.PENDING, monitor(0).of(pin(cid)));
+  }
+
+  @Test
+  void health_requiredPeerHasNoSpace_isUnderReplicatedAndNotPending() {
+    assertEquals(PinHealth.UNDER_REPLICATED, withOneFullPeer(CIDS.get(0), Samples.some(4, 4)));
+    assertEquals(PinHealth.UNDER_REPLICATED, withOneFullPeer(CIDS.get(1), Samples.EVERYWHERE));
+    assertEquals(PinHealth.PENDING, withOneFullPeer(CIDS.get(2), Samples.some(3, 4)));
+  }
+
+  /// Returns the health of a new pin that one peer has stored, and for which another has no space.
+  private PinHealth withOneFullPeer(Cid cid, PinSpec spec) {
+    done(keyed(ALICE, cid, spec, ANY));
+    acknowledge(cid, "p", Observation.PINNED, 100);
+    assertEquals(PinHealth.PENDING, monitor(0).of(pin(cid)));
+    long epoch = placement(cid, "q").epoch();
+    done(new Command.Acknowledge(cid, "q", epoch, Observation.FAILED, NoSpace.FULL, 0));
+    return monitor(0).of(pin(cid));
   }
 
   private HealthMonitor monitor(long cached) {
