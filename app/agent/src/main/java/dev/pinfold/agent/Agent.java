@@ -323,8 +323,10 @@ public final class Agent implements AutoCloseable {
   private boolean isAdoptable(Placement placement) {
     confirmation.markDirty();
     try {
+      // The blocks that are missing below a direct pin are not damage.
       return !(placement.check() || damage.suspectsAnyBlock())
-          || scrubber.inspect(placement.cid(), placement.recursive());
+          || (daemon.provides(placement.cid(), placement.recursive())
+              && scrubber.inspect(placement.cid(), placement.recursive()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

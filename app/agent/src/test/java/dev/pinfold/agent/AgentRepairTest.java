@@ -95,6 +95,19 @@ final class AgentRepairTest extends AgentFixture {
   }
 
   @Test
+  void verify_directPinWhoseRecursiveFetchIsIncomplete_recordsNoDamage() {
+    String root = parentOf(absent());
+    daemon.pinAdd(root, false, _ -> {});
+    wantChecked(root);
+    agent(LIMITS, STALL);
+
+    await(root, Status.FAILED);
+    String error = server.last(root).error();
+    assertTrue(error.contains("no provider"), error);
+    assertFalse(error.contains("damaged"), error);
+  }
+
+  @Test
   void corruptNodeAndEmptiedLeafAreOverwrittenFromAliases() throws Exception {
     String leaf = local();
     String node = parentOf(leaf);

@@ -355,7 +355,11 @@ final class MemoryCoordinator implements Coordinator {
                       : null;
               page.add(
                   new Placement(
-                      each.getKey(), entry.status, entry.item.recursive(), measure, false));
+                      each.getKey(),
+                      entry.status,
+                      entry.item.recursive(),
+                      measure,
+                      entry.item.check()));
             }
           }
           return new Placement.Page(page, null);
