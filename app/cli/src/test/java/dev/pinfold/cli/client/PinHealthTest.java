@@ -1,6 +1,7 @@
 package dev.pinfold.cli.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -117,6 +118,34 @@ class PinHealthTest {
     call("PUT", "/v1/peers/x/mode", "{\"mode\":\"cordoned\"}", 404);
     call("GET", "/v1/outage-impact?peers=a&after=a/x", "", 400);
     call("GET", "/v1/outage-impact", "", 400);
+  }
+
+  @Test
+  void doctor_pinsAreUnavailableAndADrainIsBlocked_reportsEachAlertOnce() throws Exception {
+    heartbeat("a", true);
+    heartbeat("b", true);
+    assertEquals(1, server.run("peer", "drain", "b", "--wait").code());
+    assertTrue(doctor().contains("drain_blocked b"), doctor());
+
+    heartbeat("a", false);
+    heartbeat("b", false);
+    await("unavailable", 2);
+    String report = doctor();
+    assertTrue(report.contains("pins_unavailable: unavailable pins: 2"), report);
+    assertTrue(report.contains("IPFS daemon error: refused"), report);
+    assertFalse(report.contains("daemon_down"), report);
+    assertTrue(report.matches("(?s).*warning +peers +0 of 2 are healthy.*"), report);
+  }
+
+  private String doctor() {
+    return CommandRun.of(
+            "doctor",
+            "--data=" + directory.resolve("unused"),
+            "--set=admin.listen=" + server.server().adminUri().getAuthority(),
+            "--set=cluster.listen=127.0.0.1:0",
+            "--set=pinning.listen=127.0.0.1:0",
+            "--set=ipfs.add-api=null")
+        .out();
   }
 
   @Test

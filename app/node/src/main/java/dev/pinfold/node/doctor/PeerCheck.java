@@ -35,8 +35,8 @@ final class PeerCheck {
     List<Finding> shown = new ArrayList<>(findings.subList(0, Math.min(wrong, SHOWN_MAX)));
     String summary = peers.size() - wrong + " of " + peers.size() + " are healthy";
     shown.add(
-        wrong > SHOWN_MAX
-            ? Finding.warning(SUBJECT, summary, "run `pinfold peer ls` to see the remaining peers")
+        wrong > SHOWN_MAX || wrong == peers.size()
+            ? Finding.warning(SUBJECT, summary, "run `pinfold peer ls` to see all peers")
             : Finding.ok(SUBJECT, summary));
     return shown;
   }
