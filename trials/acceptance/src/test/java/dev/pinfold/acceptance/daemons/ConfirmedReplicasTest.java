@@ -11,7 +11,6 @@ import dev.pinfold.acceptance.fixtures.IpfsHost;
 import dev.pinfold.acceptance.fixtures.Pinset;
 import dev.pinfold.acceptance.fixtures.ReleasedBuild;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -57,10 +56,9 @@ class ConfirmedReplicasTest {
     return ServerProcess.start("confirmed", directory.resolve("data"), "--set", "heartbeat=5m");
   }
 
-  private String pinOnBoth(ServerProcess server, URI apiOfTwo, String... agentOptions)
-      throws Exception {
+  private String pinOnBoth(ServerProcess server, String... agentOptions) throws Exception {
     one.join(server, agentOptions);
-    two.join(server, apiOfTwo, agentOptions);
+    two.join(server, rpcOfTwo.api(), agentOptions);
     String cid = one.add(CONTENT);
     two.add(CONTENT);
     Pinset pinset = Pinset.of(server);
@@ -87,7 +85,7 @@ class ConfirmedReplicasTest {
   @Test
   void release_keeperLostAnUnsyncedBlock_waitsForTheRepair() throws Exception {
     try (ServerProcess server = serve()) {
-      String cid = pinOnBoth(server, rpcOfTwo.api());
+      String cid = pinOnBoth(server);
       one.agent().kill();
       Files.delete(one.blockFile(one.daemon().run("refs", cid).lines().findFirst().orElseThrow()));
       one.daemon().restart();
@@ -101,7 +99,7 @@ class ConfirmedReplicasTest {
   @Test
   void release_keeperHasASilentlyCorruptLeaf_keepsAnIntactCopy() throws Exception {
     try (ServerProcess server = serve()) {
-      String cid = pinOnBoth(server, two.daemon().api(), FAST_REPAIR);
+      String cid = pinOnBoth(server, FAST_REPAIR);
       one.corrupt(one.daemon().run("refs", cid).lines().findFirst().orElseThrow());
       one.daemon().connect(two.daemon());
       keepOnlyOnOne(server, cid);
@@ -117,7 +115,7 @@ class ConfirmedReplicasTest {
   void release_keeperHasAReleasedAgentAndLostItsPin_waitsForTheFetch(ReleasedBuild release)
       throws Exception {
     try (ServerProcess server = serve()) {
-      String cid = pinOnBoth(server, rpcOfTwo.api());
+      String cid = pinOnBoth(server);
       one.agent().kill();
       one.unpin(cid);
       one.daemon().run("repo", "gc");

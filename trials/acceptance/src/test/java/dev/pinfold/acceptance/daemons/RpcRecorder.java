@@ -68,14 +68,17 @@ final class RpcRecorder implements AutoCloseable {
       String command = path.replaceFirst("^/api/v0/", "");
       observer.observe(command);
       commands.add(command);
-      HttpRequest request =
+      HttpRequest.Builder request =
           HttpRequest.newBuilder(daemon.resolve(query == null ? path : path + "?" + query))
               .method(
                   exchange.getRequestMethod(),
-                  HttpRequest.BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()))
-              .build();
+                  HttpRequest.BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()));
+      String type = exchange.getRequestHeaders().getFirst("Content-Type");
+      if (type != null) {
+        request.header("Content-Type", type);
+      }
       HttpResponse<InputStream> answer =
-          client.send(request, HttpResponse.BodyHandlers.ofInputStream());
+          client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
       exchange.sendResponseHeaders(answer.statusCode(), 0);
       try (InputStream in = answer.body();
           OutputStream out = exchange.getResponseBody()) {
