@@ -1,7 +1,9 @@
 package dev.pinfold.pins.reconcile;
 
+import dev.pinfold.model.Charges;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.rules.OverQuota;
@@ -40,7 +42,9 @@ final class DrainRule {
       return null;
     }
     // Before its first attempt, a daemon can have an upload or an import that it has not reported.
+    // A direct request keeps the size of its stored block when a recursive request queues it again.
     if (pin.size() == 0
+        && Charges.expected(pin, PinMode.DIRECT) == 0
         && !Planner.hasHolder(pin)
         && (own.attempts() > 0 || own.error().startsWith(NO_ROOT))) {
       return null;
