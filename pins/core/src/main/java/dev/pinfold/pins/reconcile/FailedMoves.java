@@ -1,12 +1,15 @@
 package dev.pinfold.pins.reconcile;
 
 import dev.pinfold.model.Cid;
+import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.rules.NoSpace;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 
 /// Remembers the targets of failed moves. A pin with all of its replicas releases such a target at
-/// once, so the store has no record that keeps the next visit from choosing it again.
+/// once, so no placement keeps the next visit from choosing it again.
 ///
 /// Thread-safe.
 final class FailedMoves {
@@ -37,6 +40,27 @@ final class FailedMoves {
     if (failures.size() > ENTRIES_MAX) {
       failures.pollFirstEntry();
     }
+  }
+
+  /// Adds the failed moves that another server has received, or this one before a restart.
+  ///
+  /// @param history the pin's events, newest first
+  synchronized void addFromHistory(Cid cid, List<PinEvent> history) {
+    for (PinEvent event : history.reversed()) {
+      Failure last = failures.get(new Move(cid, event.peer()));
+      if (event.kind() == PinEvent.Kind.FAILED
+          && !NoSpace.isError(event.details())
+          && (last == null || event.at().isAfter(last.time()))
+          && history.stream().anyMatch(other -> isReleaseAfter(event, other))) {
+        add(cid, event.peer(), event.at());
+      }
+    }
+  }
+
+  private static boolean isReleaseAfter(PinEvent failure, PinEvent event) {
+    return event.kind() == PinEvent.Kind.UNASSIGNED
+        && event.peer().equals(failure.peer())
+        && event.at().equals(failure.at());
   }
 
   synchronized boolean contains(Cid cid, String target) {

@@ -6,6 +6,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.health.HealthMonitor;
@@ -184,6 +185,13 @@ final class Sweep {
       }
       pins = PinBatches.existing(context.store(), pins.stream().map(Pin::cid).toList());
     }
+    if (id.equals(SweepId.MISPLACED)) {
+      for (Pin pin : pins) {
+        context
+            .failedMoves()
+            .addFromHistory(pin.cid(), context.store().events(pin.cid(), PinImage.EVENTS_MAX));
+      }
+    }
     pins.stream()
         .filter(pin -> Planner.concerns(id, pin))
         .collect(
@@ -218,7 +226,7 @@ final class Sweep {
     }
 
     // As a busy peer, the target of a failed move is chosen only if no other is as good.
-    boolean move = urgency == Urgency.MOVE && removed == null;
+    boolean move = urgency == Urgency.MOVE && removed == null && Planner.canMove(pin);
     Predicate<String> failed = peer -> move && context.failedMoves().contains(pin.cid(), peer);
     Predicate<String> backingOff =
         peer -> move && context.failedMoves().isBackingOff(pin.cid(), peer, state.now());
