@@ -85,7 +85,7 @@ public final class Candidates {
     return confirmations.topology();
   }
 
-  PeerSpace space(String peer) {
+  public PeerSpace space(String peer) {
     return spaces.apply(peer);
   }
 

@@ -91,6 +91,14 @@ public final class FleetState {
     return confirmations().isLive(peer);
   }
 
+  /// Returns whether a live peer is full, or has recently rejected a pin for lack of space.
+  boolean isShortOfSpace() {
+    return members.keySet().stream()
+        .filter(this::isLive)
+        .map(candidates::space)
+        .anyMatch(space -> space.isFull() || space.hasRejected());
+  }
+
   PeerModes.Setting setting(String peer) {
     Member member = members.get(peer);
     return member == null ? PeerModes.Setting.ACTIVE : member.setting();

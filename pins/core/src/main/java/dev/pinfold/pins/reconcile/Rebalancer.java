@@ -268,7 +268,10 @@ public final class Rebalancer {
       }
     }
     lackingSince = lacking ? Objects.requireNonNullElse(lackingSince, state.now()) : null;
-    if (lackingSince != null && !Reconciler.hasElapsed(REPAIR_WAIT, lackingSince, state.now())) {
+    // The missing replicas may be waiting for the space that the rebalance frees.
+    if (lackingSince != null
+        && !Reconciler.hasElapsed(REPAIR_WAIT, lackingSince, state.now())
+        && !state.isShortOfSpace()) {
       return "pins are under-replicated; waiting up to "
           + REPAIR_WAIT.toMinutes()
           + " minutes for their repair";

@@ -318,6 +318,23 @@ abstract class ReconcilerCases extends FleetSection {
   }
 
   @Test
+  void rebalance_pinIsUnderReplicatedAndAPeerIsFull_doesNotWaitForTheRepair() {
+    fleet.join("r", "a");
+    fleet.pin(4, 1);
+    fleet.join("r", "lost");
+    fleet.pin(1, -1);
+    fleet.stop("lost");
+    fleet.host("a").capacity = 5 * FakeHosts.PIN_BYTES;
+    fleet.join("r", "b");
+    fleet.run(10);
+    assertEquals(1, fleet.services.health().counts().of(PinHealth.UNDER_REPLICATED));
+
+    reconciler().rebalancer().start(0, false);
+    fleet.run(120);
+    assertEquals(List.of(1, 5), sizes("a", "b"));
+  }
+
+  @Test
   void rebalance_continuous_respectsRacksPreferencesAndRepairs() {
     fleet.join("east", "a");
     fleet.join("west", "b");
