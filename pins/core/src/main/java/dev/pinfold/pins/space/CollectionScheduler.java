@@ -2,6 +2,8 @@ package dev.pinfold.pins.space;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.allocation.AwaitedPeers;
 import dev.pinfold.pins.health.HealthMonitor;
@@ -13,6 +15,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Schedules garbage collections on the peers above a watermark, one at a time.
@@ -37,6 +40,10 @@ public final class CollectionScheduler {
 
   /// A collection blocks pins, so a peer rests for this multiple of its duration.
   private static final int REST_FACTOR = 10;
+
+  private static final Set<PlacementStatus> LEAVING =
+      Set.of(PlacementStatus.UNPIN_QUEUED, PlacementStatus.UNPINNING);
+  private static final int LEAVING_MAX = 500;
 
   /// The end of a peer's last scheduled collection.
   ///
@@ -69,14 +76,24 @@ public final class CollectionScheduler {
     }
   }
 
+  /// The bytes that a peer's daemon had pinned when it acquired a lease.
+  private record Start(String lease, long protectedBytes) {}
+
+  private final PinStore store;
   private final Registry registry;
   private final FleetSpace.Fleet fleet;
   private final HealthMonitor health;
   private final Clock clock;
   private volatile int watermark;
+  private volatile Start start = new Start("", 0);
 
   CollectionScheduler(
-      Registry registry, FleetSpace.Fleet fleet, HealthMonitor health, Clock clock) {
+      PinStore store,
+      Registry registry,
+      FleetSpace.Fleet fleet,
+      HealthMonitor health,
+      Clock clock) {
+    this.store = store;
     this.registry = registry;
     this.fleet = fleet;
     this.health = health;
@@ -141,7 +158,12 @@ public final class CollectionScheduler {
       return null;
     }
     if (lease == null && wanted && mayStart && isDue(peer)) {
-      lease = replace(null, new Lease(peer, clock.instant(), clock.instant()));
+      Lease next = new Lease(peer, clock.instant(), clock.instant());
+      long bytes = protectedBytes(peer);
+      lease = replace(null, next);
+      if (lease != null && lease.peer().equals(peer)) {
+        start = new Start(lease.id(), bytes);
+      }
     }
     return lease != null && lease.peer().equals(peer) ? lease.id() : null;
   }
@@ -170,7 +192,31 @@ public final class CollectionScheduler {
     }
     Duration age = age(last.at());
     return age.compareTo(last.rest()) >= 0
-        && (growth > threshold || !last.error().isEmpty() || age.compareTo(DAY) >= 0);
+        && (!last.error().isEmpty()
+            || age.compareTo(DAY) >= 0
+            || (growth > threshold && growth - leavingBytes(peer) > threshold));
+  }
+
+  /// Returns the bytes that a collection cannot free now.
+  private long protectedBytes(String peer) {
+    return fleet.spaces().apply(peer).pinnedBytes() + leavingBytes(peer);
+  }
+
+  /// Returns the size of the replicas that a peer has yet to unpin, from one page of its queue.
+  /// They no longer count as pinned, but are not garbage yet.
+  private long leavingBytes(String peer) {
+    return store.unsettled(peer, LEAVING, LEAVING_MAX, null).pins().stream()
+        .mapToLong(pin -> PeerSpace.bytesOf(pin, fleet.spaces()))
+        .sum();
+  }
+
+  /// Returns the used bytes that a finished collection could not free, and that no pin explains. An
+  /// agent unpins nothing while it collects, and can finish its queue before it reports the result.
+  private long remainder(Lease lease) {
+    Start began = start;
+    long before = began.lease().equals(lease.id()) ? began.protectedBytes() : 0;
+    return fleet.spaces().apply(lease.peer()).usedBytes()
+        - Math.max(before, protectedBytes(lease.peer()));
   }
 
   private void finish(Lease lease, String error) {
@@ -187,7 +233,7 @@ public final class CollectionScheduler {
               clock.instant(),
               error,
               Duration.ofMillis(rest),
-              error.isEmpty() ? excess(peer) : baseline(peer)));
+              error.isEmpty() ? remainder(lease) : baseline(peer)));
     }
     replace(lease, null);
   }

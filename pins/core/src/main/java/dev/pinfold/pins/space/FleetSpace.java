@@ -76,7 +76,7 @@ public final class FleetSpace {
     this.recounts = new Recounts(store, registry, fleet.spaces(), clock);
     this.waiting = new WaitingPins(store, writer, fleet);
     this.growth = new GrowthHistory(registry, clock);
-    this.collections = new CollectionScheduler(registry, fleet, health, clock);
+    this.collections = new CollectionScheduler(store, registry, fleet, health, clock);
   }
 
   public CollectionScheduler collections() {

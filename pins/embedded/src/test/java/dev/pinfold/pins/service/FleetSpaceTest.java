@@ -30,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A peer has a capacity of 1,000 bytes unless a test sets another.
 class FleetSpaceTest {
@@ -315,6 +317,36 @@ class FleetSpaceTest {
     assertNull(offered("a"));
     used("a", 950);
     assertNotNull(offered("a"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void collection_replicaIsUnpinnedAfterIt_runsAgainOnce(boolean beforeTheResult) {
+    used("a", 0);
+    want(1);
+    report("a", "", 300);
+    used("a", 900);
+    stage.service.release(stage.owners.ensure("alice"), CID);
+    assertEquals(0, space("a").pinnedBytes());
+    String first = Objects.requireNonNull(offered("a"));
+    if (beforeTheResult) {
+      stage.tell(CID, "a", Observation.UNPINNED);
+    }
+    assertNull(scheduler().heartbeat("a", first, "", true));
+    stage.clock.advance(Duration.ofHours(1));
+    used("a", 900);
+    if (!beforeTheResult) {
+      assertNull(offered("a"));
+      stage.tell(CID, "a", Observation.UNPINNED);
+    }
+
+    assertEquals(300, scheduler().garbageBytes("a"));
+    String second = Objects.requireNonNull(offered("a"));
+    used("a", 600, 700);
+    assertNull(scheduler().heartbeat("a", second, "", true));
+    stage.clock.advance(Duration.ofHours(1));
+    used("a", 600, 700);
+    assertNull(offered("a"));
   }
 
   @Test
