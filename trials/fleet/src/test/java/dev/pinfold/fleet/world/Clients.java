@@ -62,6 +62,9 @@ final class Clients {
   /// When each request's last quota failure ended, or `Long.MAX_VALUE` while it lasts.
   private final Map<RequestId, Long> overQuotaUntil = new HashMap<>();
 
+  /// The requests that the call in flight may change. They can fail on a quota meanwhile.
+  private List<Accepted> changing = List.of();
+
   private List<Accepted> backup = List.of();
   private Map<RequestId, Block> pinnedAtBackup = Map.of();
 
@@ -96,18 +99,23 @@ final class Clients {
 
   /// Reads the status of each request, as a client that never misses a change would.
   void poll() {
+    changing.forEach(this::pollQuota);
     for (Accepted request : requests()) {
-      if (isOverQuota(request)) {
-        overQuotaUntil.put(request.key(), Long.MAX_VALUE);
-      } else {
-        overQuotaUntil.replace(request.key(), Long.MAX_VALUE, world.scheduler.now());
-      }
+      pollQuota(request);
       PinRequest stored = world.servers.store.request(request.id);
       if (stored != null
           && stored.status() == PinStatus.PINNED
           && !restsOnDamagedReplica(request.root)) {
         pinned.put(request.key(), request.root);
       }
+    }
+  }
+
+  private void pollQuota(Accepted request) {
+    if (isOverQuota(request)) {
+      overQuotaUntil.put(request.key(), Long.MAX_VALUE);
+    } else {
+      overQuotaUntil.replace(request.key(), Long.MAX_VALUE, world.scheduler.now());
     }
   }
 
@@ -183,7 +191,9 @@ final class Clients {
     accepted.removeAll(own);
     roots.forEach(root -> world.accounts.requesting(owner, root));
     roots.forEach(root -> world.classes.requesting(owner, root, spec));
+    changing = own;
     List<RequestId> results = world.servers.call(call);
+    changing = List.of();
     accepted.addAll(own);
     for (int i = 0; (results != null || roots.size() > 1) && i < roots.size(); i++) {
       Block root = roots.get(i);
