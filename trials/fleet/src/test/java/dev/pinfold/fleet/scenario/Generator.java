@@ -157,6 +157,14 @@ public final class Generator {
           "fail-resolution; wait $time; publish $c",
           "publish $c; wait $time; untrack keep|unpin; wait $time; track 1|2 1|2");
 
+  /// A stored direct pin gets a recursive request whose source disappears.
+  private static final String UNFETCHABLE =
+      "pin $owner $c.root $factor; wait 20; pin $owner $c $factor; clear-origin; wait 45|100; "
+          + "drain|cordon $p; retire $p 20|100";
+
+  /// One in this many seeds begins with [#UNFETCHABLE].
+  private static final int UNFETCHABLE_EVERY = 16;
+
   /// One in this many seeds has a tracked name.
   private static final int TRACKING_EVERY = 8;
 
@@ -202,6 +210,11 @@ public final class Generator {
     if (seed % TRACKING_EVERY == 7) {
       steps.addAll(generator.expand("publish $c; track 1|1|2 1|2; wait 20"));
       generator.insert(TRACKING_EPISODES, episodes);
+    }
+    if (seed % UNFETCHABLE_EVERY == 6) {
+      // The set-up requests all contents except the first.
+      steps.addAll(
+          generator.expand(UNFETCHABLE.replace("$c", generator.contents.getFirst().name())));
     }
     steps.addAll(episodes);
     return new Scenario(seed, steps);
