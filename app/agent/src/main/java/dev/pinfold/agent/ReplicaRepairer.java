@@ -8,6 +8,8 @@ import dev.pinfold.content.blocks.BlockChecker;
 import dev.pinfold.content.blocks.BlockChecker.Damage;
 import dev.pinfold.content.blocks.BlockReplacer;
 import dev.pinfold.content.kubo.KuboBlocks;
+import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.model.Cid;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -19,12 +21,14 @@ final class ReplicaRepairer {
 
   private static final Logger LOG = System.getLogger(ReplicaRepairer.class.getName());
 
+  private final KuboClient daemon;
   private final KuboBlocks blocks;
   private final BlockReplacer replacer;
   private final DamageLedger ledger;
 
-  ReplicaRepairer(KuboBlocks blocks, DamageLedger ledger) {
-    this.blocks = blocks;
+  ReplicaRepairer(KuboClient daemon, DamageLedger ledger) {
+    this.daemon = daemon;
+    this.blocks = daemon.blocks();
     this.replacer = new BlockReplacer(blocks);
     this.ledger = ledger;
   }
@@ -65,7 +69,13 @@ final class ReplicaRepairer {
   /// @throws ProblemException `replica_damaged`
   void afterPin(Run run) {
     if (isNeeded(run)) {
-      repair(run, _ -> true);
+      // A garbage collection that has read a corrupt node removes the blocks below it, even after
+      // the node is repaired. Their check therefore counts only after that collection has ended.
+      do {
+        if (ledger.has(run.item.cid())) {
+          daemon.awaitCollection();
+        }
+      } while (repair(run, _ -> true));
       if (ledger.markIntact(run.item.cid())) {
         LOG.log(Level.INFO, "repaired a damaged replica: cid=" + run.item.cid());
       }
@@ -83,8 +93,10 @@ final class ReplicaRepairer {
         _ -> run.progress(++read[0]));
   }
 
-  private void repair(Run run, Predicate<Damage> selected) {
+  /// Returns whether it has replaced a corrupt block that may have links.
+  private boolean repair(Run run, Predicate<Damage> selected) {
     String cid = run.item.cid();
+    boolean relinked = false;
     BlockChecker checker = checker(run);
     try {
       for (List<Damage> found = checker.next(); !found.isEmpty(); found = checker.next()) {
@@ -94,8 +106,10 @@ final class ReplicaRepairer {
         ledger.add(cid, batch);
         for (Damage damage : batch) {
           replace(run, checker, damage);
+          relinked |= damage.kind() == Damage.Kind.CORRUPT && damage.block().codec() != Cid.RAW;
         }
       }
+      return relinked;
     } catch (InterruptedException e) {
       throw cancelled(e);
     }

@@ -21,6 +21,7 @@ import dev.pinfold.content.kubo.RpcCall;
 import dev.pinfold.model.Cid;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Executes a [Run] on the daemon and reports its result. Thread-safe.
@@ -102,7 +103,7 @@ final class Worker {
     this.canaries = canaries;
     this.stopped = stopped;
     this.damage = damage;
-    this.repairer = new ReplicaRepairer(daemon.blocks(), damage);
+    this.repairer = new ReplicaRepairer(daemon, damage);
     this.restorer = restorer;
     this.counters = counters;
   }
@@ -230,7 +231,8 @@ final class Worker {
     budget.begin(run.item);
     try (DiskBudget.Claim claim =
         run.item.recursive()
-            ? disk.claimDag(run, Cid.parse(run.item.cid()))
+            ? disk.claimDag(
+                run, Cid.parse(run.item.cid()), found -> damage.add(run.item.cid(), List.of(found)))
             : disk.claimBlock(run)) {
       try {
         fetch(run, claim);

@@ -190,6 +190,7 @@ class KuboAgreementTest {
         Map.of(stalled.cid().multihash(), stalled.data(), local.cid().multihash(), local.data());
     String transfer = "pin/add?recursive=true&progress=true&arg=" + stalled.cid();
     String pin = "pin/add?recursive=true&arg=" + local.cid();
+    String barrier = "pin/rm?recursive=true&arg=bafkqaaa";
 
     Scheduler scheduler = new Scheduler(0, null);
     Daemon model = new Daemon(new Swarm(scheduler), "model");
@@ -198,12 +199,13 @@ class KuboAgreementTest {
         scheduler.run(
             () -> {
               List<Thread> calls = new ArrayList<>();
-              for (String call : List.of(pin, transfer, "repo/gc", pin)) {
+              for (String call : List.of(pin, transfer, "repo/gc", pin, barrier)) {
                 calls.add(start(model, call, NO_BODY, _ -> {}));
                 scheduler.sleep(Scheduler.SECOND);
               }
               assertEquals(
-                  List.of(false, true, true, true), calls.stream().map(Thread::isAlive).toList());
+                  List.of(false, true, true, true, true),
+                  calls.stream().map(Thread::isAlive).toList());
               calls.get(1).interrupt();
               scheduler.sleep(Scheduler.SECOND);
             }));
@@ -222,6 +224,7 @@ class KuboAgreementTest {
         while (!real.call(pin, NO_BODY, Duration.ofSeconds(3)).equals(CallResult.BLOCKED)) {
           assertFalse(collection.isDone());
         }
+        assertEquals(CallResult.BLOCKED, real.call(barrier, NO_BODY, Duration.ofSeconds(3)));
         assertFalse(collection.isDone());
       }
       collection.get();

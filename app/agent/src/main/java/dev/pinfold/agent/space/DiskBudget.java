@@ -8,6 +8,7 @@ import dev.pinfold.agent.session.Signal;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.BlockChecker.Damage;
 import dev.pinfold.content.blocks.SizeHint;
 import dev.pinfold.content.http.Deadline;
 import dev.pinfold.content.kubo.DaemonProblem;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -199,18 +201,19 @@ public final class DiskBudget {
 
   /// Admits the fetch of a DAG.
   ///
+  /// @param onCorrupt receives the corrupt blocks that the estimate of its size reads
   /// @throws ProblemException `disk_full`, `interrupted`, or a failure of the daemon
-  public Claim claimDag(Fetch fetch, Cid root) {
+  public Claim claimDag(Fetch fetch, Cid root, Consumer<Damage> onCorrupt) {
     DiskMeter.Reading now = current();
     long hint =
         now == null
             ? SizeHint.UNKNOWN
-            : SizeHint.of(daemon.blocks(), root, now.free(), now.limit(), fetch::touch);
+            : SizeHint.of(daemon.blocks(), root, now.free(), now.limit(), fetch::touch, onCorrupt);
     if (now != null && now.free() <= 0 && hint == SizeHint.UNKNOWN) {
       // A full peer fetches no root for the hint. If it has space again, the hint is read again.
       remeasure();
       claimBlock(fetch).close();
-      return claimDag(fetch, root);
+      return claimDag(fetch, root, onCorrupt);
     }
     if (now != null && now.free() <= 0 && hint == 0 && !isStored(root)) {
       throw noSpace("the peer is full");

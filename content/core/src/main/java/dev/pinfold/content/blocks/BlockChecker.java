@@ -128,7 +128,7 @@ public final class BlockChecker {
     }
   }
 
-  private static @Nullable Damage compare(Cid block, byte[] data) {
+  static @Nullable Damage compare(Cid block, byte[] data) {
     return BlockHashes.differs(block.multihash(), data)
         ? new Damage(block, Damage.Kind.CORRUPT, "does not match its hash")
         : null;

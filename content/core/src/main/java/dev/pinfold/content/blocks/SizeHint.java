@@ -2,6 +2,7 @@ package dev.pinfold.content.blocks;
 
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.BlockChecker.Damage;
 import dev.pinfold.content.blocks.BlockLinks.Sized;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboBlocks;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Estimates how many bytes a daemon must fetch for a DAG, from the sizes that DAG-PB links
@@ -34,6 +36,7 @@ public final class SizeHint {
 
   private final KuboBlocks blocks;
   private final Runnable progress;
+  private final Consumer<Damage> onCorrupt;
   private final Set<Cid> seen = new HashSet<>();
   private final Queue<Sized> open =
       new PriorityQueue<>(Comparator.comparingLong(Sized::bytes).reversed());
@@ -42,7 +45,8 @@ public final class SizeHint {
   private int fetches;
   private int reads;
 
-  private SizeHint(KuboBlocks blocks, Runnable progress) {
+  private SizeHint(KuboBlocks blocks, Runnable progress, Consumer<Damage> onCorrupt) {
+    this.onCorrupt = onCorrupt;
     this.blocks = blocks;
     this.progress = progress;
   }
@@ -52,8 +56,15 @@ public final class SizeHint {
   /// @param room the free space
   /// @param limit the size of the empty disk. An estimate above it is refined as far as possible
   /// @param progress runs after each step of a refinement
-  public static long of(KuboBlocks blocks, Cid root, long room, long limit, Runnable progress) {
-    SizeHint hint = new SizeHint(blocks, progress);
+  /// @param onCorrupt receives each block that was read and does not match its hash
+  public static long of(
+      KuboBlocks blocks,
+      Cid root,
+      long room,
+      long limit,
+      Runnable progress,
+      Consumer<Damage> onCorrupt) {
+    SizeHint hint = new SizeHint(blocks, progress, onCorrupt);
     if (root.codec() != Cid.DAG_PB || !hint.expand(root, room > 0)) {
       return UNKNOWN;
     }
@@ -122,6 +133,10 @@ public final class SizeHint {
       if (online) {
         fetches++;
         fetchedBytes += block.length;
+      }
+      Damage damage = BlockChecker.compare(cid, block);
+      if (damage != null) {
+        onCorrupt.accept(damage);
       }
       return BlockLinks.sizedOfDagPb(block);
     } catch (IOException _) {

@@ -8,9 +8,11 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.http.Deadline;
 import dev.pinfold.content.http.Response;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Multihash;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -208,6 +211,13 @@ public final class KuboClient implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /// Waits until a running garbage collection has ended. An unpin waits for it, so this removes an
+  /// inline CID that nobody has pinned.
+  public void awaitCollection() {
+    byte[] nonce = UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII);
+    pinRm(Cid.v1(Cid.RAW, Multihash.of(Multihash.IDENTITY, nonce)).toString());
   }
 
   /// Streams all pins of a kind in constant memory. The list is unordered and is not a snapshot.

@@ -236,6 +236,11 @@ public final class Daemon {
     }
   }
 
+  void awaitCollection() throws InterruptedException {
+    pinLock.readLock().lockInterruptibly();
+    pinLock.readLock().unlock();
+  }
+
   void pinGuard(Cid guard, Block block) throws InterruptedException {
     pinLock.readLock().lockInterruptibly();
     try {

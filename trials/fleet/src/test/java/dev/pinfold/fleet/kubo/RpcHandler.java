@@ -116,6 +116,10 @@ public final class RpcHandler {
       case "swarm/disconnect" -> json("{'Strings':[]}");
       case "pin/add" -> pin();
       case "pin/rm" -> {
+        if (cid().multihash().code() == Multihash.IDENTITY) {
+          daemon.awaitCollection();
+          throw new KuboError("not pinned or pinned indirectly");
+        }
         for (Block root : roots()) {
           requireAllowed(root.cid().toString());
           daemon.unpin(root, () -> listener.unpinning(root));
