@@ -158,13 +158,21 @@ public final class ModeChanges {
         : 0;
   }
 
-  /// Returns a number that grows when a peer is assigned a pin, or retries a failed one. A pass
-  /// ignores the fetches that have failed.
+  /// Returns a number that grows when a peer is assigned a pin, retries a failed one or completes
+  /// one. A pass ignores the fetches that have failed or found no provider.
   long exposure(String peer) {
     return store.placementCounts(peer).entrySet().stream()
-        .filter(count -> count.getKey().intent() == PinIntent.HELD)
-        .mapToLong(count -> (count.getKey() == PlacementStatus.FAILED ? 1 : 2) * count.getValue())
+        .mapToLong(count -> weight(count.getKey()) * count.getValue())
         .sum();
+  }
+
+  private static int weight(PlacementStatus status) {
+    return switch (status) {
+      case UNPIN_QUEUED, UNPINNING, UNPIN_FAILED -> 0;
+      case FAILED -> 1;
+      case QUEUED, PINNING -> 2;
+      case PINNED -> 3;
+    };
   }
 
   /// Returns the number of pins that a peer has or is fetching.
