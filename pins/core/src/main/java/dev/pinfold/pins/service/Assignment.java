@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import dev.pinfold.model.Charges;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
@@ -16,7 +17,8 @@ import java.util.Set;
 
 /// A work item for one peer, combined from all requests on the pin.
 ///
-/// @param owner the number of the owner whose request has the highest priority; -1 for an unpin
+/// @param owner the number of the owner whose request has the highest priority, unless that request
+///     needs only the root of a DAG that is still to be measured; -1 for an unpin
 /// @param priority the highest priority of all requests
 /// @param origins the origins of all requests, followed by the addresses of peers that have the pin
 public record Assignment(
@@ -54,7 +56,21 @@ public record Assignment(
         .filter(Objects::nonNull)
         .limit(HOLDERS_MAX)
         .forEach(holder -> origins.addAll(holder.ipfsAddresses()));
-    return new Assignment(pin, placement, group.owner(), group.priority(), List.copyOf(origins));
+    return new Assignment(
+        pin, placement, fetchingOwner(pin, group.owner()), group.priority(), List.copyOf(origins));
+  }
+
+  /// An agent counts a fetch of unknown size against the quota of the item's owner. That must be an
+  /// owner who has requested the whole DAG, and not only its root block.
+  private static int fetchingOwner(Pin pin, int preferred) {
+    if (pin.size() > 0 || Charges.covers(pin, preferred, pin.mode())) {
+      return preferred;
+    }
+    return pin.requests().stream()
+        .filter(ref -> ref.isActive() && ref.mode() == pin.mode())
+        .map(RequestRef::owner)
+        .findFirst()
+        .orElse(preferred);
   }
 
   WorkGroup group() {
