@@ -41,6 +41,7 @@ final class Host {
   final Set<Block> lostMeasurements = new HashSet<>();
 
   boolean partitioned;
+  boolean hadSecondAgent;
 
   /// When a request of an agent last reached a server.
   long lastContact;
@@ -73,6 +74,7 @@ final class Host {
   }
 
   void startAgent(String peer) {
+    hadSecondAgent |= peer.equals(secondPeer());
     if (!agents.containsKey(peer)) {
       agents.put(peer, new AgentProcess(world, this, peer));
     }

@@ -193,6 +193,7 @@ public final class World {
             root ->
                 host.kind == Host.Kind.RELEASED
                     || lies.claims(host, root)
+                    || (host.hadSecondAgent && root.dag().stream().anyMatch(disk::isFlipped))
                     || root.dag().stream()
                         .map(disk::file)
                         .anyMatch(
