@@ -58,6 +58,7 @@ import org.jspecify.annotations.Nullable;
 /// store and nothing else, as they do on CQL.
 final class Servers {
   static final Duration HEARTBEAT = Duration.ofSeconds(10);
+  private static final long CLOCK_ERROR_MIN = 2 * Scheduler.SECOND;
 
   record Server(
       SimulatedProcess process, Services services, Api api, UsageLedger ledger, Uploads uploads) {
@@ -101,6 +102,7 @@ final class Servers {
   private final Settings settings;
   private final World world;
   private long clockOffset;
+  private long clockSetAt;
   private @Nullable Instant backedUp;
 
   Servers(World world) {
@@ -208,15 +210,21 @@ final class Servers {
         uploads);
   }
 
-  /// The ledger polls the clock every second, and a real clock is wrong for longer than that.
+  /// The housekeeping and the ledger poll the clock every second, and a real clock is wrong for
+  /// longer than that.
   void setClock(long offsetNanos) {
     if (clockOffset != 0) {
+      long remaining = clockSetAt + CLOCK_ERROR_MIN - scheduler.now();
+      if (remaining > 0) {
+        scheduler.sleep(remaining);
+      }
       closeDays();
     }
     if (clockOffset != offsetNanos) {
       world.tiers.endStays();
     }
     clockOffset = offsetNanos;
+    clockSetAt = scheduler.now();
   }
 
   void closeDays() {
