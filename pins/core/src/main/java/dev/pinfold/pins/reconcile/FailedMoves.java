@@ -2,7 +2,6 @@ package dev.pinfold.pins.reconcile;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.PinEvent;
-import dev.pinfold.pins.rules.NoSpace;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -49,7 +48,6 @@ final class FailedMoves {
     for (PinEvent event : history.reversed()) {
       Failure last = failures.get(new Move(cid, event.peer()));
       if (event.kind() == PinEvent.Kind.FAILED
-          && !NoSpace.isError(event.details())
           && (last == null || event.at().isAfter(last.time()))
           && history.stream().anyMatch(other -> isReleaseAfter(event, other))) {
         add(cid, event.peer(), event.at());

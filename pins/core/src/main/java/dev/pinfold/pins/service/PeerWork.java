@@ -23,7 +23,6 @@ import dev.pinfold.pins.quotas.SizeDisputes;
 import dev.pinfold.pins.reconcile.PendingUploads;
 import dev.pinfold.pins.reconcile.Reconciler;
 import dev.pinfold.pins.rules.DirectRules;
-import dev.pinfold.pins.rules.NoSpace;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.rules.SizeRules;
@@ -494,10 +493,9 @@ public final class PeerWork {
     return safe ? outcome : new Outcome.Stale(now, 0);
   }
 
-  /// The allocator itself avoids a peer that lacks space.
+  /// A failure for lack of space counts too, or the move would be retried without a backoff.
   private static boolean isFailedMove(Command.Acknowledge report, Outcome outcome) {
     return report.observation() == Command.Observation.FAILED
-        && !NoSpace.isError(report.error())
         && outcome instanceof Outcome.Done(Pin pin, _, _)
         && pin != null
         && SurplusRule.isLeaving(pin, report.peer());
