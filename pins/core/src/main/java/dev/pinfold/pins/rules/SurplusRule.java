@@ -140,13 +140,13 @@ public final class SurplusRule {
   }
 
   /// Returns whether a replica is confirmed and on disk. An agent older than protocol version 3
-  /// reports neither, so its acknowledgement has to suffice.
+  /// reports neither, so its acknowledgement and a heartbeat since the server's start have to
+  /// suffice.
   public static boolean isSafe(
       String peer, Placement placement, Confirmations confirmations, Instant now) {
     return placement.status() == PlacementStatus.PINNED
-        && (confirmations.isLegacy(peer)
-            || (confirmations.isConfirmed(peer, placement)
-                && confirmations.isDurable(peer, placement, Instant.EPOCH, now)));
+        && (confirmations.isLegacy(peer) || confirmations.isConfirmed(peer, placement))
+        && confirmations.isDurable(peer, placement, Instant.EPOCH, now);
   }
 
   /// Returns the live peers whose scheduled unpins have lost their justification.
