@@ -262,7 +262,18 @@ final class Convergence {
   private boolean canFetch(Host host, Block root) {
     return ((world.swarm.provides(root) && canRepair(host, root))
             || world.contentBackups.provides(root))
-        && !hasExceededQuota(host, root);
+        && !hasExceededQuota(host, root)
+        && !awaitsQuota(host, root);
+  }
+
+  /// Returns whether the other fetches of an owner who has requested too much keep a host from
+  /// fetching content that was never pinned.
+  private boolean awaitsQuota(Host host, Block root) {
+    Placement placement = world.servers.placement(host.name, root);
+    return placement != null
+        && placement.error().startsWith("other unfinished pins use the remaining byte quota")
+        && world.accounts.mayExceed(root)
+        && world.clients.requests(root).noneMatch(world.clients::wasPinned);
   }
 
   /// Returns whether some hosts can all fetch a root, and suffice for the minimum of each of its
