@@ -1,8 +1,10 @@
 package dev.pinfold.pins.reconcile;
 
+import dev.pinfold.model.Charges;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinDigests;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.health.PinHealth;
@@ -11,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One page of the pins that would lack replicas without some peers. It reads only their pins.
@@ -46,7 +49,11 @@ public record OutageImpact(List<Cid> unavailable, long underReplicated, @Nullabl
           store.placed(
               peer, PinDigests.allBuckets(), after == null ? null : Cid.parse(after), PAGE);
       for (Pin pin : page.pins()) {
-        if (isFirstHolder(peer, peers, pin)) {
+        if (hasOnlyDirectPins(pin)) {
+          if (isFirst(peer, peers, pin, _ -> true)) {
+            unavailable.add(pin.cid());
+          }
+        } else if (isFirst(peer, peers, pin, status -> status == PlacementStatus.PINNED)) {
           switch (PinHealth.of(pin, remaining::contains)) {
             case UNAVAILABLE -> unavailable.add(pin.cid());
             case UNDER_REPLICATED -> underReplicated++;
@@ -63,10 +70,17 @@ public record OutageImpact(List<Cid> unavailable, long underReplicated, @Nullabl
         unavailable, underReplicated, peers.get(index) + (after == null ? "" : "/" + after));
   }
 
+  /// Returns whether a recursive request has queued all replicas of a stored direct pin again. Any
+  /// of its peers may then be the only one that has the block.
+  private static boolean hasOnlyDirectPins(Pin pin) {
+    return pin.size() == 0 && Charges.expected(pin, PinMode.DIRECT) > 0 && !Planner.hasHolder(pin);
+  }
+
   /// A pin on several of the peers counts once.
-  private static boolean isFirstHolder(String peer, List<String> peers, Pin pin) {
+  private static boolean isFirst(
+      String peer, List<String> peers, Pin pin, Predicate<PlacementStatus> holds) {
     return pin.placements().entrySet().stream()
-        .filter(each -> each.getValue().status() == PlacementStatus.PINNED)
+        .filter(each -> holds.test(each.getValue().status()))
         .map(Map.Entry::getKey)
         .filter(peers::contains)
         .limit(1)

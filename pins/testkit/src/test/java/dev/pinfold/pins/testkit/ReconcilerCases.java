@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.health.PinHealth;
@@ -206,6 +208,25 @@ abstract class ReconcilerCases extends FleetSection {
     assertEquals(0, fleet.copied);
     fleet.until(fleet::isReplicated);
     assertEquals(PeerMode.ACTIVE, fleet.services.peers().mode("a"));
+  }
+
+  @Test
+  void impact_recursiveRequestQueuesADirectPinAgain_listsThePinOnce() {
+    fleet.join("r", "a", "b", "c");
+    Cid cid = Samples.v0(1);
+    PinSpec direct = Samples.some(2, 2).toBuilder().mode(PinMode.DIRECT).build();
+    store.apply(keyed(ALICE, cid, direct, Samples.firstOf("a", "b"))).orThrow();
+    fleet.until(() -> pin(cid).size() > 0 && fleet.copies(cid) == 2);
+
+    store.apply(keyed(BOB, cid, Samples.some(2, 2), Samples.firstOf("a", "b"))).orThrow();
+
+    Set<String> all = Set.of("a", "b", "c");
+    for (List<String> stopped : List.of(List.of("a"), List.of("a", "b"))) {
+      assertEquals(
+          new OutageImpact(List.of(cid), 0, null), OutageImpact.of(store, stopped, all, null));
+    }
+    assertEquals(
+        new OutageImpact(List.of(), 0, null), OutageImpact.of(store, List.of("c"), all, null));
   }
 
   @Test
