@@ -6,7 +6,10 @@ import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.PinImage;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.rules.OverQuota;
+import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.rules.SurplusRule;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,7 +39,7 @@ final class DrainRule {
   private DrainRule() {}
 
   /// Returns null if the pin no longer depends on the peer.
-  static @Nullable Dependency judge(Pin pin, String draining, FleetState state) {
+  static @Nullable Dependency judge(Pin pin, String draining, FleetState state, PinStore store) {
     Placement own = pin.placements().get(draining);
     if (own == null || pin.isReleased() || pin.isSharded() || OverQuota.hasFailed(pin)) {
       return null;
@@ -46,7 +49,8 @@ final class DrainRule {
     if (pin.size() == 0
         && Charges.expected(pin, PinMode.DIRECT) == 0
         && !Planner.hasHolder(pin)
-        && (own.attempts() > 0 || own.error().startsWith(NO_ROOT))) {
+        && (own.attempts() > 0 || own.error().startsWith(NO_ROOT))
+        && !hasReportedDamage(pin, draining, store)) {
       return null;
     }
 
@@ -112,6 +116,13 @@ final class DrainRule {
         down == null
             ? Obstacle.of(Obstacle.Reason.NO_TARGET, pin, "")
             : Obstacle.of(Obstacle.Reason.PEER_DOWN, pin, down));
+  }
+
+  /// A daemon with a damaged replica has all of its other blocks, although it has never completed
+  /// the pin. The history keeps that report while a retry overwrites the placement's error.
+  private static boolean hasReportedDamage(Pin pin, String peer, PinStore store) {
+    return store.events(pin.cid(), PinImage.EVENTS_MAX).stream()
+        .anyMatch(event -> event.peer().equals(peer) && PlacementRules.isDamage(event.details()));
   }
 
   private static Dependency blocked(Obstacle obstacle) {

@@ -298,7 +298,7 @@ final class Sweep {
   /// Records what a pin still lacks after the allocator has done all that it can.
   private void conclude(Pin pin, FleetState state) {
     if (isDraining(state)) {
-      DrainRule.Dependency dependency = DrainRule.judge(pin, id.target(), state);
+      DrainRule.Dependency dependency = DrainRule.judge(pin, id.target(), state, context.store());
       if (dependency == null) {
         return;
       }

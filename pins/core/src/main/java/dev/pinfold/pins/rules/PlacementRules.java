@@ -398,7 +398,12 @@ public final class PlacementRules {
   }
 
   private static boolean isDamaged(Placement placement) {
-    return placement.status() == PlacementStatus.FAILED && placement.error().startsWith(DAMAGED);
+    return placement.status() == PlacementStatus.FAILED && isDamage(placement.error());
+  }
+
+  /// Returns whether an error reports a replica with a block that could not be repaired.
+  public static boolean isDamage(String error) {
+    return error.startsWith(DAMAGED);
   }
 
   private static boolean isRetrying(Placement placement) {
