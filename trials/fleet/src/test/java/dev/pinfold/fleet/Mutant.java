@@ -27,8 +27,8 @@ enum Mutant {
   /// The response to a stale acknowledgement bypasses the check of an unpin.
   UNPIN_IN_STALE_RESPONSE(
       Patch.assuming("pins.service.PeerWork", "withoutUnsafeAction", "isLeaving", 0)),
-  /// A replaced root is released on the plain reports of its successor's peers.
-  EARLY_REPLACEMENT(Patch.assuming("pins.rules.SurplusRule", "isSafe", "isLegacy", 1)),
+  /// A replaced root is released before its successor's replicas are on disk.
+  EARLY_REPLACEMENT(Patch.assuming("pins.rules.SurplusRule", "isSafe", "isDurable", 1)),
   /// Two peers on one daemon count as two replicas.
   SHARED_DAEMON(
       Patch.skip("pins.hosts.HostStates", "rival"),
