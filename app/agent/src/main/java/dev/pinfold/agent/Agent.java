@@ -182,10 +182,25 @@ public final class Agent implements AutoCloseable {
             backoff(random),
             server,
             counters);
-    this.sizes = new SizeMeter(options, daemon, coordinator, table, outbox, watch, verified);
     this.scrubber =
         new Scrubber(options, daemon, coordinator, watch, damage, this::suspectLoss, clock);
     StoppedFetches stopped = new StoppedFetches();
+    this.verifier =
+        new Verifier(
+            options,
+            daemon,
+            coordinator,
+            watch,
+            canaries,
+            stopped,
+            scrubber,
+            this::suspectLoss,
+            confirmation,
+            server,
+            backoff(random));
+    this.sizes =
+        new SizeMeter(
+            options, daemon, coordinator, table, outbox, watch, verified, verifier::requestChecks);
     this.worker =
         new Worker(
             options.mayUnpin(),
@@ -206,19 +221,6 @@ public final class Agent implements AutoCloseable {
         new SwarmConnector(
             daemon, watch, times.probe().multipliedBy(PROBES_PER_SWARM_CHECK), heartbeats::hurry);
     this.supervisor = new Supervisor(times, daemon, table, outbox, dialer, swarm);
-    this.verifier =
-        new Verifier(
-            options,
-            daemon,
-            coordinator,
-            watch,
-            canaries,
-            stopped,
-            scrubber,
-            this::suspectLoss,
-            confirmation,
-            server,
-            backoff(random));
     this.exporter =
         new Exporter(options.peer(), daemon.blocks(), coordinator, verifier, heartbeats);
     this.confirmer =

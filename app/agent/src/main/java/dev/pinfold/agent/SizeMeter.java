@@ -7,6 +7,7 @@ import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.agent.session.DaemonMonitor;
 import dev.pinfold.agent.session.Outbox;
 import dev.pinfold.agent.verify.VerifiedBuckets;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
 import dev.pinfold.content.kubo.DaemonProblem;
@@ -17,17 +18,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /// Measures pinned content in the background, and reports the sizes to the server.
 ///
 /// A size is the sum of the distinct blocks of a DAG, read from the daemon's block store. Measuring
 /// takes at most a quarter of the time. Pins that do not fit into the queue, and pins that the
-/// daemon already had, are found later by a scan of the peer's placements.
+/// daemon already had, are found later by a scan of the peer's placements. A pin whose blocks the
+/// daemon cannot read is checked for damage.
 ///
 /// Thread-safe.
 final class SizeMeter {
@@ -54,10 +58,13 @@ final class SizeMeter {
   private final Outbox outbox;
   private final DaemonMonitor watch;
   private final VerifiedBuckets verified;
+  private final Consumer<Map<String, Boolean>> requestChecks;
   private final BlockingQueue<Unsized> queue = new LinkedBlockingQueue<>(QUEUE_MAX);
   private final AtomicBoolean scanNeeded = new AtomicBoolean();
   private final Seldom throttle = new Seldom();
 
+  /// @param requestChecks schedules checks of single pins; each value is whether the pin is
+  /// recursive
   SizeMeter(
       AgentOptions options,
       KuboClient daemon,
@@ -65,7 +72,8 @@ final class SizeMeter {
       WorkTable table,
       Outbox outbox,
       DaemonMonitor watch,
-      VerifiedBuckets verified) {
+      VerifiedBuckets verified,
+      Consumer<Map<String, Boolean>> requestChecks) {
     this.options = options;
     this.daemon = daemon;
     this.coordinator = coordinator;
@@ -73,6 +81,7 @@ final class SizeMeter {
     this.outbox = outbox;
     this.watch = watch;
     this.verified = verified;
+    this.requestChecks = requestChecks;
   }
 
   void add(String cid, long epoch, boolean recursive) {
@@ -174,8 +183,16 @@ final class SizeMeter {
       }
       // If the pin still exists, the next verification queues it again.
       verified.invalidate(pin.cid());
+      checkForDamage(pin, e);
       String line = "cannot measure a pin: cid=" + pin.cid() + ": " + DaemonProblem.text(e);
       throttle.say("measure", more -> LOG.log(Level.INFO, line + more));
+    }
+  }
+
+  /// An outage or a timeout is no evidence of damage.
+  private void checkForDamage(Unsized pin, ProblemException failure) {
+    if (DaemonProblem.is(failure, ErrorCodes.DAEMON_FAILED)) {
+      requestChecks.accept(Map.of(pin.cid(), pin.recursive()));
     }
   }
 
