@@ -19,10 +19,16 @@ public final class Confirmations {
   /// @param counted whether its replicas count for the health of pins
   /// @param confirmed whether its agent has checked all replicas since the last outage
   /// @param legacy whether its agent is older than protocol version 3
+  /// @param measures whether its agent reports the size of each pin
   /// @param since the end of the last outage or restart
   /// @param synced all replicas that were acknowledged before this time are on disk
   public record Host(
-      boolean counted, boolean confirmed, boolean legacy, Instant since, Instant synced) {}
+      boolean counted,
+      boolean confirmed,
+      boolean legacy,
+      boolean measures,
+      Instant since,
+      Instant synced) {}
 
   private final Map<String, Host> hosts;
   private final Set<String> counted;
@@ -60,6 +66,12 @@ public final class Confirmations {
   public boolean isLegacy(String peer) {
     Host host = hosts.get(peer);
     return host != null && host.legacy();
+  }
+
+  /// Returns whether a peer is live and its agent reports the size of each pin.
+  public boolean measures(String peer) {
+    Host host = hosts.get(peer);
+    return host != null && host.measures();
   }
 
   /// Returns whether a live peer has confirmed all of its replicas since its last outage.

@@ -29,6 +29,14 @@ enum Mutant {
       Patch.assuming("pins.service.PeerWork", "withoutUnsafeAction", "isLeaving", 0)),
   /// A replaced root is released before its successor's replicas are on disk.
   EARLY_REPLACEMENT(Patch.assuming("pins.rules.SurplusRule", "isSafe", "isDurable", 1)),
+  /// A replaced root is released before its successor's replicas are confirmed.
+  UNCONFIRMED_SUCCESSOR(Patch.assuming("pins.rules.SurplusRule", "isSafe", "isConfirmed", 1)),
+  /// A replaced root is released before any peer has read all blocks of its successor.
+  UNREAD_SUCCESSOR(
+      Patch.returning("pins.rules.SurplusRule", "isUnread", false),
+      Patch.skip("agent.SizeMeter", "checkForDamage")),
+  /// The agent does not report a replica that it cannot measure.
+  UNMEASURED_DAMAGE_IGNORED(Patch.skip("agent.SizeMeter", "checkForDamage")),
   /// Two peers on one daemon count as two replicas.
   SHARED_DAEMON(
       Patch.skip("pins.hosts.HostStates", "rival"),

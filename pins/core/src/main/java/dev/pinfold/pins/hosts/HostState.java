@@ -154,7 +154,7 @@ public record HostState(
     boolean legacy = generation == LEGACY;
     Instant onDisk = legacy ? Instant.MAX : synced;
     return new Confirmations.Host(
-        counted, confirmed != null, legacy, since, heard ? onDisk : Instant.MIN);
+        counted, confirmed != null, legacy, measures, since, heard ? onDisk : Instant.MIN);
   }
 
   /// Returns whether the agent must hash a placement's blocks before it confirms or acknowledges

@@ -2,7 +2,6 @@ package dev.pinfold.pins.quotas;
 
 import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.Cid;
-import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
@@ -59,9 +58,6 @@ public final class FetchLimits {
   private static final int IMPORT_EVENTS_MAX = 16;
   private static final Set<PinEvent.Kind> CLIENT_EVENTS =
       Set.of(PinEvent.Kind.REQUESTED, PinEvent.Kind.CHANGED, PinEvent.Kind.RECOVERED);
-
-  private static final Multihash EMPTY_BLOCK =
-      Cid.parse("bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku").multihash();
 
   private final PinWriter writer;
   private final PinStore store;
@@ -305,11 +301,9 @@ public final class FetchLimits {
     /// Returns whether a quota depends on a size that the peer is going to report.
     private boolean expectsSize(Pin pin, String peer) {
       Placement placement = Objects.requireNonNull(pin.placements().get(peer));
-      Multihash hash = pin.cid().multihash();
       return measures.test(peer)
           && !check.undecided(pin).isEmpty()
-          && !hash.equals(EMPTY_BLOCK)
-          && hash.digestLength() > 0
+          && SizeRules.isMeasurable(pin.cid())
           && !(SizeRules.awaitsSize(placement) && isOlder(placement, MEASURE_TIMEOUT));
     }
   }

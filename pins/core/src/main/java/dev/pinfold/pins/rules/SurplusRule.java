@@ -2,6 +2,7 @@ package dev.pinfold.pins.rules;
 
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
@@ -116,7 +117,20 @@ public final class SurplusRule {
   public static long safeCopies(
       Pin pin, RequestId request, Confirmations confirmations, Instant now) {
     Pin own = confirmations.topology().view(pin, ref -> ref.id().equals(request));
-    return safePeers(own, confirmations, now).size();
+    boolean unread = isUnread(pin, request);
+    return safePeers(own, confirmations, now).stream()
+        .filter(peer -> !(unread && confirmations.measures(peer)))
+        .count();
+  }
+
+  /// Returns whether no peer has read the whole DAG of a request. An agent can adopt an existing
+  /// pin
+  /// that lacks blocks, but it can measure only a complete one.
+  private static boolean isUnread(Pin pin, RequestId request) {
+    return pin.size() == 0
+        && SizeRules.isMeasurable(pin.cid())
+        && pin.requests().stream()
+            .anyMatch(ref -> ref.id().equals(request) && ref.mode() == PinMode.RECURSIVE);
   }
 
   /// Returns whether each class of a pin has its minimum number of safe replicas, which justifies

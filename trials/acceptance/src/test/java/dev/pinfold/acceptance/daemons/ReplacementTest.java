@@ -63,6 +63,43 @@ class ReplacementTest {
     }
   }
 
+  @Test
+  void replace_daemonHasIncompletePinOfNewRoot_keepsOldRootUntilRepair() throws Exception {
+    try (Kubo client = Kubo.start();
+        IpfsHost host = IpfsHost.start("incomplete-host");
+        ServerProcess server =
+            ServerProcess.start("incomplete", directory.resolve("data"), "--set", "heartbeat=1s")) {
+      host.join(server);
+      Pinset pinset = Pinset.of(server);
+      Http api = server.pinning(server.newOwner("alice"));
+      Path site = Files.createDirectory(directory.resolve("site"));
+      Files.writeString(site.resolve("page.txt"), "first version");
+      String old = addFolder(host.daemon(), site);
+      String first = request(api, "/pins", old);
+      pinset.awaitStatus(host.id(), old, "pinned");
+
+      Files.writeString(site.resolve("page.txt"), "second version");
+      String next = addFolder(host.daemon(), site);
+      addFolder(client, site);
+      host.pin(next);
+      Files.delete(host.blockFile(host.daemon().run("refs", next)));
+      request(api, "/pins/" + first, next);
+
+      // A later replacement completes, so the server has had the opportunity to release both roots.
+      String marker = host.add(new byte[] {'m'});
+      String markerRequest = request(api, "/pins", marker);
+      pinset.awaitStatus(host.id(), marker, "pinned");
+      request(api, "/pins/" + markerRequest, host.add(new byte[] {'n'}));
+      pinset.awaitStatus(host.id(), marker, "unpinned");
+      host.daemon().run("repo", "gc");
+      assertEquals("first version", host.daemon().run("--offline", "cat", old + "/page.txt"));
+
+      client.connect(host.daemon());
+      pinset.awaitStatus(host.id(), old, "unpinned");
+      assertEquals("second version", host.daemon().run("--offline", "cat", next + "/page.txt"));
+    }
+  }
+
   private static String addFolder(Kubo daemon, Path folder) throws Exception {
     return daemon.run("add", "-rQ", "--pin=false", folder.toString());
   }

@@ -87,6 +87,13 @@ public final class Repository {
     files.put(hash, new BlockFile(data, true, true, false, scheduler.now() + WRITEBACK));
   }
 
+  /// Creates a pin that was made by hand and has since lost one block.
+  public void pinWithout(Block root, Block lost) {
+    root.dag().forEach(block -> write(block.cid().multihash(), block.data()));
+    files.remove(lost.cid().multihash());
+    pins.add(root);
+  }
+
   public void sync() {
     files.replaceAll(
         (_, file) -> new BlockFile(file.data, file.intact, file.readable, file.undetected, 0));

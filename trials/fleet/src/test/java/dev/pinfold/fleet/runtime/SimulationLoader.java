@@ -8,8 +8,10 @@ import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.MethodModel;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /// Loads a private copy of Pinfold's classes, with [Rewriter] and patches applied.
 public final class SimulationLoader extends ClassLoader {
@@ -29,7 +31,12 @@ public final class SimulationLoader extends ClassLoader {
     super(SimulationLoader.class.getClassLoader());
     this.patches = patches;
     this.shared = shared;
+    Set<String> patched = new HashSet<>();
     for (Patch patch : patches) {
+      if (!patched.add(patch.type() + "." + patch.method())) {
+        throw new IllegalArgumentException(
+            "cannot patch " + patch.type() + "." + patch.method() + " twice");
+      }
       if (parse(PREFIX + patch.type()).methods().stream()
           .noneMatch(method -> method.methodName().equalsString(patch.method()))) {
         throw new IllegalArgumentException(

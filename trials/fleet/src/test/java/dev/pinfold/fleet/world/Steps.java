@@ -83,6 +83,7 @@ final class Steps {
       case "wipe-blocks" -> onHost(Host::wipeBlocks);
       case "replace-disk" -> onHost(Host::replaceDisk);
       case "corrupt" -> onHost(host -> host.corrupt(block()));
+      case "pin-incomplete" -> onHost(host -> host.daemon.disk.pinWithout(block(), block()));
       case "unreadable" -> onHost(host -> host.daemon.disk.setReadable(block(), false));
       case "fill-disk" -> onHost(host -> host.space.fill(number()));
       case "disk" -> onHost(host -> host.space.setSize(number()));

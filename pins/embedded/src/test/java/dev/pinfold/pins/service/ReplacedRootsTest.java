@@ -1,0 +1,107 @@
+package dev.pinfold.pins.service;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.hosts.HostReport;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests when a successor without a size releases the root that it has replaced.
+class ReplacedRootsTest {
+
+  private static final String PEER = "a";
+  private static final Cid OLD = Stage.cid(1);
+  private static final Cid NEW = Cid.v1(Cid.DAG_PB, Stage.cid(2).multihash());
+  private static final Cid EMPTY = Cid.parse("QmdfTbBqBPQ7VNxZEYEj14VmRuZBkqFbiwReogJgS1zR1n");
+
+  @TempDir Path directory;
+  private Stage stage;
+
+  @BeforeEach
+  void open() {
+    stage = new Stage(directory);
+  }
+
+  @AfterEach
+  void close() {
+    stage.close();
+  }
+
+  /// Runs the server for a minute, with an agent of this protocol version.
+  private void run(int protocol) {
+    for (int beat = 0; beat < 6; beat++) {
+      stage.clock.advance(Duration.ofSeconds(10));
+      HostReport.Progress progress =
+          new HostReport.Progress(0, stage.work.confirmationId(PEER), stage.clock.millis());
+      stage.work.heartbeat(
+          Stage.peer(PEER, 1_000),
+          new HostReport("session", "", protocol >= 2, protocol >= 3 ? progress : null));
+      stage.service.wiring().retentions().step();
+    }
+  }
+
+  /// Replaces the old root, and reports the successor as pinned without a size.
+  private void replace(Cid successor, PinMode mode, int protocol) {
+    run(protocol);
+    Owner owner = stage.owners.create("o", Quota.UNLIMITED);
+    RequestId first =
+        Objects.requireNonNull(
+                stage.service.want(owner, Wish.of(OLD, PinSpec.DEFAULT, false)).request())
+            .id();
+    stage.tell(OLD, PEER, Observation.PINNED);
+    PinSpec spec = PinSpec.DEFAULT.toBuilder().mode(mode).build();
+    stage.service.replace(owner, first, successor, spec, null);
+    stage.tell(successor, PEER, Observation.PINNED);
+    run(protocol);
+  }
+
+  private boolean isRetained() {
+    return !stage.pin(OLD).isReleased();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void replace_agentMeasures_retainsTheRootUntilTheSizeArrives(int protocol) {
+    replace(NEW, PinMode.RECURSIVE, protocol);
+    assertTrue(isRetained());
+
+    long epoch = Objects.requireNonNull(stage.pin(NEW).placements().get(PEER)).epoch();
+    stage.work.acknowledge(
+        List.of(new Command.Acknowledge(NEW, PEER, epoch, Observation.PINNED, "", 10)));
+    run(protocol);
+    assertFalse(isRetained());
+  }
+
+  @Test
+  void replace_agentCannotMeasure_releasesTheRoot() {
+    replace(NEW, PinMode.RECURSIVE, 1);
+    assertFalse(isRetained());
+  }
+
+  @Test
+  void replace_emptySuccessor_releasesTheRoot() {
+    replace(EMPTY, PinMode.RECURSIVE, 3);
+    assertFalse(isRetained());
+  }
+
+  @Test
+  void replace_directSuccessor_releasesTheRoot() {
+    replace(NEW, PinMode.DIRECT, 3);
+    assertFalse(isRetained());
+  }
+}
