@@ -59,6 +59,11 @@ public record PeerNames(Map<String, String> names) {
     return String.join(",", ids);
   }
 
+  /// Returns whether a text is the complete ID or name of a peer.
+  public boolean knows(String text) {
+    return names.containsKey(text) || names.containsValue(text);
+  }
+
   /// Resolves a name, an ID or a part of either to the peer's ID.
   ///
   /// @throws ProblemException `peer_not_found`, `peer_ambiguous`

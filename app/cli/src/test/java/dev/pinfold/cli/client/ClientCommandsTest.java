@@ -2,6 +2,7 @@ package dev.pinfold.cli.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -11,6 +12,7 @@ import dev.pinfold.cli.CommandRun;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -198,6 +200,26 @@ class ClientCommandsTest {
           next: list peer names and IDs with pinfold peer ls -o wide
         """,
         unknown.err());
+  }
+
+  @Test
+  void import_allocs_resolvesNamesAndWarnsAboutUnknownPeers(@TempDir Path directory)
+      throws Exception {
+    String file = Files.writeString(directory.resolve("pins.txt"), PHOTOS + "\n").toString();
+    try (RunningServer empty = RunningServer.start(directory.resolve("data"), Map.of(), 1)) {
+      String id = JSON.readTree(empty.run("peer", "ls", "--json").out()).findPath("id").asText();
+      assertNotEquals("instant-1", id);
+
+      CommandRun run =
+          empty.run("import", file, "--rmin", "2", "--rmax", "2", "--allocs", "instant-1,later");
+
+      assertEquals(0, run.code(), run.err());
+      assertEquals(
+          List.of("no peer has the name or ID later; assuming that a peer with this ID will join"),
+          run.err().lines().filter(line -> line.startsWith("no peer")).toList());
+      JsonNode pin = JSON.readTree(empty.run("pin", "ls", PHOTOS, "--json").out());
+      assertEquals(JSON.valueToTree(List.of(id, "later")), pin.path("allocations"));
+    }
   }
 
   @Test

@@ -1,15 +1,19 @@
 package dev.pinfold.cli.client.transfer;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cli.client.PeerNames;
 import dev.pinfold.cli.client.PinPaths;
 import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Input;
+import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.OutputFile;
 import dev.pinfold.cli.command.Progress;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -83,6 +87,7 @@ public final class ImportCommand implements Callable<Integer> {
     for (String file : files) {
       Input.requireFile(file);
     }
+    lines.allocations = resolvePeers(lines.allocations);
     try (OutputFile written = lines.openRefused()) {
       ImportReport report = new ImportReport(common.output(), written);
       ExitCode code = from == null ? importAll(report) : takeOver(from, report);
@@ -91,6 +96,30 @@ public final class ImportCommand implements Callable<Integer> {
       }
       return code.number();
     }
+  }
+
+  /// Replaces the names of peers with their IDs. An unknown peer is accepted with a warning,
+  /// because
+  /// it may join after the import.
+  private @Nullable String resolvePeers(@Nullable String list) {
+    if (list == null) {
+      return null;
+    }
+    PeerNames peers = PeerNames.of(server.admin());
+    List<String> ids = new ArrayList<>();
+    for (String text : list.split(",", -1)) {
+      if (peers.knows(text)) {
+        ids.add(peers.id(text));
+      } else if (!text.isEmpty()) {
+        String message =
+            "no peer has the name or ID " + text + "; assuming that a peer with this ID will join";
+        common
+            .output()
+            .note(Json.object("reason", ErrorCodes.PEER_NOT_FOUND, "message", message), message);
+        ids.add(text);
+      }
+    }
+    return String.join(",", ids);
   }
 
   private ExitCode takeOver(TakeoverOptions from, ImportReport report)
