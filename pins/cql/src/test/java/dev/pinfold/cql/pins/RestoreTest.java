@@ -130,21 +130,18 @@ class RestoreTest {
       tables = all.toList();
     }
     for (Path table : tables) {
-      List<Path> files;
-      try (Stream<Path> saved = Files.list(table.resolve("snapshots").resolve(TAG))) {
-        files = saved.filter(file -> file.toString().endsWith(".db") || isSum(file)).toList();
-      }
-      for (Path file : files) {
-        Files.copy(file, table.resolve(file.getFileName()));
-      }
-      if (!files.isEmpty()) {
-        node.nodetool("refresh", KEYSPACE, table.getFileName().toString().split("-", -1)[0]);
+      Path snapshot = table.resolve("snapshots").resolve(TAG);
+      if (hasSstables(snapshot)) {
+        String name = table.getFileName().toString().split("-", -1)[0];
+        node.nodetool("import", "--copy-data", KEYSPACE, name, snapshot.toString());
       }
     }
   }
 
-  private static boolean isSum(Path file) {
-    return file.toString().endsWith(".crc32") || file.toString().endsWith(".txt");
+  private static boolean hasSstables(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.anyMatch(file -> file.toString().endsWith(".db"));
+    }
   }
 
   private static List<Check.Finding> check(CqlPinStore store, boolean repair) {
