@@ -118,7 +118,7 @@ final class DrainRule {
             : Obstacle.of(Obstacle.Reason.PEER_DOWN, pin, down));
   }
 
-  /// A daemon with a damaged replica has all of its other blocks, although it has never completed
+  /// A daemon with a damaged replica may have its other blocks, although it has never completed
   /// the pin. The history keeps that report while a retry overwrites the placement's error.
   private static boolean hasReportedDamage(Pin pin, String peer, PinStore store) {
     return store.events(pin.cid(), PinImage.EVENTS_MAX).stream()
