@@ -211,7 +211,7 @@ class ClientCommandsTest {
       assertNotEquals("instant-1", id);
 
       CommandRun run =
-          empty.run("import", file, "--rmin", "2", "--rmax", "2", "--allocs", "instant-1,later");
+          empty.run("import", file, "--rmin", "2", "--rmax", "2", "--allocs", "instant-1, later");
 
       assertEquals(0, run.code(), run.err());
       assertEquals(

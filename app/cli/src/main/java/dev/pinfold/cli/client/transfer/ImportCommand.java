@@ -107,7 +107,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
     PeerNames peers = PeerNames.of(server.admin());
     List<String> ids = new ArrayList<>();
-    for (String text : list.split(",", -1)) {
+    for (String text : list.strip().split("\\s*,\\s*", -1)) {
       if (peers.knows(text)) {
         ids.add(peers.id(text));
       } else if (!text.isEmpty()) {

@@ -35,7 +35,8 @@ final class ImportOptions {
   @Option(
       names = "--allocs",
       paramLabel = "PEER,...",
-      description = "Override the peer allocations of all pins.")
+      description =
+          "Override the allocations of all pins with these peer IDs. An import also accepts complete peer names.")
   @Nullable String allocations;
 
   @Option(
