@@ -204,7 +204,7 @@ public final class ByteQuotas {
   private List<Outcome> retainWidened(List<@Nullable Pin> before, List<Outcome> outcomes) {
     Map<RequestId, Long> blockBytes = new HashMap<>();
     for (Pin pin : before) {
-      if (pin != null) {
+      if (pin != null && mayStoreRootBlock(pin)) {
         pin.requests().stream()
             .filter(ref -> ref.isActive() && ref.mode() == PinMode.DIRECT)
             .forEach(ref -> blockBytes.put(ref.id(), Charges.expected(pin, PinMode.DIRECT)));
@@ -216,7 +216,7 @@ public final class ByteQuotas {
       if (outcome instanceof Outcome.Done(Pin pin, PinRequest request, _)
           && pin != null
           && request != null
-          && blockBytes.getOrDefault(request.id(), 0L) > 0
+          && blockBytes.containsKey(request.id())
           && request.spec().mode() == PinMode.RECURSIVE
           && pin.size() == 0) {
         failure = retentions.retainBlock(request);
@@ -227,6 +227,12 @@ public final class ByteQuotas {
       results.add(failure == null ? outcome : failure);
     }
     return results;
+  }
+
+  /// A stored root block can lack a size, because it is measured after the pin is reported. A pin
+  /// with a record of the block's size can also be queued while its peers have the block.
+  private static boolean mayStoreRootBlock(Pin pin) {
+    return pin.size() > 0 || pin.status() == PinStatus.PINNED || Charges.blockSize(pin) != null;
   }
 
   /// Rejects the replacement of a request while the previous version, which is about to be

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests when a successor without a size releases the root that it has replaced.
+/// Tests the retention of replaced roots while sizes are unknown.
 class ReplacedRootsTest {
 
   private static final String PEER = "a";
@@ -97,6 +97,20 @@ class ReplacedRootsTest {
   void replace_emptySuccessor_releasesTheRoot() {
     replace(EMPTY, PinMode.RECURSIVE, 3);
     assertFalse(isRetained());
+  }
+
+  @Test
+  void widen_storedBlockHasNoSize_retainsTheBlock() {
+    run(1);
+    Owner owner = stage.owners.create("o", Quota.UNLIMITED);
+    stage.service.byteQuotas().set(owner, 100);
+    stage.want(owner, NEW, PinSpec.DEFAULT.toBuilder().mode(PinMode.DIRECT).build());
+    stage.tell(NEW, PEER, Observation.PINNED);
+
+    RequestId widened =
+        Objects.requireNonNull(stage.want(owner, NEW, PinSpec.DEFAULT).request()).id();
+
+    assertTrue(stage.service.wiring().retentions().isSuccessor(NEW, widened));
   }
 
   @Test
