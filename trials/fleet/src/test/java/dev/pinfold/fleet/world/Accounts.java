@@ -295,10 +295,7 @@ final class Accounts {
               .toList();
       List<Block> possible =
           requests(owner).flatMap(world.convergence::kept).map(Clients.Accepted::root).toList();
-      boolean unchecked =
-          possible.stream()
-              .anyMatch(
-                  root -> world.lies.isAbout(root) && world.convergence.honestCopies(root) == 0);
+      boolean unchecked = possible.stream().anyMatch(this::mayKeepFalseSize);
       checkBill(new Account(owner, ""), certain, possible, unchecked);
       for (String name : StorageClasses.NAMES) {
         // A CID counts once per owner, in any one of the classes in which the owner keeps it.
@@ -309,6 +306,13 @@ final class Accounts {
             unchecked);
       }
     }
+  }
+
+  /// Returns whether no honest peer can correct a lie. While a CID is also requested recursively,
+  /// peers report only the size of its whole DAG.
+  private boolean mayKeepFalseSize(Block root) {
+    return world.lies.isAbout(root)
+        && (world.convergence.honestCopies(root) == 0 || !world.convergence.hasCopyOfPin(root));
   }
 
   private Set<String> classes(String owner, Block root) {

@@ -263,7 +263,18 @@ final class Convergence {
     return ((world.swarm.provides(root) && canRepair(host, root))
             || world.contentBackups.provides(root))
         && !hasExceededQuota(host, root)
-        && !awaitsQuota(host, root);
+        && !awaitsQuota(host, root)
+        && !needNotSubstitute(host, root);
+  }
+
+  /// Returns whether a host is not needed as a substitute, because an honest peer has found that
+  /// content which was never pinned exceeds its quota.
+  private boolean needNotSubstitute(Host host, Block root) {
+    return world.servers.placement(host.name, root) == null
+        && world.hosts.values().stream()
+            .anyMatch(
+                other -> hasExceededQuota(other, root) && !world.lies.isAbout(other.name, root))
+        && world.clients.requests(root).noneMatch(world.clients::wasPinned);
   }
 
   /// Returns whether the other fetches of an owner who has requested too much keep a host from
