@@ -25,6 +25,9 @@ import java.util.stream.Stream;
 
 /// The invariants that must come to hold once the faults have stopped.
 final class Convergence {
+  /// The length and the CID that precede each block in a CAR file.
+  private static final long CAR_FRAME = 38;
+
   private final World world;
 
   /// Replicas that Pinfold has forgotten through `peer rm`, a restore or a false `unpinned` report.
@@ -218,10 +221,15 @@ final class Convergence {
 
   private boolean canReceive(Host host, Block root) {
     return canFetch(host, root)
-        && host.space.room() - reservedOutsideClass(host, root) >= root.dagBytes()
+        && host.space.room() - reservedOutsideClass(host, root) >= neededRoom(root)
         && !seemsFull(host)
         && !host.pool.isDegraded()
         && world.operator.isActive(host);
+  }
+
+  /// A restore from the content backup claims the size of its CAR files.
+  private long neededRoom(Block root) {
+    return root.dagBytes() + (world.swarm.provides(root) ? 0 : CAR_FRAME * root.dag().size());
   }
 
   /// A placement keeps its reservation while it waits on a host that has left the pin's classes.

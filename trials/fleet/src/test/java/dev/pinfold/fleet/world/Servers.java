@@ -91,6 +91,8 @@ final class Servers {
   /// The wall clock of the servers and the store, which may be wrong.
   final Clock clock;
 
+  boolean hadWrongClock;
+
   final MemoryPinStore store;
   final List<Server> running = new ArrayList<>();
   boolean holdsUnpins;
@@ -224,6 +226,7 @@ final class Servers {
       world.tiers.endStays();
     }
     clockOffset = offsetNanos;
+    hadWrongClock |= offsetNanos != 0;
     clockSetAt = scheduler.now();
   }
 
