@@ -63,8 +63,7 @@ final class SizeMeter {
   private final AtomicBoolean scanNeeded = new AtomicBoolean();
   private final Seldom throttle = new Seldom();
 
-  /// @param requestChecks schedules checks of single pins; each value is whether the pin is
-  /// recursive
+  /// @param requestChecks schedules checks of pins, given as CIDs and whether they are recursive
   SizeMeter(
       AgentOptions options,
       KuboClient daemon,

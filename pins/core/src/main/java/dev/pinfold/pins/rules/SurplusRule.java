@@ -124,8 +124,7 @@ public final class SurplusRule {
   }
 
   /// Returns whether no peer has read the whole DAG of a request. An agent can adopt an existing
-  /// pin
-  /// that lacks blocks, but it can measure only a complete one.
+  /// pin that lacks blocks, but it can measure only a complete one.
   private static boolean isUnread(Pin pin, RequestId request) {
     return pin.size() == 0
         && SizeRules.isMeasurable(pin.cid())

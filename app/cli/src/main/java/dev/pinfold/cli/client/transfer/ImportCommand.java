@@ -99,8 +99,7 @@ public final class ImportCommand implements Callable<Integer> {
   }
 
   /// Replaces the names of peers with their IDs. An unknown peer is accepted with a warning,
-  /// because
-  /// it may join after the import.
+  /// because it may join after the import.
   private @Nullable String resolvePeers(@Nullable String list) {
     if (list == null) {
       return null;
