@@ -103,7 +103,7 @@ class ReplacedRootsTest {
   void widen_storedBlockHasNoSize_retainsTheBlock() {
     run(1);
     Owner owner = stage.owners.create("o", Quota.UNLIMITED);
-    stage.service.byteQuotas().set(owner, 100);
+    stage.service.wiring().byteQuotas().set(owner, 100);
     stage.want(owner, NEW, PinSpec.DEFAULT.toBuilder().mode(PinMode.DIRECT).build());
     stage.tell(NEW, PEER, Observation.PINNED);
 
