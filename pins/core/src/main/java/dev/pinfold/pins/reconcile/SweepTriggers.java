@@ -7,12 +7,10 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,11 +20,6 @@ public final class SweepTriggers {
 
   private static final String RULES_VERSION = "2";
   private static final byte[] MARK = "{}".getBytes(StandardCharsets.UTF_8);
-
-  /// A move to a released agent can take a whole lease to fail, and must not restart at once.
-  private static final Duration REVISIT_MIN = Duration.ofMinutes(10);
-
-  private static final Duration REVISIT_MAX = Duration.ofHours(6);
 
   private final PinStore store;
   private final Registry registry;
@@ -42,10 +35,7 @@ public final class SweepTriggers {
   /// Whether the pins are known to follow the rules of this version.
   private volatile boolean current;
 
-  private volatile @Nullable Instant revisited;
-
-  /// The time of one additional visit, for the moves that were backing off at the last regular one.
-  private volatile Instant followUp = Instant.MAX;
+  private final RevisitSchedule revisits = new RevisitSchedule();
 
   SweepTriggers(PinStore store, Registry registry, Fleet fleet, SweepQueue queue) {
     this.store = store;
@@ -188,27 +178,9 @@ public final class SweepTriggers {
   ///
   /// @param since the time since which some pin has been misplaced, or null
   void checkMisplaced(@Nullable Instant since, FailedMoves failedMoves) {
-    if (since == null) {
-      revisited = null;
-      followUp = Instant.MAX;
-      return;
-    }
-    Instant last = Objects.requireNonNullElse(revisited, since);
-    long delay =
-        Math.clamp(
-            Duration.between(since, last).toSeconds(),
-            REVISIT_MIN.toSeconds(),
-            REVISIT_MAX.toSeconds());
-    Instant now = fleet.now();
-    if (Reconciler.hasElapsed(Duration.ofSeconds(delay), last, now)) {
-      revisited = now;
-      followUp = failedMoves.nextExpiry(now);
-    } else if (now.isAfter(followUp)) {
-      followUp = Instant.MAX;
-    } else {
-      return;
-    }
-    if (queue.get(SweepId.MISPLACED) == null) {
+    if (since != null
+        && revisits.advance(since, fleet.now(), failedMoves)
+        && queue.get(SweepId.MISPLACED) == null) {
       queue.begin(SweepId.MISPLACED);
     }
   }

@@ -91,8 +91,6 @@ final class Servers {
   /// The wall clock of the servers and the store, which may be wrong.
   final Clock clock;
 
-  boolean hadWrongClock;
-
   final MemoryPinStore store;
   final List<Server> running = new ArrayList<>();
   boolean holdsUnpins;
@@ -226,7 +224,6 @@ final class Servers {
       world.tiers.endStays();
     }
     clockOffset = offsetNanos;
-    hadWrongClock |= offsetNanos != 0;
     clockSetAt = scheduler.now();
   }
 

@@ -40,9 +40,6 @@ public final class World {
   /// Shorter than the hour after which an agent scrubs unasked, and would hide a missed repair.
   private static final long CONVERGENCE = 25 * 60 * Scheduler.SECOND;
 
-  /// The longest interval between two visits of a misplaced pin.
-  private static final long REVISIT_MAX = 6 * 3_600 * Scheduler.SECOND;
-
   /// Each recovery of a pin that exceeds its quota fetches blocks again.
   private static final int QUOTA_RETRIES = 3;
 
@@ -254,8 +251,7 @@ public final class World {
 
   /// Returns when the invariants have held at a number of checks in a row.
   private void await(int checks, Runnable invariants, Runnable afterCheck) {
-    long start = scheduler.now();
-    long deadline = start + CONVERGENCE;
+    long deadline = scheduler.now() + CONVERGENCE;
     for (int passed = 0; passed < checks; ) {
       scheduler.sleep(CHECK_INTERVAL);
       checkSafety();
@@ -264,9 +260,6 @@ public final class World {
         passed++;
       } catch (Violation violation) {
         scheduler.trace(() -> "not converged: " + violation.getMessage());
-        if (mayBeBackingOff(violation) && scheduler.now() - start < REVISIT_MAX) {
-          deadline = scheduler.now() + CONVERGENCE;
-        }
         if (scheduler.now() > deadline) {
           throw violation;
         }
@@ -274,11 +267,6 @@ public final class World {
       }
       afterCheck.run();
     }
-  }
-
-  /// A move that failed while the clock was wrong can have a backoff of hours.
-  private boolean mayBeBackingOff(Violation violation) {
-    return servers.hadWrongClock && List.of("spread", "tier").contains(violation.invariant());
   }
 
   void join(String name, Host.Kind kind, Location location) {
