@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -186,7 +187,11 @@ final class Accounts {
 
   /// Adds up sizes. A CID counts once, with its largest request.
   private static long bytes(Stream<Block> roots) {
-    return roots.collect(Collectors.toMap(Block::cid, Block::dagBytes, Math::max)).values().stream()
+    return bytes(roots, Block::dagBytes);
+  }
+
+  private static long bytes(Stream<Block> roots, Function<Block, Long> size) {
+    return roots.collect(Collectors.toMap(Block::cid, size, Math::max)).values().stream()
         .mapToLong(Long::longValue)
         .sum();
   }
@@ -295,17 +300,19 @@ final class Accounts {
               .toList();
       List<Block> possible =
           requests(owner).flatMap(world.convergence::kept).map(Clients.Accepted::root).toList();
-      boolean unchecked = possible.stream().anyMatch(this::mayKeepFalseSize);
-      checkBill(new Account(owner, ""), certain, possible, unchecked);
+      checkBill(new Account(owner, ""), certain, possible);
       for (String name : StorageClasses.NAMES) {
         // A CID counts once per owner, in any one of the classes in which the owner keeps it.
         checkBill(
             new Account(owner, name),
             certain.stream().filter(root -> classes(owner, root).equals(Set.of(name))).toList(),
-            possible.stream().filter(root -> classes(owner, root).contains(name)).toList(),
-            unchecked);
+            possible.stream().filter(root -> classes(owner, root).contains(name)).toList());
       }
     }
+  }
+
+  private long largestBill(Block root) {
+    return Math.max(root.dagBytes(), mayKeepFalseSize(root) ? world.lies.largestSize() : 0);
   }
 
   /// Returns whether no honest peer can correct a lie. While a CID is also requested recursively,
@@ -323,20 +330,15 @@ final class Accounts {
         .collect(Collectors.toSet());
   }
 
-  private void checkBill(
-      Account account, List<Block> certain, List<Block> possible, boolean unchecked) {
+  private void checkBill(Account account, List<Block> certain, List<Block> possible) {
     long billed = day(account, today()).end().bytes();
-    if (billed < bytes(certain.stream()) || (!unchecked && billed > bytes(possible.stream()))) {
+    long least = bytes(certain.stream());
+    long most = bytes(possible.stream(), this::largestBill);
+    if (billed < least || billed > most) {
       throw new Violation(
           "ledger",
           "%s is billed for %d bytes, but has at least %s (%d) and at most %s (%d)"
-              .formatted(
-                  account,
-                  billed,
-                  certain,
-                  bytes(certain.stream()),
-                  possible,
-                  bytes(possible.stream())));
+              .formatted(account, billed, certain, least, possible, most));
     }
   }
 

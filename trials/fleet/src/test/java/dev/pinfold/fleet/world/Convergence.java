@@ -262,9 +262,12 @@ final class Convergence {
   private boolean seemsFull(Host host) {
     return host.kind == Host.Kind.REMOTE
         && host.daemon.disk.size < Repository.LARGE
-        && Contents.ROOTS.stream()
-            .map(root -> world.servers.placement(host.name, root))
-            .anyMatch(placement -> placement != null && NoSpace.hasFailed(placement));
+        && Contents.ROOTS.stream().anyMatch(root -> lackedSpace(host, root));
+  }
+
+  private boolean lackedSpace(Host host, Block root) {
+    Placement placement = world.servers.placement(host.name, root);
+    return placement != null && NoSpace.hasFailed(placement);
   }
 
   private boolean canFetch(Host host, Block root) {
@@ -276,9 +279,10 @@ final class Convergence {
   }
 
   /// Returns whether a host is not needed as a substitute, because an honest peer has found that
-  /// content which was never pinned exceeds its quota.
+  /// content which was never pinned exceeds its quota. A full peer still needs a substitute.
   private boolean needNotSubstitute(Host host, Block root) {
     return world.servers.placement(host.name, root) == null
+        && world.hosts.values().stream().noneMatch(other -> lackedSpace(other, root))
         && world.hosts.values().stream()
             .anyMatch(
                 other -> hasExceededQuota(other, root) && !world.lies.isAbout(other.name, root))

@@ -30,6 +30,7 @@ final class Lies {
   private final Set<Block> measuredDamaged = new HashSet<>();
   private final Map<Block, Long> firstLies = new HashMap<>();
   private final Set<Block> uncontested = new HashSet<>();
+  private long largestSize;
 
   Lies(World world) {
     this.world = world;
@@ -43,8 +44,8 @@ final class Lies {
           case "pinned", "unpinned" -> "'state':'" + lie + "'";
           case "failed" -> "'state':'failed','error':'invented'";
           case "over-quota" ->
-              "'state':'failed','error':'byte quota exceeded','size_bytes':" + size("huge");
-          default -> "'state':'pinned','size_bytes':" + size(lie);
+              "'state':'failed','error':'byte quota exceeded','size_bytes':" + useSize("huge");
+          default -> "'state':'pinned','size_bytes':" + useSize(lie);
         };
     Placement placement = world.servers.placement(host.name, root);
     if (placement == null) {
@@ -64,13 +65,20 @@ final class Lies {
             .replace('\'', '"'));
   }
 
-  private static long size(String name) {
-    return Objects.requireNonNull(SIZES.get(name), () -> "unknown report: " + name);
+  private long useSize(String name) {
+    long size = Objects.requireNonNull(SIZES.get(name), () -> "unknown report: " + name);
+    largestSize = Math.max(largestSize, size);
+    return size;
+  }
+
+  /// Returns the largest false size of this run, or 0 if there is none.
+  long largestSize() {
+    return largestSize;
   }
 
   /// Falsifies all further sizes that the host's agents report.
   void misreportSizes(Host host, String size) {
-    wrongSizes.put(host, size(size));
+    wrongSizes.put(host, useSize(size));
   }
 
   String distort(Host host, String acknowledgements) {
