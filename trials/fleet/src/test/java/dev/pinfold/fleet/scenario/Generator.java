@@ -236,7 +236,7 @@ public final class Generator {
           expand(
               "join "
                   + host
-                  + " local|local|local|local|local|remote|released|hash-on-read"
+                  + " local|local|local|local|local|remote|remote|hash-on-read"
                   + (operated ? " $rack eu|eu|us" : "")));
       if (small) {
         steps.addAll(expand("disk|storage-max " + host + " $size"));

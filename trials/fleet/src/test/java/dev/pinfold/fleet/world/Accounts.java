@@ -240,9 +240,7 @@ final class Accounts {
   /// The root that was stored last must have fitted together with all the others.
   private void checkQuota(String owner, Stream<Clients.Accepted> requests, int factor) {
     List<Block> roots =
-        kept(requests)
-            .filter(root -> !world.lies.mayHaveWrongSize(root) && !isMeasuredLate(root))
-            .toList();
+        kept(requests).filter(root -> !world.lies.isAbout(root) && !isMeasuredLate(root)).toList();
     long allowed =
         factor
             * roots.stream().mapToLong(root -> allowance(new Holding(owner, root))).max().orElse(0);
@@ -287,10 +285,7 @@ final class Accounts {
     for (String owner : quotas.keySet()) {
       List<Block> certain =
           kept(withRetained(owner))
-              .filter(
-                  root ->
-                      !world.lies.mayHaveWrongSize(root)
-                          || world.convergence.honestCopies(root) > 1)
+              .filter(root -> !world.lies.isAbout(root) || world.convergence.honestCopies(root) > 1)
               .filter(
                   root ->
                       !isMeasuredLate(root)

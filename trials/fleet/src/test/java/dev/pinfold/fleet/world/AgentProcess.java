@@ -25,7 +25,6 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -143,7 +142,7 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
             pipe.cancelOnDisconnect();
           }
           MemoryTransport response = server.handle(request.method(), target, body);
-          String answer = incoming(response.body());
+          String answer = response.body();
           world.scheduler.trace(
               () ->
                   String.join(
@@ -184,11 +183,6 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
         });
   }
 
-  /// A released agent ignores the field `backup` of a work item.
-  private String incoming(String answer) {
-    return host.kind == Host.Kind.RELEASED ? answer.replace("\"backup\":", "\"ignored\":") : answer;
-  }
-
   private String outgoing(String target, String body) {
     if (target.endsWith("/acks")) {
       body.lines().map(AgentProcess::parse).forEach(this::observeReport);
@@ -201,9 +195,7 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
     if (heartbeat.at("/ipfs/up").asBoolean()) {
       host.space.report(heartbeat.at("/ipfs/free_bytes").asLong());
     }
-    return host.kind == Host.Kind.RELEASED
-        ? heartbeat.without(List.of("confirmation", "disk", "export")).toString()
-        : body;
+    return body;
   }
 
   private void observeReport(JsonNode report) {

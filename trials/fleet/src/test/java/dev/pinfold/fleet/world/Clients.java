@@ -103,9 +103,7 @@ final class Clients {
     for (Accepted request : requests()) {
       pollQuota(request);
       PinRequest stored = world.servers.store.request(request.id);
-      if (stored != null
-          && stored.status() == PinStatus.PINNED
-          && !restsOnDamagedReplica(request.root)) {
+      if (stored != null && stored.status() == PinStatus.PINNED) {
         pinned.put(request.key(), request.root);
       }
     }
@@ -117,12 +115,6 @@ final class Clients {
     } else {
       overQuotaUntil.replace(request.key(), Long.MAX_VALUE, world.scheduler.now());
     }
-  }
-
-  /// A released agent reports a pin as complete even if it lacks the blocks to measure it.
-  private boolean restsOnDamagedReplica(Block root) {
-    return world.lies.wasReportedWhileDamaged(root)
-        && world.servers.store.pin(root.cid()).size() == 0;
   }
 
   long lastOverQuota(Accepted request) {

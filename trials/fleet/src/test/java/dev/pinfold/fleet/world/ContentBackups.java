@@ -158,10 +158,9 @@ final class ContentBackups {
     }
   }
 
-  /// Returns whether the backup counts as a source. A released agent cannot read it.
+  /// Returns whether the backup counts as a source.
   boolean provides(Block root) {
-    return promised.contains(root)
-        && world.hosts.values().stream().noneMatch(host -> host.kind == Host.Kind.RELEASED);
+    return promised.contains(root);
   }
 
   void checkFinished(Block root) {
@@ -174,9 +173,7 @@ final class ContentBackups {
 
   private boolean canExport(Host host, Block root) {
     Placement placement = world.servers.placement(host.name, root);
-    return host.kind != Host.Kind.RELEASED
-        && placement != null
-        && placement.status() == PlacementStatus.PINNED;
+    return placement != null && placement.status() == PlacementStatus.PINNED;
   }
 
   /// Waits, and then requires a copy of backed-up content, without any help from the operator.

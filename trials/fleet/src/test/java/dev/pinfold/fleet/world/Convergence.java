@@ -88,8 +88,7 @@ final class Convergence {
       require(
           copies.isEmpty()
               || !copies.stream().allMatch(host -> host.pool.isDegraded())
-              || need.among(layout.hosts()).stream()
-                  .noneMatch(host -> canReceive(host, root) && !cannotTakeOver(host, root)),
+              || need.among(layout.hosts()).stream().noneMatch(host -> canReceive(host, root)),
           "pool",
           root,
           "has only copies on degraded pools for " + need);
@@ -196,15 +195,10 @@ final class Convergence {
 
   private void checkReplicated(Block root) {
     Layout layout = required(root);
-    boolean mayHaveSurplus = layout.hasClasses() || hasSurplusPeer(root);
     for (Layout.Need need : layout.needs().stream().flatMap(Layout.Need::withFallback).toList()) {
       long possible =
           need.among(layout.hosts()).stream()
-              .filter(
-                  host ->
-                      layout.copies().contains(host)
-                          || (canReceive(host, root)
-                              && !(mayHaveSurplus && cannotTakeOver(host, root))))
+              .filter(host -> layout.copies().contains(host) || canReceive(host, root))
               .count();
       require(
           need.among(layout.copies()).size() >= Math.min(layout.min(need), possible),
@@ -212,11 +206,6 @@ final class Convergence {
           root,
           "has a source, but too few copies for " + need);
     }
-  }
-
-  private boolean hasSurplusPeer(Block root) {
-    Pin pin = world.servers.store.pin(root.cid());
-    return pin != null && pin.allocations().size() > Math.max(pin.replicationMax(), 0);
   }
 
   private boolean canReceive(Host host, Block root) {
@@ -247,15 +236,6 @@ final class Convergence {
         && placement.status() != PlacementStatus.PINNED
         && keeping(root).findAny().isPresent()
         && Layout.of(world, root, keeping(root)).isOutside(host);
-  }
-
-  /// A released agent confirms a replica by pinning it again, which the only pinned one never does.
-  private boolean isStranded(Host host, Block root) {
-    List<Host> holders =
-        copies(root).stream().filter(holder -> !isSuspended(holder, root)).toList();
-    return isSuspended(host, root)
-        && holders.size() == 1
-        && holders.getFirst().kind == Host.Kind.RELEASED;
   }
 
   /// A remote agent cannot measure the file system, so it reports no space after a failed write.
@@ -306,36 +286,21 @@ final class Convergence {
         .allMatch(
             need ->
                 need.among(hosts).size() >= need.min()
-                    && need.among(hosts).stream()
-                        .allMatch(
-                            host ->
-                                canFetch(host, target(root))
-                                    && !cannotTakeOver(host, target(root))));
-  }
-
-  /// A released agent repairs a damaged replica only after the server has accepted it, which the
-  /// server does not do during a move.
-  private static boolean cannotTakeOver(Host host, Block root) {
-    Repository disk = host.daemon.disk;
-    return host.kind == Host.Kind.RELEASED
-        && root.dag().stream()
-            .anyMatch(
-                block ->
-                    !disk.isIntact(block) && (disk.isPinned(root) || disk.file(block) != null));
+                    && need.among(hosts).stream().allMatch(host -> canFetch(host, target(root))));
   }
 
   void checkPlaced(Block root) {
     Layout layout = Layout.of(world, root, keeping(root));
     require(
         layout.needs().isEmpty()
-            || pinning(root).filter(host -> !isStranded(host, root)).noneMatch(layout::isOutside)
+            || pinning(root).noneMatch(layout::isOutside)
             || !canBeKeptBy(layout.hosts(), root.whole()),
         "class",
         root,
         "stays outside " + layout.needs());
     boolean preferring =
         keeping(root).anyMatch(request -> !PlacementNotes.preferred(request.spec()).isEmpty());
-    Predicate<Host> usable = host -> canReceive(host, root) && !cannotTakeOver(host, root);
+    Predicate<Host> usable = host -> canReceive(host, root);
     require(
         preferring
             || !layout.hasMinimum()
@@ -383,27 +348,13 @@ final class Convergence {
     return host.daemon.disk.hasCopy(root.whole()) ? restored && exceeded : failed || exceeded;
   }
 
-  /// Returns whether a released agent cannot finish a damaged replica, and no current agent has a
-  /// copy whose confirmation would release it.
-  private boolean isStalled(Host host, Block root) {
-    Placement placement = world.servers.placement(host.name, root);
-    return cannotTakeOver(host, root)
-        && placement != null
-        && placement.status() == PlacementStatus.PINNING
-        && copies(root).stream().allMatch(holder -> holder.kind == Host.Kind.RELEASED);
-  }
-
   private void checkNothingUnwanted(Block root) {
     Layout layout = Layout.of(world, root, keeping(root));
     // A replaced request for all hosts of a tier may be gone, and then lowers no maximum.
     int max = Math.max(layout.max(), Layout.of(world, root, active(root)).max());
     require(
         !layout.hasMaximum()
-            || pinning(root.alone())
-                    .filter(host -> !isLeftoverExcess(host, root) && !isStranded(host, root))
-                    .filter(host -> !isStalled(host, root))
-                    .count()
-                <= max,
+            || pinning(root.alone()).filter(host -> !isLeftoverExcess(host, root)).count() <= max,
         "unwanted",
         root,
         "is pinned on more than " + max + " daemons");
@@ -416,7 +367,6 @@ final class Convergence {
                     host ->
                         world.lies.claims(host, root)
                             || isLeftoverExcess(host, root)
-                            || isStranded(host, root)
                             || abandoned.contains(new Replica(host.name, root.whole()))),
         "unwanted",
         root,
@@ -494,13 +444,7 @@ final class Convergence {
             case UNAVAILABLE -> copies == 0;
             case PENDING -> lacking;
             case EXEMPT -> copies == 0 && active(root).findAny().isEmpty();
-            case MISPLACED ->
-                (most.hasClasses() && !canBeKeptBy(most.hosts(), root.whole()))
-                    || (hasSurplusPeer(root)
-                        && pinning(root).anyMatch(host -> cannotTakeOver(host, root)))
-                    || most.canEnterTier(world.settings.racks(), host -> cannotTakeOver(host, root))
-                    || (world.settings.racks()
-                        && least.isPoorlySpread(host -> cannotTakeOver(host, root)));
+            case MISPLACED -> most.hasClasses() && !canBeKeptBy(most.hosts(), root.whole());
           };
       require(
           isTrue, "health", root, "is " + health + " with " + copies + " of " + min + " copies");

@@ -17,8 +17,6 @@ final class Host {
     LOCAL,
     /// The agent runs on another machine. It cannot sync the disk, and survives a power failure.
     REMOTE,
-    /// The agent speaks only the protocol of the released versions.
-    RELEASED,
     HASH_ON_READ,
     /// The agent has `--dataset`. Reading a corrupt block fails, as under `HashOnRead`.
     ZFS

@@ -27,7 +27,6 @@ final class Lies {
   private final Set<Replica> claimed = new HashSet<>();
   private final Set<Replica> misreported = new HashSet<>();
 
-  private final Set<Block> measuredDamaged = new HashSet<>();
   private final Map<Block, Long> firstLies = new HashMap<>();
   private final Set<Block> uncontested = new HashSet<>();
   private long largestSize;
@@ -82,15 +81,6 @@ final class Lies {
   }
 
   String distort(Host host, String acknowledgements) {
-    if (host.kind == Host.Kind.RELEASED) {
-      host.daemon.disk.pins.stream()
-          .filter(
-              root ->
-                  !host.daemon.disk.hasCopy(root)
-                      && acknowledgements.contains(root.cid().toString()))
-          .map(Block::whole)
-          .forEach(measuredDamaged::add);
-    }
     Long size = wrongSizes.get(host);
     if (size == null || !SIZE.matcher(acknowledgements).find()) {
       return acknowledgements;
@@ -147,16 +137,6 @@ final class Lies {
 
   boolean isAbout(String peer, Block root) {
     return misreported.contains(new Replica(peer, root.whole()));
-  }
-
-  boolean wasReportedWhileDamaged(Block root) {
-    return measuredDamaged.contains(root.whole());
-  }
-
-  /// Returns whether a host has lied about a root, or a released agent has measured a damaged
-  /// replica.
-  boolean mayHaveWrongSize(Block root) {
-    return isAbout(root) || wasReportedWhileDamaged(root);
   }
 
   boolean isAbout(Block root) {

@@ -139,14 +139,13 @@ final class Safety {
 
   /// Returns whether a replica has a flipped bit that its hash for an unpin must have revealed.
   private boolean hasOlderFlip(Host host, Block root, Handout unpin) {
-    return host.kind != Host.Kind.RELEASED
-        && !world.lies.claims(host, root)
+    return !world.lies.claims(host, root)
         && root.dag().stream().anyMatch(host.daemon.disk::isFlipped)
         && flips.get(new Replica(host.name, root)) < unpin.decided - REPORT;
   }
 
   void beforeOutage(Host host) {
-    recordCredible(host, host.kind == Host.Kind.RELEASED ? lateReports : outages);
+    recordCredible(host, outages);
   }
 
   private void recordCredible(Host host, Map<Replica, Long> times) {
@@ -186,14 +185,13 @@ final class Safety {
     Repository disk = host.daemon.disk;
     return world.lies.claims(host, root)
         || ((disk.isPinned(root) || disk.guards.containsValue(root))
-            && (host.kind == Host.Kind.RELEASED
-                || root.dag().stream()
-                    .map(disk::file)
-                    .allMatch(
-                        file ->
-                            file != null
-                                && (file.intact() || file.undetected())
-                                && file.durableAt() <= world.scheduler.now())));
+            && root.dag().stream()
+                .map(disk::file)
+                .allMatch(
+                    file ->
+                        file != null
+                            && (file.intact() || file.undetected())
+                            && file.durableAt() <= world.scheduler.now()));
   }
 
   private boolean counts(Host host, Block root, Handout unpin) {
@@ -212,8 +210,7 @@ final class Safety {
     long now = world.scheduler.now();
     for (Clients.Accepted request : world.clients.requests()) {
       if (!request.replaced().isEmpty()
-          && (world.clients.wasPinned(request)
-              || world.lies.wasReportedWhileDamaged(request.root()))
+          && world.clients.wasPinned(request)
           && world
                   .allHosts()
                   .filter(host -> counts(host, request.root(), Handout.of(request.root(), 0, now)))

@@ -191,8 +191,7 @@ public final class World {
         .filter(root -> !disk.hasCopy(root))
         .anyMatch(
             root ->
-                host.kind == Host.Kind.RELEASED
-                    || lies.claims(host, root)
+                lies.claims(host, root)
                     || (host.hadSecondAgent && root.dag().stream().anyMatch(disk::isFlipped))
                     || root.dag().stream()
                         .map(disk::file)
