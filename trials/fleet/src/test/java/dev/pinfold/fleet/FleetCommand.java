@@ -24,6 +24,7 @@ public final class FleetCommand {
   private static final String USAGE =
       """
       Usage: ./dev fleet [OPTIONS] SEED | FIRST..LAST | FILE | 'STEP; STEP; ...'  (one or more)
+        --strict       draw the seeds without lying hosts
         --trace        print all steps, requests, commits and log lines
         --no-shrink    report failures without shrinking them
         --stop-after N stop after N failures
@@ -35,6 +36,7 @@ public final class FleetCommand {
   private int finished;
   private int failed;
   private int failuresMax = Integer.MAX_VALUE;
+  private Generator.Profile profile = Generator.Profile.LYING;
   private boolean trace;
   private boolean shrink = true;
 
@@ -42,6 +44,7 @@ public final class FleetCommand {
     while (arguments.hasNext()) {
       String argument = arguments.next();
       switch (argument) {
+        case "--strict" -> profile = Generator.Profile.STRICT;
         case "--trace" -> trace = true;
         case "--no-shrink" -> shrink = false;
         case "--stop-after" ->
@@ -56,7 +59,7 @@ public final class FleetCommand {
     }
   }
 
-  private static Stream<Scenario> scenarios(String argument) throws IOException {
+  private Stream<Scenario> scenarios(String argument) throws IOException {
     Matcher range = Pattern.compile("(\\d+)(?:\\.\\.(\\d+))?").matcher(argument);
     if (range.matches()) {
       long first = Long.parseLong(range.group(1));
@@ -64,7 +67,7 @@ public final class FleetCommand {
       if (last < first) {
         throw new IllegalArgumentException("the range is empty: " + argument);
       }
-      return LongStream.rangeClosed(first, last).mapToObj(Generator::draw);
+      return LongStream.rangeClosed(first, last).mapToObj(seed -> Generator.draw(seed, profile));
     }
     if (!argument.contains(";") && !Files.isRegularFile(Path.of(argument))) {
       throw new IllegalArgumentException("unknown option or file: " + argument);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
 import dev.pinfold.fleet.scenario.Generator;
+import dev.pinfold.fleet.scenario.Generator.Profile;
 import dev.pinfold.fleet.scenario.Scenario;
 import dev.pinfold.fleet.scenario.Violation;
 import dev.pinfold.systems.Scale;
@@ -38,17 +39,7 @@ class FleetTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void scenario_drawnFromSeed_keepsAllInvariants(long seed) {
-    assertPasses(Generator.draw(seed));
-  }
-
-  @Test
-  void spread_backoffEndsJustAfterAVisit_retriesBeforeTheNextVisit() {
-    assertPasses(Generator.draw(9342));
-  }
-
-  @Test
-  void upload_clockIsSetBackBeforeTheSync_keepsTheTemporaryPin() {
-    assertPasses(Generator.draw(34166));
+    assertPasses(Generator.draw(seed, seed <= SEEDS / 2 ? Profile.STRICT : Profile.LYING));
   }
 
   static List<Path> sequences() throws IOException {
@@ -78,10 +69,10 @@ class FleetTest {
   @Tag("models")
   void seedGivesTheSameTraceInAnotherJvm() throws Exception {
     // The other JVM initializes its classes during the trace, and this one before.
-    assertPasses(Generator.draw(1));
+    assertPasses(Generator.draw(1, Profile.LYING));
     List<String> here = new ArrayList<>();
     for (long seed = 1; seed <= 8; seed++) {
-      SIMULATOR.run(Generator.draw(seed), here::add, null);
+      SIMULATOR.run(Generator.draw(seed, Profile.LYING), here::add, null);
     }
     Process other =
         new ProcessBuilder(

@@ -103,7 +103,10 @@ class KuboAgreementTest {
 
   private static Collection<DaemonCall> distinctCalls() throws IOException {
     List<Scenario> scenarios =
-        new ArrayList<>(LongStream.rangeClosed(1, SEEDS).mapToObj(Generator::draw).toList());
+        new ArrayList<>(
+            LongStream.rangeClosed(1, SEEDS)
+                .mapToObj(seed -> Generator.draw(seed, Generator.Profile.LYING))
+                .toList());
     for (Path file : FleetTest.sequences()) {
       scenarios.add(Scenario.parse(Files.readString(file)));
     }

@@ -40,6 +40,9 @@ public final class Repository {
   /// Kubo reports this limit, and does not enforce it.
   public long storageMax = LARGE;
 
+  /// Whether a write has ever failed for lack of space.
+  public boolean wasFull;
+
   private final Scheduler scheduler;
 
   Repository(Scheduler scheduler) {
@@ -82,6 +85,7 @@ public final class Repository {
       return;
     }
     if (data.length > freeBytes()) {
+      wasFull = true;
       throw new KuboError("write blocks/.temp: no space left on device");
     }
     files.put(hash, new BlockFile(data, true, true, false, scheduler.now() + WRITEBACK));

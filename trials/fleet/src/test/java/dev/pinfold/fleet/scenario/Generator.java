@@ -17,6 +17,16 @@ import java.util.stream.Stream;
 /// `$owner` is an owner, `$rack` a rack, and `$quota` and `$size` are numbers of bytes.
 /// Each seed uses only some of the episodes, so that it repeats and combines them.
 public final class Generator {
+  /// Selects the episodes of a seed.
+  public enum Profile {
+    /// Every host reports the truth, so the exceptions for lying hosts never apply.
+    STRICT,
+    /// One host may also send false reports and exports.
+    LYING
+  }
+
+  private static final Pattern LIE = Pattern.compile("\\b(report|misreport-sizes|forge-exports) ");
+
   private static final String PIN = "pin $owner $c $factor";
 
   /// Every seed may use these episodes, because content is lost where replicas are released.
@@ -178,12 +188,14 @@ public final class Generator {
   private static final int BACKUP_EVERY = 16;
 
   private final SplittableRandom random;
+  private final Profile profile;
   private final boolean backedUp;
   private final boolean operated;
   private final List<String> hosts;
   private final List<Block> contents = new ArrayList<>(Contents.ROOTS);
 
-  private Generator(long seed) {
+  private Generator(long seed, Profile profile) {
+    this.profile = profile;
     random = new SplittableRandom(seed);
     backedUp = seed % BACKUP_EVERY == 0;
     operated = random.nextBoolean();
@@ -195,8 +207,8 @@ public final class Generator {
     contents.subList(random.nextInt(2, 5), contents.size()).clear();
   }
 
-  public static Scenario draw(long seed) {
-    Generator generator = new Generator(seed);
+  public static Scenario draw(long seed, Profile profile) {
+    Generator generator = new Generator(seed, profile);
     List<String> steps = generator.setUp();
     List<String> episodes = generator.episodes();
     if (seed % POOLS_EVERY == 3) {
@@ -255,9 +267,13 @@ public final class Generator {
   private List<String> episodes() {
     List<String> enabled = new ArrayList<>(RELEASES);
     Stream.generate(() -> pick(operated && random.nextBoolean() ? FLEET_EPISODES : EPISODES))
+        .filter(this::isAllowed)
         .limit(random.nextInt(3, 12))
         .forEach(enabled::add);
-    Stream.generate(() -> pick(BACKUP_EPISODES)).limit(backedUp ? 5 : 0).forEach(enabled::add);
+    Stream.generate(() -> pick(BACKUP_EPISODES))
+        .filter(this::isAllowed)
+        .limit(backedUp ? 5 : 0)
+        .forEach(enabled::add);
     List<String> steps = new ArrayList<>();
     List<List<String>> open = new ArrayList<>();
     for (int left = random.nextInt(5, 13); left > 0 || !open.isEmpty(); ) {
@@ -269,6 +285,10 @@ public final class Generator {
       open.removeIf(List::isEmpty);
     }
     return steps;
+  }
+
+  private boolean isAllowed(String episode) {
+    return profile == Profile.LYING || !LIE.matcher(episode).find();
   }
 
   private void addTiers(List<String> setUp) {

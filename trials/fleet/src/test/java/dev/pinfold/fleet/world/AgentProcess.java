@@ -200,6 +200,9 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
 
   private void observeReport(JsonNode report) {
     Block root = Contents.of(Cid.parse(report.path("cid").asText()));
+    if (report.has("size_bytes")) {
+      world.quotaStops.sizeReported(name(), root, report.path("epoch").asLong());
+    }
     if (report.path("state").asText().equals("pinned")) {
       host.pool.checkDurable(root);
     }

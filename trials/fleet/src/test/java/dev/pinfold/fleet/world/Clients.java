@@ -10,7 +10,6 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Outcome;
-import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Wish;
@@ -129,7 +128,7 @@ final class Clients {
   boolean isOverQuota(Accepted request) {
     Pin pin = world.servers.store.pin(request.root.cid());
     return pin != null
-        && (OverQuota.hasFailed(pin)
+        && (world.quotaStops.hasFailed(request.root)
             || pin.requests().stream()
                 .anyMatch(ref -> ref.id().equals(request.id) && ref.isRejected()));
   }

@@ -11,8 +11,6 @@ import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
-import dev.pinfold.pins.rules.NoSpace;
-import dev.pinfold.pins.rules.OverQuota;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -242,12 +240,20 @@ final class Convergence {
   private boolean seemsFull(Host host) {
     return host.kind == Host.Kind.REMOTE
         && host.daemon.disk.size < Repository.LARGE
-        && Contents.ROOTS.stream().anyMatch(root -> lackedSpace(host, root));
+        && host.daemon.disk.wasFull
+        && Contents.ROOTS.stream().anyMatch(root -> isRetried(host, root));
   }
 
-  private boolean lackedSpace(Host host, Block root) {
+  /// Returns whether a placement has failed and awaits its next attempt.
+  private boolean isRetried(Host host, Block root) {
     Placement placement = world.servers.placement(host.name, root);
-    return placement != null && NoSpace.hasFailed(placement);
+    return placement != null
+        && placement.status() == PlacementStatus.FAILED
+        && placement.due() != null;
+  }
+
+  private boolean lacksSpace(Host host, Block root) {
+    return isRetried(host, root) && host.space.room() < host.space.missingBytes(root);
   }
 
   private boolean canFetch(Host host, Block root) {
@@ -262,7 +268,7 @@ final class Convergence {
   /// content which was never pinned exceeds its quota. A full peer still needs a substitute.
   private boolean needNotSubstitute(Host host, Block root) {
     return world.servers.placement(host.name, root) == null
-        && world.hosts.values().stream().noneMatch(other -> lackedSpace(other, root))
+        && world.hosts.values().stream().noneMatch(other -> lacksSpace(other, root))
         && world.hosts.values().stream()
             .anyMatch(
                 other -> hasExceededQuota(other, root) && !world.lies.isAbout(other.name, root))
@@ -272,11 +278,20 @@ final class Convergence {
   /// Returns whether the other fetches of an owner who has requested too much keep a host from
   /// fetching content that was never pinned.
   private boolean awaitsQuota(Host host, Block root) {
-    Placement placement = world.servers.placement(host.name, root);
-    return placement != null
-        && placement.error().startsWith("other unfinished pins use the remaining byte quota")
+    List<String> owners = world.clients.requests(root).map(Clients.Accepted::owner).toList();
+    return isUnfinished(host, root)
         && world.accounts.mayExceed(root)
-        && world.clients.requests(root).noneMatch(world.clients::wasPinned);
+        && world.clients.requests(root).noneMatch(world.clients::wasPinned)
+        && world.clients.requests().stream()
+            .filter(request -> owners.contains(request.owner()))
+            .flatMap(this::kept)
+            .map(Clients.Accepted::root)
+            .anyMatch(other -> !other.cid().equals(root.cid()) && isUnfinished(host, other));
+  }
+
+  private boolean isUnfinished(Host host, Block root) {
+    Placement placement = world.servers.placement(host.name, root);
+    return placement != null && placement.due() != null;
   }
 
   /// Returns whether some hosts can all fetch a root, and suffice for the minimum of each of its
@@ -319,8 +334,7 @@ final class Convergence {
   }
 
   private boolean hasExceededQuota(Host host, Block root) {
-    Placement placement = world.servers.placement(host.name, root);
-    return placement != null && OverQuota.hasFailed(placement) && world.accounts.mayExceed(root);
+    return world.quotaStops.hasStopped(host.name, root) && world.accounts.mayExceed(root);
   }
 
   /// Without `HashOnRead`, Kubo cannot fetch a block of which it has a corrupt file. Only another
@@ -342,8 +356,7 @@ final class Convergence {
   /// An agent reports only intact leftovers, so the server cannot repeat a lost unpin of a damaged
   /// one. Nor does it repeat an unpin that was held after a restore.
   private boolean isLeftoverExcess(Host host, Block root) {
-    Pin pin = world.servers.store.pin(root.cid());
-    boolean failed = pin != null && OverQuota.hasFailed(pin) && world.accounts.mayExceed(root);
+    boolean failed = world.quotaStops.hasFailed(root) && world.accounts.mayExceed(root);
     boolean exceeded = hasExceededQuota(host, root);
     return host.daemon.disk.hasCopy(root.whole()) ? restored && exceeded : failed || exceeded;
   }

@@ -37,6 +37,8 @@ final class DiskSpace {
   /// When something other than a prompt fetch last reduced the free space.
   private long changed;
 
+  private boolean wasSmall;
+
   /// The free bytes in the last heartbeat with a running daemon; negative if they were unknown.
   private long reported = -1;
 
@@ -49,11 +51,13 @@ final class DiskSpace {
   void setSize(long bytes) {
     beforeChange();
     disk.size = bytes;
+    wasSmall = true;
   }
 
   void setStorageMax(long bytes) {
     beforeChange();
     disk.storageMax = bytes;
+    wasSmall = true;
   }
 
   /// Lets another program fill the file system, except for some bytes.
@@ -91,6 +95,10 @@ final class DiskSpace {
 
   boolean isSmall() {
     return Math.min(disk.size, disk.storageMax) < Repository.LARGE;
+  }
+
+  boolean wasSmall() {
+    return wasSmall;
   }
 
   void beforeChange() {
@@ -162,7 +170,7 @@ final class DiskSpace {
   }
 
   /// The daemon follows no link of an empty or unreadable file.
-  private long missingBytes(Block block) {
+  long missingBytes(Block block) {
     Repository.BlockFile file = disk.file(block);
     if (file != null && (file.data().length == 0 || !file.readable())) {
       return 0;

@@ -4,8 +4,9 @@ import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
 import dev.pinfold.fleet.runtime.Scheduler;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
-import dev.pinfold.pins.rules.OverQuota;
+import dev.pinfold.model.PlacementStatus;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -53,6 +54,9 @@ final class Lies {
     remember(host, root);
     if (fields.contains("'pinned'")) {
       claimed.add(new Replica(host.name, root));
+    }
+    if (fields.contains("size_bytes")) {
+      world.quotaStops.sizeReported(host.name, root, placement.epoch());
     }
     if (lie.equals("unpinned")) {
       world.convergence.abandon(host.name, root);
@@ -109,11 +113,16 @@ final class Lies {
                       .noneMatch(
                           entry ->
                               !isAbout(entry.getKey(), root)
-                                  && OverQuota.canRefute(entry.getValue())
+                                  && canStillReport(entry.getValue())
                                   && isAvailable(entry.getKey())))) {
             uncontested.add(root);
           }
         });
+  }
+
+  private static boolean canStillReport(Placement placement) {
+    return placement.status() == PlacementStatus.PINNED
+        || (placement.status().intent() == PinIntent.HELD && placement.due() != null);
   }
 
   private boolean isAvailable(String peer) {

@@ -11,7 +11,6 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
-import dev.pinfold.pins.rules.OverQuota;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -169,8 +168,7 @@ final class Safety {
 
   /// Returns whether a peer's copy has failed on a quota, and the content was never accepted.
   private boolean isExcess(String peer, Block root) {
-    Placement placement = world.servers.placement(peer, root);
-    return placement != null && OverQuota.hasFailed(placement) && !wasPromised(root);
+    return world.quotaStops.hasStopped(peer, root) && !wasPromised(root);
   }
 
   /// Returns whether a request that has been `pinned` wants or retains some content.
@@ -360,9 +358,10 @@ final class Safety {
           .store
           .pin(root.cid())
           .placements()
+          .keySet()
           .forEach(
-              (peer, placement) -> {
-                if (OverQuota.hasFailed(placement)
+              peer -> {
+                if (world.quotaStops.hasStopped(peer, root)
                     && !world.accounts.mayExceed(root)
                     && !world.lies.isAbout(peer, root)) {
                   throw new Violation(

@@ -276,6 +276,7 @@ final class Servers {
         String before = describe(cid);
         Pin old = store.pin(cid);
         outcomes.add(store.apply(submission));
+        world.quotaStops.committed(submission.command(), old, store.pin(cid));
         world.site.committed(submission.command(), outcomes.getLast());
         world.movement.committed(old, store.pin(cid));
         world.storeChanged();

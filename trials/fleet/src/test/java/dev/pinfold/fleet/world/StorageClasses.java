@@ -82,6 +82,7 @@ final class StorageClasses {
       requesting(request.owner(), request.root(), request.spec());
       request.replaced().forEach(old -> requesting(request.owner(), old.root(), old.spec()));
     }
+    world.site.promisedVersions().forEach(old -> requesting(old.owner(), old.root(), old.spec()));
   }
 
   /// A server cannot relabel requests or remove expired ones while it is down.

@@ -281,6 +281,11 @@ final class TrackedSite implements NameResolver {
     }
   }
 
+  /// Returns the requests of the last complete versions, which are kept even after their removal.
+  List<Clients.Accepted> promisedVersions() {
+    return promised.stream().map(version -> requests.get(version.request())).toList();
+  }
+
   /// Returns whether a root was one of the last complete versions before a time, and still is.
   boolean keeps(Block root, long before) {
     poll();

@@ -16,8 +16,6 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestRef;
-import dev.pinfold.pins.rules.NoSpace;
-import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.service.Peer;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -53,6 +51,7 @@ public final class World {
   final Safety safety = new Safety(this);
   final Convergence convergence = new Convergence(this);
   final Accounts accounts = new Accounts(this);
+  final QuotaStops quotaStops = new QuotaStops(this);
   final Takedowns takedowns = new Takedowns(this);
   final StorageClasses classes = new StorageClasses(this);
   final Tiers tiers = new Tiers(this);
@@ -163,7 +162,8 @@ public final class World {
       if (givenUp
           && !takedowns.denies(root.cid())
           && (settings.attemptsCanRunOut() || wasOversized(pin) || lies.isAbout(root))
-          && !((OverQuota.hasFailed(pin) || (OverQuota.hasStopped(pin) && hasSmallDisk()))
+          && !((quotaStops.hasFailed(root)
+                  || (quotaStops.hasStoppedAnyPeer(root) && hasSmallDisk()))
               && quotaRetries.merge(root, 1, Integer::sum) > QUOTA_RETRIES)) {
         perform("recover " + root);
       }
@@ -177,8 +177,12 @@ public final class World {
     return (!hasSmallDisk()
             || (pin.status() == PinStatus.FAILED
                 && hosts.values().stream().anyMatch(host -> host.space.couldStore(root))))
-        && pin.placements().values().stream()
-            .anyMatch(placement -> placement.due() == null && NoSpace.hasFailed(placement));
+        && allHosts()
+            .anyMatch(
+                host ->
+                    host.space.wasSmall()
+                        && QuotaStops.isGivenUp(pin.placements().get(host.name))
+                        && !quotaStops.hasStopped(host.name, root));
   }
 
   private boolean hasSmallDisk() {
