@@ -26,6 +26,11 @@
     </dependency>
     <dependency>
       <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-pins</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-http</artifactId>
       <scope>test</scope>
     </dependency>

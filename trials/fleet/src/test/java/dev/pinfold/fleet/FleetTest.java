@@ -42,6 +42,19 @@ class FleetTest {
     assertPasses(Generator.draw(seed, seed <= SEEDS / 2 ? Profile.STRICT : Profile.LYING));
   }
 
+  static Stream<Scenario> scenariosWithoutBackups() {
+    return LongStream.iterate(1, seed -> seed + 1)
+        .mapToObj(seed -> Generator.draw(seed, Profile.STRICT))
+        .filter(scenario -> !scenario.steps().contains("backup"))
+        .limit(SEEDS / 20);
+  }
+
+  @ParameterizedTest(name = "[{index}]")
+  @MethodSource("scenariosWithoutBackups")
+  void scenario_onTheEmbeddedStore_keepsAllInvariants(Scenario scenario) {
+    assertPasses(Scenario.parse(scenario + "; set embedded 1"));
+  }
+
   static List<Path> sequences() throws IOException {
     try (Stream<Path> files = Files.walk(SEQUENCES)) {
       return files.filter(Files::isRegularFile).sorted().toList();

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -64,6 +65,11 @@ public final class Hooks {
   @Replaces("System.nanoTime")
   public static long nanoTime() {
     return scheduler().tick();
+  }
+
+  @Replaces("Clock.systemUTC")
+  public static Clock systemClock() {
+    return scheduler().clock();
   }
 
   @Replaces("System.getLogger")

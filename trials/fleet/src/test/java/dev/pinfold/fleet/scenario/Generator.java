@@ -43,6 +43,7 @@ public final class Generator {
           "replace $c $d",
           "expire $c $time",
           "clear-origin",
+          "import alice $c $factor $p",
           "pin $owner $c.root $factor",
           "pin carol $c.root $factor; pin alice $c $factor; wait $time; unpin $c",
           "pin alice $c 1 1; pin bob $c.root 1 1; wait 5; unpin $c; wait 0.02|0.03|1; kill-agent $p; daemon-gc $p; start $p",

@@ -11,6 +11,7 @@ import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Wish;
 import dev.pinfold.pins.service.Withdrawal;
@@ -137,6 +138,23 @@ final class Clients {
     origin.add(root);
     PinSpec spec = PinSpec.DEFAULT.toBuilder().replication(min, max).build();
     want(owner, root, PlacementNotes.naming(withMode(spec, root), storageClass));
+  }
+
+  /// Imports a request from another cluster, which has allocated it to a peer.
+  void importPin(String owner, Block root, int min, int max, String peer) {
+    origin.add(root);
+    PinSpec spec = withMode(PinSpec.DEFAULT.toBuilder().replication(min, max).build(), root);
+    PinService.Imported imported =
+        new PinService.Imported(root.cid(), spec, world.servers.clock.instant(), List.of(peer));
+    submit(
+        owner,
+        List.of(root),
+        spec,
+        services ->
+            services.pins().restore(services.owners().require(owner), List.of(imported)).getFirst()
+                    instanceof Outcome.Done done
+                ? List.of(done.request().id())
+                : null);
   }
 
   private static PinSpec withMode(PinSpec spec, Block root) {

@@ -3,6 +3,7 @@ package dev.pinfold.fleet.world;
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
 import dev.pinfold.fleet.kubo.Repository;
+import dev.pinfold.fleet.runtime.Scheduler;
 import dev.pinfold.fleet.scenario.Violation;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
@@ -101,6 +102,7 @@ final class Convergence {
     for (Block root : Contents.ROOTS) {
       Block target = target(root);
       checkReplicated(target);
+      checkMaximum(target);
       checkNothingUnwanted(target);
       checkPlaced(target);
       checkBill(target);
@@ -203,6 +205,31 @@ final class Convergence {
           "repair",
           root,
           "has a source, but too few copies for " + need);
+    }
+  }
+
+  /// Requires a number of copies within a time, while the faults last and without the operator.
+  void awaitCopies(Block root, int count, long nanos) {
+    long deadline = world.scheduler.now() + nanos;
+    while (copies(root).size() < count) {
+      require(world.scheduler.now() < deadline, "repair", root, "has fewer copies than " + count);
+      world.scheduler.sleep(5 * Scheduler.SECOND);
+    }
+  }
+
+  /// Once every host is available, content has the maximum of its requests.
+  private void checkMaximum(Block root) {
+    Layout layout = Layout.of(world, root, active(root));
+    for (Layout.Need need : layout.needs()) {
+      long possible =
+          need.among(layout.hosts()).stream()
+              .filter(host -> layout.copies().contains(host) || canReceive(host, root))
+              .count();
+      require(
+          need.among(layout.copies()).size() >= Math.min(need.max(), possible),
+          "maximum",
+          root,
+          "has a source and free hosts, but fewer copies than the maximum of " + need);
     }
   }
 

@@ -8,6 +8,7 @@ import dev.pinfold.fleet.runtime.Scheduler;
 import dev.pinfold.fleet.scenario.Violation;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
@@ -328,6 +329,28 @@ final class Safety {
     if (wanted && (disk.isIntact(block) || !world.swarm.provides(block))) {
       throw new Violation(
           "blocks", host + " removes block " + block + ", which is intact or has no replacement");
+    }
+  }
+
+  /// Checks the stored status of a pin after a commit.
+  void checkStatus(@Nullable Pin before, @Nullable Pin after) {
+    if (before == null || after == null || after.isReleased() || before.isReleased()) {
+      return;
+    }
+    boolean held =
+        after.placements().values().stream()
+            .anyMatch(placement -> placement.status() == PlacementStatus.PINNED);
+    if (held
+        && after.status() != PinStatus.PINNED
+        && (before.status() == PinStatus.PINNED
+            || after.requests().stream().allMatch(ref -> ref.replicationMin() < 0))) {
+      Block root = Contents.of(after.cid());
+      // An exception would end as an internal error of the server that is committing.
+      world.scheduler.fail(
+          new Violation(
+              "status",
+              "%s has a holder, but is %s. %s"
+                  .formatted(root, after.status(), world.describe(root))));
     }
   }
 

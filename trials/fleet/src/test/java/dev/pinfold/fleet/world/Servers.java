@@ -25,20 +25,17 @@ import dev.pinfold.model.Priority;
 import dev.pinfold.pins.ForwardingPinStore;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.reconcile.RepairLimits;
-import dev.pinfold.pins.rules.PinRules;
-import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.TimedCache;
 import dev.pinfold.pins.service.UsageLedger;
-import dev.pinfold.pins.testkit.MemoryPinStore;
-import dev.pinfold.pins.testkit.MemoryRegistry;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -54,8 +51,8 @@ import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The real services, housekeeping and admin API on an in-memory store. Several servers share the
-/// store and nothing else, as they do on CQL.
+/// The real services, housekeeping and admin API. Several servers share the store
+/// and nothing else, as they do on CQL.
 final class Servers {
   static final Duration HEARTBEAT = Duration.ofSeconds(10);
   private static final long CLOCK_ERROR_MIN = 2 * Scheduler.SECOND;
@@ -91,13 +88,11 @@ final class Servers {
   /// The wall clock of the servers and the store, which may be wrong.
   final Clock clock;
 
-  final MemoryPinStore store;
+  final PinStore store;
   final List<Server> running = new ArrayList<>();
   boolean holdsUnpins;
-  final MemoryRegistry registry = new MemoryRegistry();
-  private final MemoryPinStore storeBackup;
-  private final MemoryPinStore rehearsal;
-  private final MemoryRegistry registryBackup = new MemoryRegistry();
+  final Registry registry;
+  private final Stores stores;
   private final Scheduler scheduler;
   private final Settings settings;
   private final World world;
@@ -112,12 +107,9 @@ final class Servers {
     Clock correct = scheduler.clock();
     InstantSource source = () -> correct.instant().plusNanos(clockOffset);
     this.clock = source.withZone(ZoneOffset.UTC);
-    PinRules rules =
-        new PinRules(
-            new RetryPolicy(Duration.ofSeconds(10), Duration.ofMinutes(1), settings.attempts()));
-    this.store = new MemoryPinStore(rules, clock);
-    this.rehearsal = new MemoryPinStore(rules, clock);
-    this.storeBackup = new MemoryPinStore(rules, scheduler.clock());
+    this.stores = new Stores(settings, clock);
+    this.store = stores.pins;
+    this.registry = stores.registry;
     start();
   }
 
@@ -263,10 +255,7 @@ final class Servers {
         return List.of();
       }
       scheduler.delay();
-      rehearsal.restore(store);
-      return rehearsal.apply(batch).stream().allMatch(Outcome.Done.class::isInstance)
-          ? commit(batch)
-          : List.of();
+      return stores.canApplyAll(batch) ? commit(batch) : List.of();
     }
 
     private List<Outcome> commit(List<Submission> batch) {
@@ -279,6 +268,7 @@ final class Servers {
         world.quotaStops.committed(submission.command(), old, store.pin(cid));
         world.site.committed(submission.command(), outcomes.getLast());
         world.movement.committed(old, store.pin(cid));
+        world.safety.checkStatus(old, store.pin(cid));
         world.storeChanged();
         if (!describe(cid).equals(before)) {
           scheduler.markActive();
@@ -353,6 +343,11 @@ final class Servers {
     running.clear();
   }
 
+  void close() {
+    kill();
+    stores.close();
+  }
+
   void releaseUnpins() {
     holdsUnpins = false;
     call(services -> services.work().restoreMark().releaseUnpins());
@@ -360,8 +355,7 @@ final class Servers {
   }
 
   void backUp() {
-    storeBackup.restore(store);
-    registryBackup.restore(registry);
+    stores.backUp();
     backedUp = clock.instant();
   }
 
@@ -369,8 +363,7 @@ final class Servers {
   void restore(Runnable whileStopped) {
     if (backedUp != null) {
       kill();
-      store.restore(storeBackup);
-      registry.restore(registryBackup);
+      stores.restore();
       RestoreMark.set(registry, backedUp);
       holdsUnpins = true;
       whileStopped.run();

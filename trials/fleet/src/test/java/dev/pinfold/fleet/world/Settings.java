@@ -11,6 +11,7 @@ import java.util.Map;
 /// @param racks whether replicas are spread over racks
 /// @param transfers the limit on repairs in flight to one peer
 /// @param contentKept the retention period of the content backup; zero if there is no such backup
+/// @param embedded whether the pins are in the real embedded store, and not in memory
 record Settings(
     Duration reallocateAfter,
     int servers,
@@ -19,45 +20,41 @@ record Settings(
     boolean racks,
     int gcWatermark,
     int transfers,
-    Duration contentKept) {
+    Duration contentKept,
+    boolean embedded) {
   private static final int ENDLESS = 1_000;
 
   static Settings of(Scenario scenario) {
-    Map<String, Integer> values =
-        new HashMap<>(
-            Map.of(
-                "reallocate-after",
-                0,
-                "servers",
-                1,
-                "attempts",
-                ENDLESS,
-                "upload-host",
-                0,
-                "racks",
-                0,
-                "gc-watermark",
-                0,
-                "transfers",
-                128,
-                "content-backup",
-                0));
+    Map<String, Integer> values = new HashMap<>();
     for (String step : scenario.steps()) {
       String[] words = step.split(" ", -1);
-      if (words[0].equals("set")
-          && (words.length != 3 || values.replace(words[1], Integer.valueOf(words[2])) == null)) {
-        throw new IllegalArgumentException("invalid setting: " + step);
+      if (words[0].equals("set")) {
+        if (words.length != 3) {
+          throw new IllegalArgumentException("invalid setting: " + step);
+        }
+        values.put(words[1], Integer.valueOf(words[2]));
       }
     }
-    return new Settings(
-        Duration.ofSeconds(values.get("reallocate-after")),
-        values.get("servers"),
-        values.get("attempts"),
-        values.get("upload-host"),
-        values.get("racks") > 0,
-        values.get("gc-watermark"),
-        values.get("transfers"),
-        Duration.ofSeconds(values.get("content-backup")));
+    Settings settings =
+        new Settings(
+            Duration.ofSeconds(take(values, "reallocate-after", 0)),
+            take(values, "servers", 1),
+            take(values, "attempts", ENDLESS),
+            take(values, "upload-host", 0),
+            take(values, "racks", 0) > 0,
+            take(values, "gc-watermark", 0),
+            take(values, "transfers", 128),
+            Duration.ofSeconds(take(values, "content-backup", 0)),
+            take(values, "embedded", 0) > 0);
+    if (!values.isEmpty()) {
+      throw new IllegalArgumentException("unknown settings: " + values.keySet());
+    }
+    return settings;
+  }
+
+  private static int take(Map<String, Integer> values, String name, int fallback) {
+    Integer value = values.remove(name);
+    return value == null ? fallback : value;
   }
 
   boolean attemptsCanRunOut() {

@@ -40,6 +40,7 @@ final class Steps {
               Stream.of(word().split("\\+", -1)).map(Contents::named).toList(),
               number(),
               number());
+      case "import" -> clients.importPin(word(), block(), number(), number(), word());
       case "unpin" -> clients.unpin(block());
       case "factor" -> clients.change(block(), spec -> spec.replication(number(), number()));
       case "move" -> clients.change(block(), spec -> spec.userAllocations(List.of(word())));
@@ -134,6 +135,7 @@ final class Steps {
       case "damage-target" -> world.contentBackups.damage(block());
       case "forge-exports" -> onHost(host -> world.contentBackups.forgers.add(host.name));
       case "await-restore" -> world.contentBackups.awaitRestore(block(), nanos());
+      case "await-copies" -> world.convergence.awaitCopies(block(), number(), nanos());
       case "expect-placed" -> world.convergence.checkPlaced(block());
       case "release-unpins" -> servers.releaseUnpins();
 

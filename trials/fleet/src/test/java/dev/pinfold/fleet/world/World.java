@@ -103,11 +103,15 @@ public final class World {
     return scheduler.run(
         () -> {
           World world = new World(scheduler, Settings.of(scenario), scenario.seed(), calls);
-          scenario.steps().forEach(world::perform);
-          world.endFaults();
-          world.awaitConvergence();
-          world.accounts.checkLaterDays();
-          world.readers.check();
+          try {
+            scenario.steps().forEach(world::perform);
+            world.endFaults();
+            world.awaitConvergence();
+            world.accounts.checkLaterDays();
+            world.readers.check();
+          } finally {
+            world.servers.close();
+          }
         });
   }
 
