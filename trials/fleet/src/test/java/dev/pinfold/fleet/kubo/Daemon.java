@@ -75,6 +75,10 @@ public final class Daemon {
     return id;
   }
 
+  public void copyId(Daemon original) {
+    id = original.id;
+  }
+
   public void changeId() {
     id = Block.hash(id.getBytes(UTF_8), 32).toBase58();
   }
@@ -196,6 +200,7 @@ public final class Daemon {
       if (root.direct() && disk.isPinned(root.whole())) {
         throw new KuboError("already pinned recursively");
       }
+      disk.requireWritablePins();
       // Kubo replaces an existing pin, which is lost if the fetch then fails.
       disk.pins.remove(root);
       fetch(List.of(root), progress);
@@ -228,6 +233,7 @@ public final class Daemon {
       if (!disk.isPinned(root.alone())) {
         throw new KuboError("not pinned or pinned indirectly");
       }
+      disk.requireWritablePins();
       beforeRemoval.run();
       disk.pins.remove(root.alone());
       disk.pins.remove(root);
@@ -245,6 +251,7 @@ public final class Daemon {
     pinLock.readLock().lockInterruptibly();
     try {
       get(block.cid());
+      disk.requireWritablePins();
       disk.guards.put(guard, block);
     } finally {
       pinLock.readLock().unlock();
@@ -252,7 +259,7 @@ public final class Daemon {
   }
 
   /// Removes the unpinned blocks. Removes nothing if the links of a pinned block cannot be read.
-  void collect(Consumer<Multihash> removed) throws InterruptedException {
+  void collect(Consumer<Multihash> removing) throws InterruptedException {
     pinLock.writeLock().lockInterruptibly();
     try {
       Set<Multihash> garbage = new LinkedHashSet<>(disk.files.keySet());
@@ -260,8 +267,9 @@ public final class Daemon {
       disk.guards.values().forEach(block -> mark(block, garbage));
       for (Multihash hash : garbage) {
         pause();
+        disk.requireWritableBlocks();
+        removing.accept(hash);
         disk.files.remove(hash);
-        removed.accept(hash);
       }
     } finally {
       pinLock.writeLock().unlock();

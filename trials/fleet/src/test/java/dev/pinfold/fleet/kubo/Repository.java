@@ -43,6 +43,12 @@ public final class Repository {
   /// Whether a write has ever failed for lack of space.
   public boolean wasFull;
 
+  /// Whether the file system with the block files rejects writes.
+  public boolean blocksReadOnly;
+
+  /// Whether the file system with the pin database rejects writes.
+  public boolean pinsReadOnly;
+
   private final Scheduler scheduler;
 
   Repository(Scheduler scheduler) {
@@ -84,11 +90,43 @@ public final class Repository {
     if (old != null && old.intact && old.readable) {
       return;
     }
+    requireWritableBlocks();
     if (data.length > freeBytes()) {
       wasFull = true;
       throw new KuboError("write blocks/.temp: no space left on device");
     }
     files.put(hash, new BlockFile(data, true, true, false, scheduler.now() + WRITEBACK));
+  }
+
+  void requireWritableBlocks() {
+    if (blocksReadOnly) {
+      throw new KuboError("open blocks/.temp: read-only file system");
+    }
+  }
+
+  void requireWritablePins() {
+    if (pinsReadOnly) {
+      throw new KuboError("write datastore/000001.log: read-only file system");
+    }
+  }
+
+  /// Returns a synced copy of the pins and the intact block files.
+  public Repository image() {
+    Repository image = new Repository(scheduler);
+    image.restore(this);
+    image.files.values().removeIf(file -> !file.intact || !file.readable);
+    image.sync();
+    return image;
+  }
+
+  /// Replaces the pins and the block files with those of an image.
+  public void restore(Repository image) {
+    pins.clear();
+    pins.addAll(image.pins);
+    guards.clear();
+    guards.putAll(image.guards);
+    files.clear();
+    files.putAll(image.files);
   }
 
   /// Creates a pin that was made by hand and has since lost one block.

@@ -27,6 +27,11 @@ public final class RpcHandler {
 
     default void removing(Block block) {}
 
+    /// Returns the observer of the blocks that a starting garbage collection removes.
+    default Consumer<Block> collecting() {
+      return _ -> {};
+    }
+
     /// A pin call is about to fetch what the daemon lacks of a DAG.
     default void pinning(Block root) {}
 
@@ -105,8 +110,7 @@ public final class RpcHandler {
                   + "}");
       case "config" -> json("{'Value':null}");
       case "diag/sys" -> json("{'environment':{'IPFS_PATH':'/simulated'}}");
-      case "repo/gc" ->
-          daemon.collect(hash -> json("{'Key':{'/':'" + Cid.v1(Cid.RAW, hash) + "'}}"));
+      case "repo/gc" -> collect();
       case "repo/verify" -> dropBadBlocks();
       case "swarm/peers" ->
           array(
@@ -198,6 +202,18 @@ public final class RpcHandler {
       listener.detecting();
       daemon.disk.markDetected(hash);
     }
+  }
+
+  private void collect() throws InterruptedException {
+    Consumer<Block> observer = listener.collecting();
+    daemon.collect(
+        hash -> {
+          Cid cid = Cid.v1(Cid.RAW, hash);
+          if (Contents.of(cid) != null) {
+            observer.accept(Contents.of(cid));
+          }
+          json("{'Key':{'/':'" + cid + "'}}");
+        });
   }
 
   private void measure() {
