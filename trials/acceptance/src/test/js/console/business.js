@@ -242,7 +242,7 @@ await check('the system page describes the server, and lists unused features in 
 })
 
 await check('a peer that is named after its ID is shown in short', async () => {
-  await server.ask('PUT', `peers/${LONG_ID}`, { name: LONG_ID, session: 's', ipfs: { up: true } })
+  await server.ask('PUT', `peers/${LONG_ID}`, { name: LONG_ID, session: 's', confirmation: {}, ipfs: { up: true } })
   await tab.follow('Peers')
   await tab.sees('12D3KooWDh…DgEvdef')
 })

@@ -90,9 +90,13 @@ export class Server {
   token = async (owner, right) => (await this.ask('POST', `owners/${owner}/tokens`, { label: NAMES[0], right })).token
 
   /** Speaks as an agent does, so that a script says what becomes of each pin. */
-  beat = (peer, ipfs) => this.ask('PUT', `peers/${peer}`, {
-    name: `rack-${peer}`, session: 's', agent_version: '0.1.0', ipfs: { up: true, free_bytes: 6e11, repo_bytes: 4e11, ...ipfs }
-  })
+  beat = async (peer, ipfs) => {
+    const send = confirmation => this.ask('PUT', `peers/${peer}`, {
+      name: `rack-${peer}`, session: 's', agent_version: '0.1.0', confirmation, ipfs: { up: true, free_bytes: 6e11, repo_bytes: 4e11, ...ipfs }
+    })
+    const { id, time } = (await send({})).confirmation
+    return send({ id, synced: time })
+  }
 
   async work (peer, state = () => 'pinned') {
     const items = await this.ask('GET', `peers/${peer}/work?max=1000`)

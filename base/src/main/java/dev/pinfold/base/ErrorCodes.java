@@ -8,6 +8,7 @@ package dev.pinfold.base;
 public final class ErrorCodes {
 
   public static final String ADMIN_API_DISABLED = "admin_api_disabled";
+  public static final String AGENT_OUTDATED = "agent_outdated";
   public static final String ALREADY_THERE = "already_there";
   public static final String AMBIGUOUS_NUMBER = "ambiguous_number";
   public static final String ANSWER_CUT_OFF = "answer_cut_off";

@@ -39,7 +39,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -439,7 +438,7 @@ public final class Agent implements AutoCloseable {
   private void instructed(Heartbeat sent, Heartbeat.Answer answer) {
     Heartbeat.ConfirmationRequest request = answer.confirmation();
     if (request != null) {
-      confirmation.requested(Objects.requireNonNull(sent.confirmation()), request);
+      confirmation.requested(sent.confirmation(), request);
     }
     collector.ask(answer.collection());
     Export export = answer.export();

@@ -3,6 +3,7 @@ package dev.pinfold.agent;
 import dev.pinfold.agent.protocol.Acknowledgement;
 import dev.pinfold.agent.protocol.Acknowledgement.State;
 import dev.pinfold.agent.protocol.Coordinator;
+import dev.pinfold.agent.protocol.Drift;
 import dev.pinfold.agent.protocol.GarbageCollection;
 import dev.pinfold.agent.protocol.Heartbeat;
 import dev.pinfold.agent.protocol.WorkItem;
@@ -30,6 +31,9 @@ public final class InstantPeer implements AutoCloseable {
   private static final Duration WORK_WAIT = Duration.ofSeconds(10);
   private static final long FREE_BYTES = 1L << 40;
   private static final int ATTEMPTS_MAX = 10;
+
+  /// The size that the peer reports for every pin.
+  private static final long PIN_BYTES = 1_024;
 
   /// The settings of the simulation.
   ///
@@ -76,6 +80,10 @@ public final class InstantPeer implements AutoCloseable {
   /// The last requested garbage collection, which completes immediately. Used only by the heartbeat
   /// thread.
   private @Nullable GarbageCollection collection;
+
+  /// The last requested confirmation, which also completes immediately. Used only by the heartbeat
+  /// thread.
+  private Heartbeat.Confirmation confirmation = new Heartbeat.Confirmation(0, 0, 0);
 
   private InstantPeer(
       String peer,
@@ -140,6 +148,14 @@ public final class InstantPeer implements AutoCloseable {
       if (asked != null) {
         collection = new GarbageCollection(asked, GarbageCollection.State.DONE, 0, List.of(), null);
       }
+      Heartbeat.ConfirmationRequest request = answer.confirmation();
+      if (request != null) {
+        confirmation = new Heartbeat.Confirmation(0, request.id(), request.time());
+      }
+      if (!answer.checks().isEmpty()) {
+        coordinator.drift(
+            peer, answer.checks().keySet().stream().map(cid -> new Drift(cid, true)).toList());
+      }
       if (work.getState() == Thread.State.NEW) {
         // Work can be requested only after a heartbeat has registered the peer.
         work.start();
@@ -161,7 +177,7 @@ public final class InstantPeer implements AutoCloseable {
         new Heartbeat.InFlight(0, 0, 0, 0),
         collection,
         null,
-        null,
+        confirmation,
         null,
         null,
         null,
@@ -239,7 +255,7 @@ public final class InstantPeer implements AutoCloseable {
           yield Acknowledgement.of(item, State.FAILED, "simulated failure");
         }
         pinned.increment();
-        yield new Acknowledgement(item.cid(), item.epoch(), State.PINNED, null, null);
+        yield new Acknowledgement(item.cid(), item.epoch(), State.PINNED, null, PIN_BYTES);
       }
       case UNPIN -> {
         unpinned.increment();

@@ -1436,7 +1436,7 @@ paths:
                     description: The ID of a garbage collection that the daemon must run.
                   protocol:
                     type: integer
-                    description: The agent protocol version, 2 or 3. Sent only if the heartbeat has `swarm`.
+                    description: The agent protocol version, which is 3.
                   export:
                     type: object
                     description: Pins to send to the content backup. Sent only if the heartbeat has `export`.
@@ -1653,8 +1653,8 @@ paths:
         - name: per_group
           in: query
           description: |-
-            Enables fair queuing: the maximum number of unfinished items per owner and priority. An empty
-            response may then come early, and asks the agent for a heartbeat.
+            The maximum number of unfinished items per owner and priority. An empty response may come
+            early, and asks the agent for a heartbeat.
           schema: {type: integer, minimum: 1, maximum: 5000}
       responses:
         "200":
@@ -5428,8 +5428,7 @@ components:
         confirmed:
           type: boolean
           description: |-
-            Whether the peer has checked all of its replicas since its last outage or restart. Always false for an agent
-            that is older than protocol version 3.
+            Whether the peer has checked all of its replicas since its last outage or restart.
         seen: {type: string, format: date-time}
         joined: {type: string, format: date-time}
         agent_version: {type: string}
@@ -5502,7 +5501,7 @@ components:
         file_system_measured: {type: boolean}
     Heartbeat:
       type: object
-      required: [session, ipfs]
+      required: [session, ipfs, confirmation]
       properties:
         name: {type: string, maxLength: 255}
         session:
@@ -5557,7 +5556,7 @@ components:
             error: {type: [string, "null"], description: The reason why its request failed.}
         confirmation:
           type: object
-          description: The agent's progress in confirming its replicas, in protocol version 3.
+          description: The agent's progress in confirming its replicas. A heartbeat without it gets 409 and `agent_outdated`.
           properties:
             generation: {type: integer, minimum: 0, description: Increases when the agent suspects a loss.}
             id: {type: integer, minimum: 0, description: "The completed confirmation, or 0."}

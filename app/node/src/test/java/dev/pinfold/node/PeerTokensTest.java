@@ -34,7 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests peer tokens and join tokens against every route of every API.
 class PeerTokensTest {
-  private static final String HEARTBEAT = "{\"session\":\"1\",\"ipfs\":{\"up\":true}}";
+  private static final String HEARTBEAT =
+      "{\"session\":\"1\",\"confirmation\":{},\"ipfs\":{\"up\":true}}";
   private static final Pattern PARAMETER = Pattern.compile("\\{\\w+(?::([^|}]*)[^}]*|\\.\\.\\.)?}");
 
   @TempDir Path directory;

@@ -18,17 +18,9 @@ public final class Confirmations {
   ///
   /// @param counted whether its replicas count for the health of pins
   /// @param confirmed whether its agent has checked all replicas since the last outage
-  /// @param legacy whether its agent is older than protocol version 3
-  /// @param measures whether its agent reports the size of each pin
   /// @param since the end of the last outage or restart
   /// @param synced all replicas that were acknowledged before this time are on disk
-  public record Host(
-      boolean counted,
-      boolean confirmed,
-      boolean legacy,
-      boolean measures,
-      Instant since,
-      Instant synced) {}
+  public record Host(boolean counted, boolean confirmed, Instant since, Instant synced) {}
 
   private final Map<String, Host> hosts;
   private final Set<String> counted;
@@ -61,23 +53,10 @@ public final class Confirmations {
     return hosts.containsKey(peer);
   }
 
-  /// Returns whether a peer is live and its agent is older than protocol version 3. Such an agent
-  /// confirms a replica only by completing an assignment.
-  public boolean isLegacy(String peer) {
-    Host host = hosts.get(peer);
-    return host != null && host.legacy();
-  }
-
-  /// Returns whether a peer is live and its agent reports the size of each pin.
-  public boolean measures(String peer) {
-    Host host = hosts.get(peer);
-    return host != null && host.measures();
-  }
-
   /// Returns whether a live peer has confirmed all of its replicas since its last outage.
   public boolean hasConfirmedAll(String peer) {
     Host host = hosts.get(peer);
-    return host != null && host.confirmed() && !host.legacy();
+    return host != null && host.confirmed();
   }
 
   /// Returns whether a placement is a replica that was confirmed after its host's last outage.
@@ -86,7 +65,7 @@ public final class Confirmations {
     if (host == null || placement == null || placement.status() != PlacementStatus.PINNED) {
       return false;
     }
-    return host.legacy() ? !placement.assigned().isBefore(host.since()) : host.confirmed();
+    return host.confirmed();
   }
 
   /// Returns whether a live peer has reported a replica after `decided` and since its last outage.
@@ -104,7 +83,7 @@ public final class Confirmations {
   public boolean isDurable(String peer, Placement placement, Instant decided, Instant now) {
     Host host = hosts.get(peer);
     return host != null
-        && (host.legacy() || !isAhead(host.synced(), now))
+        && !isAhead(host.synced(), now)
         && host.synced().isAfter(decided)
         && host.synced()
             .isAfter(isAhead(placement.observed(), now) ? host.since() : placement.observed());

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param session generated when the agent starts, so that the server can detect a restart
 /// @param tags allocation tags, for example `region` → `eu`
 /// @param collection the running or most recent garbage collection since the agent started, or null
-/// @param swarm null for a peer that uses protocol version 1
-/// @param confirmation null for a peer that uses protocol version 1 or 2
+/// @param swarm null for a peer without a daemon
 /// @param disk null until the disk has been measured
 /// @param gateway null for a peer without a daemon
 /// @param export null for a peer without a daemon
@@ -28,7 +27,7 @@ public record Heartbeat(
     InFlight inFlight,
     @Nullable GarbageCollection collection,
     @Nullable Swarm swarm,
-    @Nullable Confirmation confirmation,
+    Confirmation confirmation,
     @Nullable Disk disk,
     @Nullable Gateway gateway,
     Export.@Nullable Report export,

@@ -75,12 +75,10 @@ final class Wire {
       swarm.connected().forEach(links.putArray("connected")::add);
     }
     Heartbeat.Confirmation confirmation = heartbeat.confirmation();
-    if (confirmation != null) {
-      node.putObject("confirmation")
-          .put("generation", confirmation.generation())
-          .put("id", confirmation.id())
-          .put("synced", confirmation.synced());
-    }
+    node.putObject("confirmation")
+        .put("generation", confirmation.generation())
+        .put("id", confirmation.id())
+        .put("synced", confirmation.synced());
     GarbageCollection collection = heartbeat.collection();
     if (collection != null) {
       ObjectNode gc =

@@ -91,6 +91,17 @@ class AgentProtocolTest {
   }
 
   @Test
+  void heartbeat_agentOfAnEarlierProtocol_isRejected() {
+    for (String fields : List.of("", ",\"swarm\":{\"connected\":[]}")) {
+      var response =
+          server.put("/v1/peers/old", "{\"session\":\"s\",\"ipfs\":{\"up\":true}" + fields + "}");
+      assertEquals(409, response.status());
+      assertEquals("agent_outdated", response.code());
+      assertEquals(404, server.get("/v1/peers/old").status());
+    }
+  }
+
+  @Test
   void learnsOfAPeerByItsFirstHeartbeat() {
     assertEquals(404, server.get("/v1/peers/p1").status());
     Answer answer = server.beat("p1", "s1");
@@ -112,7 +123,10 @@ class AgentProtocolTest {
     server.beat("p1", "s1");
     String id = server.collections.ask("p1");
     assertEquals(id, server.beat("p1", "s1").json().path("gc").asText());
-    String told = "{\"session\":\"s1\",\"ipfs\":{\"up\":true},\"gc\":{\"id\":\"" + id + "\",";
+    String told =
+        "{\"session\":\"s1\",\"confirmation\":{},\"ipfs\":{\"up\":true},\"gc\":{\"id\":\""
+            + id
+            + "\",";
     Answer running = server.put("/v1/peers/p1", told + "\"state\":\"running\",\"removed\":1}}");
     assertEquals(id, running.json().path("gc").asText());
     Answer failed =
@@ -132,7 +146,7 @@ class AgentProtocolTest {
   void noticesThatADaemonIsDown() {
     server.put(
         "/v1/peers/p1",
-        "{\"session\":\"s\",\"ipfs\":{\"up\":false,\"error\":\"connection refused\"},\"new\":1}");
+        "{\"session\":\"s\",\"confirmation\":{},\"ipfs\":{\"up\":false,\"error\":\"connection refused\"},\"new\":1}");
     JsonNode ipfs = server.get("/v1/peers").json().path("peers").path(0).path("ipfs");
     assertFalse(ipfs.path("up").asBoolean());
     assertEquals("connection refused", ipfs.path("error").asText());
@@ -418,7 +432,9 @@ class AgentProtocolTest {
       addresses.append(",\"/").append(i).append("\\u0001".repeat(1_000)).append('"');
     }
     String heartbeat =
-        "{\"session\":\"s\",\"ipfs\":{\"up\":true,\"addresses\":[" + addresses + "]}}";
+        "{\"session\":\"s\",\"confirmation\":{},\"ipfs\":{\"up\":true,\"addresses\":["
+            + addresses
+            + "]}}";
     assertEquals(200, server.put("/v1/peers/p1", heartbeat).status());
     server.beat("p2", "s");
     pin(cid, "{}");

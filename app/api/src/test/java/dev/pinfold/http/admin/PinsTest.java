@@ -139,7 +139,8 @@ class PinsTest {
     server.put(PIN, "{}");
     server.services.work().verify(List.of(new Command.Verify(Cid.parse(CID), "p1", true)));
     server.put(
-        "/v1/peers/p1", "{\"session\":\"s1\",\"ipfs\":{\"up\":false,\"error\":\"refused\"}}");
+        "/v1/peers/p1",
+        "{\"session\":\"s1\",\"confirmation\":{},\"ipfs\":{\"up\":false,\"error\":\"refused\"}}");
     String reason = "the peer's IPFS daemon is down: refused";
     JsonNode pin = server.get("/v1/pins/" + CID).json();
     assertEquals("queued", pin.path("status").asText());

@@ -290,7 +290,7 @@ final class TestServer implements AutoCloseable {
         {"name":"name of %s","session":"%s","agent_version":"0.1.0","tags":{"region":"eu"},
          "ipfs":{"up":true,"error":null,"peer_id":"","addresses":["/ip4/192.0.2.7/tcp/4001"],
                  "version":"kubo/0.43.1","free_bytes":1000,"repo_bytes":-1},
-         "in_flight":{"queued":0,"pinning":0,"unpinning":0,"unacknowledged":0}}
+         "in_flight":{"queued":0,"pinning":0,"unpinning":0,"unacknowledged":0},"confirmation":{}}
         """
             .formatted(peer, session));
   }

@@ -24,11 +24,13 @@ import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
+import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peer;
+import dev.pinfold.pins.service.PeerWork;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.ServiceSettings;
@@ -159,7 +161,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   void live(String id, String ipfsId, List<String> addresses) {
-    peers.heartbeat(
+    confirm(
         new Peer(
             id,
             id,
@@ -171,17 +173,40 @@ public final class TestCluster implements AutoCloseable {
             Map.of(),
             "",
             clock.instant(),
-            clock.instant()),
-        "session");
+            clock.instant()));
   }
 
-  /// Acknowledges a pin for a peer.
+  /// Sends the heartbeats of an agent that confirms its replicas and syncs its disk at once.
+  private void confirm(Peer peer) {
+    PeerWork work = services.work();
+    for (int i = 0; i < 2; i++) {
+      work.heartbeat(
+          peer,
+          new HostReport(
+              "session",
+              new HostReport.Progress(0, work.confirmationId(peer.id()), clock.millis())));
+    }
+  }
+
+  /// Acknowledges a pin for a peer, which then syncs its disk if it is alive.
   public void observe(String peer, Cid cid, Command.Observation observation) {
     Pin pin = Objects.requireNonNull(store.pin(cid));
     long epoch = Objects.requireNonNull(pin.placements().get(peer)).epoch();
     assertInstanceOf(
         Outcome.Done.class,
-        store.apply(new Command.Acknowledge(cid, peer, epoch, observation, "", 0)));
+        store.apply(
+            new Command.Acknowledge(
+                cid,
+                peer,
+                epoch,
+                observation,
+                "",
+                observation == Command.Observation.PINNED ? 1 : 0)));
+    pass(Duration.ofMillis(1));
+    Peer known = peers.find(peer);
+    if (known != null && peers.isAlive(known)) {
+      confirm(known);
+    }
   }
 
   MemoryTransport send(MemoryTransport request) {

@@ -76,11 +76,16 @@ class PinHealthTest {
     return new JsonMapper().readTree(call("GET", path, "", 200));
   }
 
+  /// Sends the two heartbeats with which an agent confirms its replicas.
   private void heartbeat(String peer, boolean up) throws Exception {
-    String body =
-        "{'session':'s','ipfs':{'up':%s,'error':'%s','peer_id':'%s'}}"
-            .formatted(up, up ? "" : "refused", peer);
-    call("PUT", "/v1/peers/" + peer, body.replace('\'', '"'), 200);
+    long confirmation = 0;
+    for (int i = 0; i < 2; i++) {
+      String body =
+          "{'session':'s','confirmation':{'id':%d},'ipfs':{'up':%s,'error':'%s','peer_id':'%s'}}"
+              .formatted(confirmation, up, up ? "" : "refused", peer);
+      String response = call("PUT", "/v1/peers/" + peer, body.replace('\'', '"'), 200);
+      confirmation = new JsonMapper().readTree(response).at("/confirmation/id").asLong();
+    }
   }
 
   private void await(String health, int count) throws Exception {

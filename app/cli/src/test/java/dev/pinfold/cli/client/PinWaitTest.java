@@ -51,7 +51,10 @@ class PinWaitTest {
   void add_requestExpiresBeforeAllPeersHavePinned_fails() throws Exception {
     try (RunningServer server = RunningServer.start(data, Map.of("heartbeat", "1m"), 1)) {
       // This peer never fetches its work.
-      put(server, "/v1/peers/idle", "{\"session\":\"s\",\"ipfs\":{\"up\":true,\"peer_id\":\"i\"}}");
+      put(
+          server,
+          "/v1/peers/idle",
+          "{\"session\":\"s\",\"confirmation\":{},\"ipfs\":{\"up\":true,\"peer_id\":\"i\"}}");
       assertFails(
           "will not be pinned",
           server.run("pin", "add", "--wait", "--replication=-1", "--expire-in", "2s", CID));
@@ -70,9 +73,15 @@ class PinWaitTest {
   @Test
   void add_peerIsDown_namesTheCauseAndTheTimeout() throws Exception {
     try (RunningServer server = RunningServer.start(data, Map.of("heartbeat", "1m"), 0)) {
-      put(server, "/v1/peers/down", "{\"session\":\"s\",\"ipfs\":{\"up\":true,\"peer_id\":\"i\"}}");
+      put(
+          server,
+          "/v1/peers/down",
+          "{\"session\":\"s\",\"confirmation\":{},\"ipfs\":{\"up\":true,\"peer_id\":\"i\"}}");
       assertEquals(0, server.run("pin", "add", "--replication=-1", CID).code());
-      put(server, "/v1/peers/down", "{\"session\":\"s\",\"ipfs\":{\"up\":false}}");
+      put(
+          server,
+          "/v1/peers/down",
+          "{\"session\":\"s\",\"confirmation\":{},\"ipfs\":{\"up\":false}}");
       CommandRun run = server.run("pin", "add", "--wait", "--wt=3s", "--replication=-1", CID);
       assertFails("waits for an unavailable peer", run);
       assertFails("the wait timed out", run);
@@ -82,7 +91,10 @@ class PinWaitTest {
   @Test
   void addAndUpdate_allPeersAreCordoned_waitForAPeer() throws Exception {
     try (RunningServer server = RunningServer.start(data, Map.of("heartbeat", "1m"), 0)) {
-      put(server, "/v1/peers/idle", "{\"session\":\"s\",\"ipfs\":{\"up\":true,\"peer_id\":\"i\"}}");
+      put(
+          server,
+          "/v1/peers/idle",
+          "{\"session\":\"s\",\"confirmation\":{},\"ipfs\":{\"up\":true,\"peer_id\":\"i\"}}");
       assertEquals(0, server.run("peer", "cordon", "idle").code());
       for (CommandRun run :
           List.of(

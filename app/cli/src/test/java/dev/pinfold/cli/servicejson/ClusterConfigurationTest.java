@@ -277,7 +277,7 @@ class ClusterConfigurationTest {
                 .header("Content-Type", "application/json")
                 .PUT(
                     HttpRequest.BodyPublishers.ofString(
-                        "{\"session\":\"1\",\"ipfs\":{\"up\":true}}"))
+                        "{\"session\":\"1\",\"confirmation\":{},\"ipfs\":{\"up\":true}}"))
                 .build();
         assertEquals(
             200, client.send(heartbeat, HttpResponse.BodyHandlers.discarding()).statusCode());

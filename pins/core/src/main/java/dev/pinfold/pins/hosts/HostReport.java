@@ -6,22 +6,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param session changes each time the agent starts
 /// @param daemonVersion empty if unknown
-/// @param measures whether the agent reports the size of each pin, as from protocol version 2
-/// @param confirmation null for an agent older than protocol version 3
-/// @param disk null for an agent that does not guard its disk
+/// @param disk null until the agent has measured its disk
 /// @param pool null for an agent without a ZFS dataset
 public record HostReport(
     String session,
     String daemonVersion,
-    boolean measures,
-    @Nullable Progress confirmation,
+    Progress confirmation,
     PeerSpace.@Nullable Disk disk,
     @Nullable PoolReport pool) {
 
-  /// Creates the report of an agent that does not guard its disk.
-  public HostReport(
-      String session, String daemonVersion, boolean measures, @Nullable Progress confirmation) {
-    this(session, daemonVersion, measures, confirmation, null, null);
+  /// Creates a report without details of the disk.
+  public HostReport(String session, Progress confirmation) {
+    this(session, "", confirmation, null, null);
   }
 
   /// The agent's progress in confirming its replicas.
@@ -31,13 +27,12 @@ public record HostReport(
   /// @param syncedMillis the server's time before the agent's last sync of the disk, or 0
   public record Progress(long generation, long id, long syncedMillis) {}
 
-  /// Returns the report of an agent of protocol version 1.
+  /// Returns the report of an agent that has not confirmed its replicas.
   public static HostReport ofSession(String session) {
-    return new HostReport(session, "", false, null);
+    return new HostReport(session, new Progress(0, 0, 0));
   }
 
-  /// Returns the agent's generation, or [HostState#LEGACY].
   public long generation() {
-    return confirmation == null ? HostState.LEGACY : confirmation.generation();
+    return confirmation.generation();
   }
 }

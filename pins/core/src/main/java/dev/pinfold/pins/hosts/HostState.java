@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// Tracks whether a peer has confirmed its replicas. It is stored in the `PeerRecord`.
 ///
 /// @param generation see [HostReport.Progress]
-/// @param measures see [HostReport]
 /// @param since the end of the last outage or restart; it identifies the confirmation that is due
 /// @param counted false from an outage until the agent has confirmed its replicas
 /// @param confirmed since when the peer's replicas can justify a release; null if they cannot
@@ -21,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 public record HostState(
     String session,
     long generation,
-    boolean measures,
     Daemon daemon,
     Instant since,
     boolean counted,
     @Nullable Instant confirmed,
     Instant synced) {
 
-  /// The generation of an agent that is older than protocol version 3.
-  public static final long LEGACY = -1;
+  /// The generation of a peer without a heartbeat in the current protocol. Stored records of older
+  /// agents have it too.
+  public static final long NO_GENERATION = -1;
 
   /// The time within which an operating system is assumed to write data to disk without a sync.
   public static final Duration WRITEBACK = Duration.ofMinutes(2);
@@ -63,8 +62,7 @@ public record HostState(
     // A removed peer can rejoin while it still has placements, whose blocks may be unsynced.
     return new HostState(
         "",
-        LEGACY,
-        false,
+        NO_GENERATION,
         new Daemon("", "", time, false),
         time,
         true,
@@ -83,28 +81,18 @@ public record HostState(
     Instant now = peer.seen().truncatedTo(ChronoUnit.MILLIS);
     if (!peer.error().isEmpty()) {
       return new HostState(
-          report.session(),
-          report.generation(),
-          report.measures(),
-          current,
-          since,
-          false,
-          null,
-          synced);
+          report.session(), report.generation(), current, since, false, null, synced);
     }
     boolean outage = interrupted || (!daemon.id().isEmpty() && !daemon.id().equals(current.id()));
     boolean restart =
         outage
             || !session.equals(report.session())
             || generation != report.generation()
-            || measures != report.measures()
             || since.isAfter(now.plus(Placement.AHEAD_MAX));
     HostReport.Progress progress = report.confirmation();
-    boolean complete = progress == null || (!restart && progress.id() == since.toEpochMilli());
+    boolean complete = !restart && progress.id() == since.toEpochMilli();
     Instant onDisk = synced;
-    if (progress == null) {
-      onDisk = now.minus(WRITEBACK);
-    } else if (complete && progress.syncedMillis() > 0) {
+    if (complete && progress.syncedMillis() > 0) {
       onDisk = Instant.ofEpochMilli(Math.min(progress.syncedMillis(), now.toEpochMilli()));
     }
     Instant usable = null;
@@ -114,7 +102,6 @@ public record HostState(
     return new HostState(
         report.session(),
         report.generation(),
-        report.measures(),
         current,
         restart ? now : since,
         complete || (counted && !outage),
@@ -125,25 +112,16 @@ public record HostState(
   /// Returns a state in which the agent has to confirm and sync again, because the store was
   /// restored or the server's clock was set back.
   public HostState unconfirmed(Instant now) {
-    if (generation == LEGACY) {
-      return this;
-    }
+
     Instant time = now.truncatedTo(ChronoUnit.MILLIS);
     Instant onDisk = synced.isAfter(time) ? time.minus(WRITEBACK) : synced;
-    return new HostState(session, generation, measures, daemon, time, counted, null, onDisk);
-  }
-
-  /// Returns whether the agent uses protocol version 2: it measures pins, but hashes none on
-  /// request.
-  public boolean onlyMeasures() {
-    return measures && generation == LEGACY;
+    return new HostState(session, generation, daemon, time, counted, null, onDisk);
   }
 
   /// Returns whether the states differ at most in [#synced], which need not be stored at once.
   public boolean isEquivalent(HostState other) {
     return other.equals(
-        new HostState(
-            session, generation, measures, daemon, since, counted, confirmed, other.synced));
+        new HostState(session, generation, daemon, since, counted, confirmed, other.synced));
   }
 
   /// Returns the state as the placement rules see it.
@@ -151,10 +129,7 @@ public record HostState(
   /// @param heard false if the peer is only presumed to be alive, because the server has just
   ///     started. No unpin relies on such a peer
   public Confirmations.Host snapshot(boolean heard) {
-    boolean legacy = generation == LEGACY;
-    Instant onDisk = legacy ? Instant.MAX : synced;
-    return new Confirmations.Host(
-        counted, confirmed != null, legacy, measures, since, heard ? onDisk : Instant.MIN);
+    return new Confirmations.Host(counted, confirmed != null, since, heard ? synced : Instant.MIN);
   }
 
   /// Returns whether the agent must hash a placement's blocks before it confirms or acknowledges
@@ -162,16 +137,15 @@ public record HostState(
   ///
   /// @param leftovers whether the daemon may have damaged blocks that belong to no placement
   public boolean needsCheck(Pin pin, Placement placement, boolean leftovers) {
-    return generation != LEGACY
-        && switch (placement.status()) {
-          case PINNED -> confirmed == null && !placement.observed().isBefore(synced);
-          case QUEUED, PINNING, FAILED ->
-              placement.attempts() > 0
-                  || !placement.error().isEmpty()
-                  || leftovers
-                  || isLaterCopy(pin, placement);
-          case UNPIN_QUEUED, UNPINNING, UNPIN_FAILED -> false;
-        };
+    return switch (placement.status()) {
+      case PINNED -> confirmed == null && !placement.observed().isBefore(synced);
+      case QUEUED, PINNING, FAILED ->
+          placement.attempts() > 0
+              || !placement.error().isEmpty()
+              || leftovers
+              || isLaterCopy(pin, placement);
+      case UNPIN_QUEUED, UNPINNING, UNPIN_FAILED -> false;
+    };
   }
 
   /// Returns whether a placement may replace another replica.

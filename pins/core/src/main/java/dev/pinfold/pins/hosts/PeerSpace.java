@@ -18,16 +18,13 @@ public final class PeerSpace {
   /// The value of a size that the peer does not report.
   public static final long UNKNOWN = -1;
 
-  /// How long a failed write overrides the free space that an older agent reports.
-  private static final Duration EXHAUSTED_FOR = Duration.ofMinutes(10);
-
   /// Longer than the default backoff of a waiting pin.
   private static final Duration REJECTED_FOR = Duration.ofMinutes(70);
 
   /// How long the last sizes apply while a restarted agent has yet to measure its disk.
   private static final Duration UNMEASURED_FOR = Duration.ofMinutes(5);
 
-  /// The details that an agent reports if it guards its disk.
+  /// The details that an agent reports about its disk.
   ///
   /// @param storageMax the daemon's limit
   /// @param fileSystem whether the agent can measure the daemon's file system
@@ -39,7 +36,7 @@ public final class PeerSpace {
   private volatile @Nullable PoolReport pool;
   private long used = UNKNOWN;
   private @Nullable Disk disk;
-  private @Nullable Instant exhausted;
+
   private @Nullable Instant rejected;
   private @Nullable Instant unmeasuredSince;
   private PeerBytes correction = PeerBytes.NONE;
@@ -72,17 +69,11 @@ public final class PeerSpace {
         return;
       }
     }
-    if (exhausted != null
-        && (details != null
-            || repoBytes < used
-            || Duration.between(exhausted, at).abs().compareTo(EXHAUSTED_FOR) > 0)) {
-      exhausted = null;
-    }
     if (rejected != null
         && (repoBytes < used || Duration.between(rejected, at).abs().compareTo(REJECTED_FOR) > 0)) {
       rejected = null;
     }
-    free = exhausted == null ? freeBytes : 0;
+    free = freeBytes;
     used = repoBytes;
     disk = details;
     pinnedAtReport = pinnedBytes();
@@ -99,9 +90,8 @@ public final class PeerSpace {
     return rejected != null;
   }
 
-  /// Records that a write has failed for lack of space.
-  public synchronized void exhaust(Instant at) {
-    exhausted = at;
+  /// Records that a write has failed for lack of space. The peer is full until its next report.
+  public synchronized void exhaust() {
     free = 0;
     updateRoom();
   }
@@ -210,7 +200,7 @@ public final class PeerSpace {
     return pinnedBytes() + pendingBytes();
   }
 
-  /// Returns null if the agent does not guard its disk.
+  /// Returns null until the agent has measured its disk.
   public synchronized @Nullable Disk disk() {
     return disk;
   }

@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntConsumer;
-import java.util.function.Predicate;
 
 /// Enforces byte quotas on content whose size is learned while or after a peer fetches it.
 ///
@@ -65,12 +64,12 @@ public final class FetchLimits {
   private final SizeDisputes disputes;
   private final IntConsumer onExceeded;
   private final Retentions retentions;
-  private final Predicate<String> measures;
+
   private final Clock clock;
   private final AcknowledgementBatcher batcher;
 
   /// @param onExceeded receives the number of each owner that has reached its limit
-  /// @param measures selects the peers whose agents report the size of every pin
+
   public FetchLimits(
       PinWriter writer,
       PinStore store,
@@ -78,7 +77,6 @@ public final class FetchLimits {
       SizeDisputes disputes,
       IntConsumer onExceeded,
       Retentions retentions,
-      Predicate<String> measures,
       Clock clock) {
     this.writer = writer;
     this.store = store;
@@ -86,7 +84,7 @@ public final class FetchLimits {
     this.disputes = disputes;
     this.onExceeded = onExceeded;
     this.retentions = retentions;
-    this.measures = measures;
+
     this.clock = clock;
 
     this.batcher = new AcknowledgementBatcher(writer::apply, AcknowledgementBatcher.WINDOW);
@@ -301,8 +299,7 @@ public final class FetchLimits {
     /// Returns whether a quota depends on a size that the peer is going to report.
     private boolean expectsSize(Pin pin, String peer) {
       Placement placement = Objects.requireNonNull(pin.placements().get(peer));
-      return measures.test(peer)
-          && !check.undecided(pin).isEmpty()
+      return !check.undecided(pin).isEmpty()
           && SizeRules.isMeasurable(pin.cid())
           && !(SizeRules.awaitsSize(placement) && isOlder(placement, MEASURE_TIMEOUT));
     }

@@ -20,9 +20,6 @@ public final class NoSpace {
 
   private static final String TOO_LARGE = PREFIX + ": the content is too large";
 
-  /// The error of a placement that the server withholds from a full peer.
-  public static final String FULL = PREFIX + ": the peer is full";
-
   private NoSpace() {}
 
   /// Returns whether an error is a daemon's own report of a full disk, which its agent passes on.

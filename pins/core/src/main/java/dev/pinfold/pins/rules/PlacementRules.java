@@ -109,10 +109,8 @@ public final class PlacementRules {
     for (String peer : wanted) {
       Placement old = placements.get(peer);
       boolean outside = allocation.outside().test(peer);
-      if (old == null
-          || isAssignedAgain(old.status(), retry)
-          || allocation.reconfirmed().contains(peer)
-          || (isSuspended(old) && !outside)) {
+      if (old == null || isAssignedAgain(old.status(), retry) || (isSuspended(old) && !outside)) {
+
         placements.put(peer, Placement.assigned(PlacementStatus.QUEUED, version, now));
         events.add(PinEvent.on(peer, PinEvent.Kind.ASSIGNED, "", now));
       }
@@ -172,13 +170,11 @@ public final class PlacementRules {
 
   /// @param peers the chosen peers, followed by the surplus ones that cannot be released yet
   /// @param listed the value for [Pin#allocations]
-  /// @param reconfirmed see [SurplusRule#toReconfirm]
   /// @param outside selects the peers that belong to no class of the pin
   /// @param leaving the source of a directed move that is not complete, or null
   private record Allocation(
       List<String> peers,
       List<String> listed,
-      List<String> reconfirmed,
       Predicate<String> outside,
       @Nullable String leaving) {}
 
@@ -186,7 +182,7 @@ public final class PlacementRules {
       Pin pin, Allocator allocator, @Nullable PinSpec request, Retry retry, boolean improving) {
     if (pin.isSharded() || pin.isReleased()) {
       List<String> listed = pin.isSharded() ? nominalAllocations(pin, allocator) : List.of();
-      return new Allocation(List.of(), listed, List.of(), _ -> false, null);
+      return new Allocation(List.of(), listed, _ -> false, null);
     }
     List<Requirement> requirements = Requirement.of(pin);
     Confirmations confirmations = allocator.confirmations();
@@ -202,9 +198,6 @@ public final class PlacementRules {
     for (Requirement requirement : requirements) {
       String name = requirement.storageClass();
       List<String> preferred = union(preferred(leading, name), preferred(request, name));
-      if (confirmations != null && !preferred.isEmpty() && current.size() > requirement.max()) {
-        preferred = SurplusRule.hashingFirst(preferred, confirmations);
-      }
       boolean strict = name.isEmpty() && request != null && PlacementNotes.label(request) == null;
       // A request is rejected only for its own minimum, and not for that of another request.
       boolean rejectable = strict && !requirement.isEverywhere();
@@ -241,9 +234,6 @@ public final class PlacementRules {
         first.storageClass().isEmpty() && first.isEverywhere() && first.tier() == null
             ? List.of()
             : peers,
-        confirmations == null || retained.isEmpty()
-            ? List.of()
-            : SurplusRule.toReconfirm(pin, chosen, retained, confirmations),
         peer -> confirmations != null && confirmations.topology().isOutside(requirements, peer),
         moving ? leaving : null);
   }
@@ -276,10 +266,7 @@ public final class PlacementRules {
     List<String> current = union(current(pin), SurplusRule.reclaimed(pin, confirmations));
     return current.size() <= pin.replicationMax()
         ? current
-        : union(
-            SurplusRule.confirmed(
-                pin, SurplusRule.hashingFirst(current, confirmations), confirmations),
-            current);
+        : union(SurplusRule.confirmed(pin, current, confirmations), current);
   }
 
   /// A request's preference has no effect on the replicas of other classes.

@@ -11,7 +11,6 @@ import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Topology;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -74,8 +73,7 @@ public final class SurplusRule {
   }
 
   /// Returns the peers that must hash their replicas before `leaving` may unpin. A confirmation
-  /// reads only roots, so the pin's minimum number of replicas are read completely, as far as their
-  /// agents can.
+  /// reads only roots, so the pin's minimum number of replicas are read completely.
   public static List<String> toHash(
       Pin pin, String leaving, Confirmations confirmations, Instant now) {
     Instant decided = Objects.requireNonNull(pin.placements().get(leaving)).assigned();
@@ -92,9 +90,7 @@ public final class SurplusRule {
       List<String> unread = new ArrayList<>();
       for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
         String peer = entry.getKey();
-        if (canReplace(pool, peer, leaving)
-            && confirmations.isConfirmed(peer, entry.getValue())
-            && !confirmations.isLegacy(peer)) {
+        if (canReplace(pool, peer, leaving) && confirmations.isConfirmed(peer, entry.getValue())) {
           if (confirmations.isFresh(peer, entry.getValue(), decided, now)) {
             lacking--;
           } else {
@@ -117,10 +113,7 @@ public final class SurplusRule {
   public static long safeCopies(
       Pin pin, RequestId request, Confirmations confirmations, Instant now) {
     Pin own = confirmations.topology().view(pin, ref -> ref.id().equals(request));
-    boolean unread = isUnread(pin, request);
-    return safePeers(own, confirmations, now).stream()
-        .filter(peer -> !(unread && confirmations.measures(peer)))
-        .count();
+    return isUnread(pin, request) ? 0 : safePeers(own, confirmations, now).size();
   }
 
   /// Returns whether no peer has read the whole DAG of a request. An agent can adopt an existing
@@ -152,13 +145,10 @@ public final class SurplusRule {
         .toList();
   }
 
-  /// Returns whether a replica is confirmed and on disk. An agent older than protocol version 3
-  /// reports neither, so its acknowledgement and a heartbeat since the server's start have to
-  /// suffice.
+  /// Returns whether a replica is confirmed and on disk.
   public static boolean isSafe(
       String peer, Placement placement, Confirmations confirmations, Instant now) {
-    return placement.status() == PlacementStatus.PINNED
-        && (confirmations.isLegacy(peer) || confirmations.isConfirmed(peer, placement))
+    return confirmations.isConfirmed(peer, placement)
         && confirmations.isDurable(peer, placement, Instant.EPOCH, now);
   }
 
@@ -191,34 +181,6 @@ public final class SurplusRule {
       }
     }
     return retained;
-  }
-
-  /// Returns the chosen peers that have to confirm their replicas by pinning them again, because
-  /// their agents have no other means. One placement always stays pinned, so that the pin does.
-  static List<String> toReconfirm(
-      Pin pin, List<String> chosen, List<String> retained, Confirmations confirmations) {
-    List<String> pinned = new ArrayList<>();
-    for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
-      if (entry.getValue().status() == PlacementStatus.PINNED
-          && confirmations.isLive(entry.getKey())) {
-        pinned.add(entry.getKey());
-      }
-    }
-    List<String> ready = chosen.stream().filter(pinned::contains).toList();
-    if (retained.stream().noneMatch(peer -> suffice(ready, pin, peer, confirmations))) {
-      return List.of();
-    }
-    return ready.stream()
-        .filter(confirmations::isLegacy)
-        .filter(peer -> !confirmations.isConfirmed(peer, pin.placements().get(peer)))
-        .limit(pinned.size() - 1L)
-        .toList();
-  }
-
-  /// Moves the peers whose agents cannot hash to the end. Their replicas may be damaged, so they
-  /// are the first to be released.
-  static List<String> hashingFirst(List<String> peers, Confirmations confirmations) {
-    return peers.stream().sorted(Comparator.comparing(confirmations::isLegacy)).toList();
   }
 
   /// Returns those of `peers` that have a confirmed replica, in their order.

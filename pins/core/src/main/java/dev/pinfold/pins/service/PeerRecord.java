@@ -53,7 +53,8 @@ final class PeerRecord {
     ObjectNode state =
         json.putObject(HOST)
             .put("generation", host.generation())
-            .put("measures", host.measures())
+            // Release 1.0.0 restarts the confirmation if this field is absent.
+            .put("measures", true)
             .put("daemon_id", host.daemon().id())
             .put("daemon_version", host.daemon().version())
             .put("daemon_claimed", host.daemon().claimed().toEpochMilli())
@@ -86,14 +87,15 @@ final class PeerRecord {
     }
   }
 
-  /// Returns the state of a peer's host. In a record without one, no existing replica is confirmed.
+  /// Returns the state of a peer's host. No replica is confirmed in a record without one, or in
+  /// that of an agent from before release 1.0.0.
   static HostState host(Peer peer, byte[] json) {
     JsonNode record = RecordJson.read(json);
     JsonNode host = record.path(HOST);
+    long generation = host.path("generation").asLong(HostState.NO_GENERATION);
     return new HostState(
         record.path(SESSION).asText(),
-        host.path("generation").asLong(HostState.LEGACY),
-        host.path("measures").asBoolean(),
+        generation,
         new HostState.Daemon(
             host.path("daemon_id").asText(peer.ipfsId()),
             host.path("daemon_version").asText(),
@@ -101,7 +103,9 @@ final class PeerRecord {
             host.path("daemon_shared").asBoolean()),
         time(host, "since", peer.seen()),
         host.path("counted").asBoolean(true),
-        host.has("confirmed") ? Instant.ofEpochMilli(host.path("confirmed").asLong()) : null,
+        host.has("confirmed") && generation != HostState.NO_GENERATION
+            ? Instant.ofEpochMilli(host.path("confirmed").asLong())
+            : null,
         time(host, "synced", peer.seen().minus(HostState.WRITEBACK)));
   }
 

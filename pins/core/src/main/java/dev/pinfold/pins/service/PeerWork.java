@@ -48,7 +48,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +121,6 @@ public final class PeerWork {
             sizeDisputes,
             onExceeded,
             wiring.retentions(),
-            this::measures,
             clock);
     this.roots = wiring.roots();
     this.settings = settings;
@@ -132,7 +130,7 @@ public final class PeerWork {
         new FleetSpace(peers.fleet(mark), store, writer, peers.registry(), wiring.health(), clock);
     this.denied = new DeniedWork(store, service::isDenied);
     this.clock = clock;
-    this.filter = new ReportFilter(store, this::mayHaveLeftovers, this::onlyMeasures);
+    this.filter = new ReportFilter(store, this::mayHaveLeftovers);
   }
 
   /// Returns the disk space of the fleet.
@@ -180,7 +178,7 @@ public final class PeerWork {
     return mark;
   }
 
-  /// Records a heartbeat.
+  /// Records a heartbeat that confirms no replica.
   ///
   /// @param session changes each time the agent starts
   /// @return the heartbeat interval
@@ -248,10 +246,7 @@ public final class PeerWork {
     }
     HostState host = peers.host(known);
     // Work that is handed out during an outage runs after it.
-    return host.generation() != HostState.LEGACY
-        && (host.since().isAfter(known.joined())
-            || !known.error().isEmpty()
-            || mark.last() != null);
+    return host.since().isAfter(known.joined()) || !known.error().isEmpty() || mark.last() != null;
   }
 
   /// Removes and returns the checks that [PinRecovery] has requested from a peer; null if there are
@@ -265,22 +260,11 @@ public final class PeerWork {
     leases.clear();
   }
 
-  /// Leases and returns work for a peer in the order of the store's queue: unpins, then pins by
-  /// priority.
+  /// Leases and returns work for a peer, without a limit per owner and priority.
   ///
   /// @param wait how long to wait if there is no work
   public List<Pin> work(String peer, int max, Duration wait) throws InterruptedException {
-    int wanted = Math.clamp(max, 1, WORK_MAX);
-    long turn = leases.turn(peer);
-    long end = deadline(wait);
-    while (true) {
-      long seen = arrivals.count(peer);
-      boolean idle = store.isIdle(peer);
-      List<Pin> work = idle ? List.of() : allowed(peer, due(peer, turn, wanted));
-      if (!work.isEmpty() || !await(peer, seen, idle, end)) {
-        return work;
-      }
-    }
+    return work(peer, max, Leases.PEER_MAX + 1, wait);
   }
 
   /// Leases and returns work for a peer, shared fairly among owners and priorities. Returns early
@@ -306,7 +290,7 @@ public final class PeerWork {
           queue.select(new FairQueue.Poll(turn, wanted, perGroup, !mark.holdsUnpins(), gate, now));
       gate.finish();
       if (!work.isEmpty()) {
-        return allowed(peer, work);
+        return denied.allowed(peer, work, this::acknowledge);
       }
       if (!queue.hasMore()) {
         // Asking the store costs a seek over the queue's deleted entries, so it is done only after
@@ -318,10 +302,6 @@ public final class PeerWork {
         }
       }
     }
-  }
-
-  private List<Pin> allowed(String peer, List<Pin> work) {
-    return space.allowed(peer, denied.allowed(peer, work, this::acknowledge), this::acknowledge);
   }
 
   private UnpinGate gate(String peer, Instant now) {
@@ -409,29 +389,12 @@ public final class PeerWork {
     arrivals.end();
   }
 
-  private List<Pin> due(String peer, long turn, int max) {
-    Instant now = clock.instant();
-    int leased = leases.count(peer, now);
-    List<Pin> candidates = new ArrayList<>();
-    Predicate<Pin> needed = pin -> !leases.covers(peer, pin);
-    // Both kinds have a share, so that neither starves.
-    if (!mark.holdsUnpins()) {
-      candidates.addAll(
-          store.work(peer, PinIntent.RELEASED, now, leased + Math.max(1, max / 4), needed));
-    }
-    candidates.addAll(store.work(peer, PinIntent.HELD, now, leased + max, needed));
-    UnpinGate gate = gate(peer, now);
-    candidates.removeIf(pin -> !gate.admits(pin));
-    gate.finish();
-    return leases.take(peer, turn, candidates, max, now);
-  }
-
   /// Records acknowledgements from peers.
   ///
   /// @return one outcome per acknowledgement, in order
   public List<Outcome> acknowledge(List<Command.Acknowledge> reports) {
     Instant now = clock.instant();
-    List<Command.Acknowledge> told = filter.measured(denied.screened(reports), now);
+    List<Command.Acknowledge> told = denied.screened(reports);
     told.forEach(space::observe);
     Set<String> roomy = new HashSet<>();
     List<Outcome> outcomes =
@@ -582,16 +545,6 @@ public final class PeerWork {
           .distinct()
           .forEach(reconciler.triggers()::visitPeer);
     }
-  }
-
-  private boolean measures(String peer) {
-    Peer known = peers.find(peer);
-    return known != null && peers.host(known).measures();
-  }
-
-  private boolean onlyMeasures(String peer) {
-    Peer known = peers.find(peer);
-    return known != null && peers.host(known).onlyMeasures();
   }
 
   private List<Outcome> record(List<Command.Verify> found) {

@@ -180,7 +180,7 @@ public final class Peers {
             (id, record) -> {
               Peer peer = PeerRecord.decode(id, record);
               HostState host = PeerRecord.host(peer, record);
-              if (host.generation() != HostState.LEGACY) {
+              if (host.generation() != HostState.NO_GENERATION) {
                 RecordKind.PEERS.put(
                     registry,
                     id,
@@ -295,7 +295,7 @@ public final class Peers {
     return heartbeat(told, session);
   }
 
-  /// Records a heartbeat; the times in it do not count.
+  /// Records a heartbeat that confirms no replica. The times in it are ignored.
   ///
   /// @param session identifies the start of the agent
   /// @return whether the peer is new
@@ -431,6 +431,12 @@ public final class Peers {
     return peer != null && hosts.of(peer).daemon().shared();
   }
 
+  /// Returns whether a peer was last heard through an agent from before release 1.0.0.
+  public boolean hasOutdatedAgent(String id) {
+    Peer peer = peers.get(id);
+    return peer != null && hosts.of(peer).generation() == HostState.NO_GENERATION;
+  }
+
   /// Returns the version of a peer's daemon, or an empty string if it is unknown.
   public String daemonVersion(String id) {
     Peer peer = peers.get(id);
@@ -471,7 +477,7 @@ public final class Peers {
 
   /// Records that a peer's daemon has failed to write for lack of space.
   private synchronized void markFull(String id) {
-    space(id).exhaust(now());
+    space(id).exhaust();
     changes++;
   }
 
@@ -487,7 +493,6 @@ public final class Peers {
         this::isAvailable,
         this::topology,
         this::markFull,
-        (peer, pins) -> checks().requestUnlessPending(peer, pins, clock.instant()),
         this::olderWrite,
         mark::holdsUnpins);
   }

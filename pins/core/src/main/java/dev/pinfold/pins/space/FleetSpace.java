@@ -1,15 +1,11 @@
 package dev.pinfold.pins.space;
 
-import dev.pinfold.model.Pin;
-import dev.pinfold.model.PinIntent;
-import dev.pinfold.model.Placement;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.hosts.PeerSpace;
-import dev.pinfold.pins.rules.DirectRules;
 import dev.pinfold.pins.rules.NoSpace;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
@@ -17,8 +13,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,7 +32,6 @@ public final class FleetSpace {
   ///
   /// @param available selects the peers whose agent and daemon are up
   /// @param markFull records that a peer's daemon has failed to write
-  /// @param requestChecks asks a peer whether its daemon has some pins
   /// @param olderWrite the last heartbeat that a version without [PeerBytes] has stored
   public record Fleet(
       Supplier<List<String>> peers,
@@ -46,7 +39,6 @@ public final class FleetSpace {
       Predicate<String> available,
       Supplier<Topology> topology,
       Consumer<String> markFull,
-      BiConsumer<String, List<Pin>> requestChecks,
       Supplier<Instant> olderWrite,
       BooleanSupplier holdsUnpins) {}
 
@@ -108,34 +100,6 @@ public final class FleetSpace {
     waiting.check(peers);
     waiting.step();
     return recounts.step();
-  }
-
-  /// Returns the work that a peer may start, and passes a failure for each other item to `fail`. An
-  /// older agent would fetch onto a full disk, so it is only asked whether it has the pins already.
-  public List<Pin> allowed(String peer, List<Pin> work, Consumer<List<Command.Acknowledge>> fail) {
-    PeerSpace space = fleet.spaces().apply(peer);
-    if (!space.isFull() || space.disk() != null) {
-      return work;
-    }
-    List<Pin> allowed = new ArrayList<>();
-    List<Pin> withheld = new ArrayList<>();
-    List<Command.Acknowledge> failures = new ArrayList<>();
-    for (Pin pin : work) {
-      Placement placement = Objects.requireNonNull(pin.placements().get(peer));
-      if (placement.status().intent() == PinIntent.HELD && !DirectRules.isNarrowing(pin)) {
-        withheld.add(pin);
-        failures.add(
-            new Command.Acknowledge(
-                pin.cid(), peer, placement.epoch(), Command.Observation.FAILED, NoSpace.FULL, 0));
-      } else {
-        allowed.add(pin);
-      }
-    }
-    if (!failures.isEmpty()) {
-      fail.accept(failures);
-      fleet.requestChecks().accept(peer, withheld);
-    }
-    return allowed;
   }
 
   /// Records what a report says about its own peer's disk.

@@ -49,11 +49,16 @@ class HostStatesTest {
     return SurplusRule.isSafe(PEER, REPLICA, confirmations, START.plusSeconds(20));
   }
 
+  private PeerView confirm() {
+    heartbeat(0, "", HostReport.ofSession("first"));
+    long id = START.toEpochMilli();
+    return heartbeat(5, "", new HostReport("first", new HostReport.Progress(0, id, id + 5_000)));
+  }
+
   @Test
-  void snapshot_rolledBackAgentReportedAnOutageMeanwhile_confirmsNoReplica() {
-    PeerView live =
-        heartbeat(0, "", new HostReport("first", "", true, new HostReport.Progress(0, 0, 0)));
-    assertTrue(snapshot(live).isLive(PEER));
+  void snapshot_agentReportedAnOutageMeanwhile_confirmsNoReplica() {
+    PeerView live = confirm();
+    assertTrue(isSafe(snapshot(live)));
 
     heartbeat(10, "not asked yet", HostReport.ofSession("second"));
 
@@ -63,7 +68,7 @@ class HostStatesTest {
 
   @Test
   void snapshot_peerWasRemovedMeanwhile_confirmsNoReplica() {
-    PeerView live = heartbeat(0, "", HostReport.ofSession("first"));
+    PeerView live = confirm();
     assertTrue(snapshot(live).isConfirmed(PEER, REPLICA));
     assertTrue(isSafe(snapshot(live)));
 

@@ -158,12 +158,11 @@ class FleetSpaceTest {
   }
 
   @Test
-  void failedWriteOfAnOlderAgentFillsThePeerAndMovesThePin() {
+  void failedWriteFillsThePeerAndMovesThePin() {
     used("a", 0);
     used("b", 500);
     want(1);
     report("a", "write /blocks/temp-1: no space left on device", 0);
-    used("a", 0);
     assertTrue(space("a").isFull());
     assertEquals(PlacementStatus.QUEUED, on("b").status());
   }
@@ -173,7 +172,8 @@ class FleetSpaceTest {
     used("a", 1_000);
     want(-1);
     for (int i = 0; i < 25; i++) {
-      assertEquals(List.of(), stage.work.work("a", 10, Duration.ZERO));
+      assertEquals(1, stage.work.work("a", 10, Duration.ZERO).size());
+      report("a", "not enough disk space: the peer is full", 0);
       stage.clock.advance(Duration.ofHours(1));
     }
     assertEquals(25, on("a").attempts());

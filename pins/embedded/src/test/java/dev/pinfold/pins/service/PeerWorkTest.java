@@ -121,7 +121,7 @@ class PeerWorkTest {
     for (int i = 3; i < 20; i++) {
       stage.service.release(owner, Stage.cid(i));
     }
-    List<Pin> work = stage.work.work("a", 8, Duration.ZERO);
+    List<Pin> work = stage.work.work("a", 8, 4, Duration.ZERO);
     long letGo =
         work.stream()
             .map(pin -> Objects.requireNonNull(pin.placements().get("a")).status().intent())
@@ -263,6 +263,7 @@ class PeerWorkTest {
     assertEquals(Leases.PEER_MAX, handed.size());
     assertWakes(List.of("a"), () -> stage.tell(handed.get(0), "a", Observation.PINNED));
     assertWakes(List.of(), () -> stage.tell(handed.get(1), "a", Observation.PINNED));
+    stage.clock.advance(Duration.ofSeconds(1));
     assertEquals(2, work(10).size());
   }
 
@@ -364,6 +365,7 @@ class PeerWorkTest {
 
     assertTrue(new RestoreMark(stage.registry).releaseUnpins());
     mark.step();
+    stage.clock.advance(Duration.ofSeconds(1));
     assertEquals(
         List.of(Stage.cid(0)),
         restored.work("a", 10, Duration.ZERO).stream().map(Pin::cid).toList());

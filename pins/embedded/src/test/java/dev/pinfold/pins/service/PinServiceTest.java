@@ -16,6 +16,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
@@ -289,7 +290,11 @@ class PinServiceTest {
     assertNotEquals(old.id(), made.id());
     assertEquals(OTHER, made.cid());
     assertEquals(List.of(made.id()), requests(alice).stream().map(PinRequest::id).toList());
-    stage.tell(OTHER, stage.pin(OTHER).allocations().getFirst(), Observation.PINNED);
+    String peer = stage.pin(OTHER).allocations().getFirst();
+    long epoch = stage.pin(OTHER).placements().get(peer).epoch();
+    stage.work.acknowledge(
+        List.of(new Command.Acknowledge(OTHER, peer, epoch, Observation.PINNED, "", 1)));
+    stage.elapse(Duration.ofSeconds(10), peer);
     stage.housekeeping.round();
     assertTrue(stage.pin(CID).isReleased());
   }

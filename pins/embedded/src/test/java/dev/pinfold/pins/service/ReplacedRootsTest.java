@@ -9,7 +9,6 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
-import dev.pinfold.pins.hosts.HostReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,8 +17,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the retention of replaced roots while sizes are unknown.
 class ReplacedRootsTest {
@@ -42,22 +39,17 @@ class ReplacedRootsTest {
     stage.close();
   }
 
-  /// Runs the server for a minute, with an agent of this protocol version.
-  private void run(int protocol) {
+  /// Runs the server for a minute.
+  private void run() {
     for (int beat = 0; beat < 6; beat++) {
-      stage.clock.advance(Duration.ofSeconds(10));
-      HostReport.Progress progress =
-          new HostReport.Progress(0, stage.work.confirmationId(PEER), stage.clock.millis());
-      stage.work.heartbeat(
-          Stage.peer(PEER, 1_000),
-          new HostReport("session", "", protocol >= 2, protocol >= 3 ? progress : null));
+      stage.elapse(Duration.ofSeconds(10), PEER);
       stage.service.wiring().retentions().step();
     }
   }
 
   /// Replaces the old root, and reports the successor as pinned without a size.
-  private void replace(Cid successor, PinMode mode, int protocol) {
-    run(protocol);
+  private void replace(Cid successor, PinMode mode) {
+    run();
     Owner owner = stage.owners.create("o", Quota.UNLIMITED);
     RequestId first =
         Objects.requireNonNull(
@@ -67,45 +59,48 @@ class ReplacedRootsTest {
     PinSpec spec = PinSpec.DEFAULT.toBuilder().mode(mode).build();
     stage.service.replace(owner, first, successor, spec, null);
     stage.tell(successor, PEER, Observation.PINNED);
-    run(protocol);
+    run();
   }
 
   private boolean isRetained() {
     return !stage.pin(OLD).isReleased();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void replace_agentMeasures_retainsTheRootUntilTheSizeArrives(int protocol) {
-    replace(NEW, PinMode.RECURSIVE, protocol);
+  @Test
+  void replace_successorHasNoSize_retainsTheRootUntilTheSizeArrives() {
+    replace(NEW, PinMode.RECURSIVE);
     assertTrue(isRetained());
 
     long epoch = Objects.requireNonNull(stage.pin(NEW).placements().get(PEER)).epoch();
     stage.work.acknowledge(
         List.of(new Command.Acknowledge(NEW, PEER, epoch, Observation.PINNED, "", 10)));
-    run(protocol);
-    assertFalse(isRetained());
-  }
-
-  @Test
-  void replace_agentCannotMeasure_releasesTheRoot() {
-    replace(NEW, PinMode.RECURSIVE, 1);
+    run();
     assertFalse(isRetained());
   }
 
   @Test
   void replace_emptySuccessor_releasesTheRoot() {
-    replace(EMPTY, PinMode.RECURSIVE, 3);
+    replace(EMPTY, PinMode.RECURSIVE);
     assertFalse(isRetained());
   }
 
   @Test
   void widen_storedBlockHasNoSize_retainsTheBlock() {
-    run(1);
+    run();
     Owner owner = stage.owners.create("o", Quota.UNLIMITED);
     stage.service.wiring().byteQuotas().set(owner, 100);
     stage.want(owner, NEW, PinSpec.DEFAULT.toBuilder().mode(PinMode.DIRECT).build());
-    stage.tell(NEW, PEER, Observation.PINNED);
+    stage
+        .store
+        .apply(
+            new Command.Acknowledge(
+                NEW,
+                PEER,
+                stage.pin(NEW).placements().get(PEER).epoch(),
+                Observation.PINNED,
+                "",
+                0))
+        .orThrow();
 
     RequestId widened =
         Objects.requireNonNull(stage.want(owner, NEW, PinSpec.DEFAULT).request()).id();
@@ -115,7 +110,7 @@ class ReplacedRootsTest {
 
   @Test
   void replace_directSuccessor_releasesTheRoot() {
-    replace(NEW, PinMode.DIRECT, 3);
+    replace(NEW, PinMode.DIRECT);
     assertFalse(isRetained());
   }
 }

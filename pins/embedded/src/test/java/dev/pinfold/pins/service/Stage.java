@@ -14,6 +14,7 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
+import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import java.nio.ByteBuffer;
@@ -120,7 +121,18 @@ final class Stage implements AutoCloseable {
   /// Peers tell that they live.
   void alive(String... ids) {
     for (String id : ids) {
-      work.heartbeat(peer(id, 100), "session");
+      confirm(peer(id, 100));
+    }
+  }
+
+  /// Sends the heartbeats of an agent that confirms its replicas and syncs its disk at once.
+  void confirm(Peer peer) {
+    for (int i = 0; i < 2; i++) {
+      work.heartbeat(
+          peer,
+          new HostReport(
+              "session",
+              new HostReport.Progress(0, work.confirmationId(peer.id()), clock.millis())));
     }
   }
 

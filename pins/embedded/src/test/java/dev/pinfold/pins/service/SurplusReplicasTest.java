@@ -6,30 +6,29 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinSpec;
-import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.hosts.HostReport;
+import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests when the server hands out the unpin of a surplus replica. The pin starts on the peer `a`.
 class SurplusReplicasTest {
@@ -74,8 +73,9 @@ class SurplusReplicasTest {
     return new HostReport(
         "session",
         "kubo/0.40.1",
-        true,
-        new HostReport.Progress(generation, id, stage.clock.millis()));
+        new HostReport.Progress(generation, id, stage.clock.millis()),
+        null,
+        null);
   }
 
   /// Advances the clock while these peers confirm and sync their replicas.
@@ -105,11 +105,9 @@ class SurplusReplicasTest {
     return stage.pin(CID).placements().get(peer).status();
   }
 
-  /// Polls with both versions of the protocol, and returns whether the peer receives an unpin.
+  /// Polls, and returns whether the peer receives an unpin.
   private boolean unpins(String peer) throws InterruptedException {
-    return Stream.of(
-            stage.work.work(peer, 10, 10, Duration.ZERO), stage.work.work(peer, 10, Duration.ZERO))
-        .flatMap(List::stream)
+    return stage.work.work(peer, 10, Duration.ZERO).stream()
         .anyMatch(pin -> pin.placements().get(peer).status().intent() == PinIntent.RELEASED);
   }
 
@@ -197,8 +195,7 @@ class SurplusReplicasTest {
     stage.sweeps.removed("c");
     run(10, "a", "b");
     for (String peer : List.of("c", "d")) {
-      stage.work.heartbeat(
-          Stage.peer(peer, 100), new HostReport("new", "", true, new HostReport.Progress(0, 0, 0)));
+      stage.work.heartbeat(Stage.peer(peer, 100), HostReport.ofSession("new"));
       stage.work.verify(List.of(new Command.Verify(CID, peer, true)));
     }
     stage.sweep();
@@ -238,101 +235,6 @@ class SurplusReplicasTest {
   }
 
   @Test
-  void lowerFactor_legacyAgentsRestarted_pinsAgainBeforeTheRelease() throws InterruptedException {
-    prefer("a", "b");
-    stage.tell(CID, "b", Observation.PINNED);
-    stage.elapse(Duration.ofSeconds(10), "a", "b");
-    prefer("a");
-    assertEquals(PlacementStatus.QUEUED, status("a"));
-    assertEquals(PinStatus.PINNED, stage.pin(CID).status());
-    assertFalse(unpins("b"));
-    stage.tell(CID, "a", Observation.PINNED);
-    assertTrue(unpins("b"));
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void lowerFactor_firstPeerCannotHash_keepsTheReplicaThatWasHashed(boolean named)
-      throws InterruptedException {
-    heartbeatOfVersion2("b");
-    run(10, "a");
-    prefer("b", "a");
-    measure("b");
-    assertEquals(List.of("b", "a"), stage.pin(CID).allocations());
-    stage.want(
-        owner,
-        CID,
-        PinSpec.DEFAULT.toBuilder()
-            .replication(1, 1)
-            .userAllocations(named ? List.of("b", "a") : List.of())
-            .build());
-    assertEquals(List.of("a"), stage.pin(CID).allocations());
-    assertFalse(unpins("a"));
-    assertFalse(unpins("b"));
-    hash("a");
-    heartbeatOfVersion2("b");
-    run(10, "a");
-    assertTrue(unpins("b"));
-  }
-
-  @Test
-  void move_agentOfVersion2_keepsTheSourceUntilTheCopyIsMeasured() throws InterruptedException {
-    measure("a");
-    heartbeatOfVersion2("b");
-    moveToB();
-    stage.work.verify(List.of(new Command.Verify(CID, "b", true)));
-    assertFalse(unpins("a"));
-    measure("b");
-    assertTrue(unpins("a"));
-  }
-
-  @Test
-  void move_agentOfVersion2ReportsToAnotherServer_keepsTheSourceUntilTheCopyIsMeasured()
-      throws InterruptedException {
-    measure("a");
-    Services running = otherServer();
-    heartbeatOfVersion2("b");
-    running.peers().refresh();
-    prefer("b");
-    long epoch = stage.pin(CID).placements().get("b").epoch();
-    for (Services server : List.of(running, otherServer())) {
-      server
-          .work()
-          .acknowledge(
-              List.of(new Command.Acknowledge(CID, "b", epoch, Observation.PINNED, "", 0)));
-      server.work().verify(List.of(new Command.Verify(CID, "b", true)));
-      assertEquals(PlacementStatus.PINNING, status("b"));
-      assertFalse(unpins("a"));
-    }
-    measure("b");
-    assertTrue(unpins("a"));
-  }
-
-  @Test
-  void heartbeat_recordLackedTheProtocol_withdrawsTheUnmeasuredCopy() throws InterruptedException {
-    measure("a");
-    stage.elapse(Duration.ofSeconds(10), "b");
-    moveToB();
-    heartbeatOfVersion2("b");
-    assertFalse(unpins("a"));
-  }
-
-  @Test
-  void acknowledge_sizeIsOverdueAndNoUnpinDependsOnIt_failsTheReplica() {
-    measure("a");
-    heartbeatOfVersion2("b");
-    moveToB();
-    prefer("b", "a");
-    for (int i = 0; i < 4; i++) {
-      run(10, "a");
-      heartbeatOfVersion2("b");
-    }
-    stage.work.verify(List.of(new Command.Verify(CID, "b", true)));
-    stage.tell(CID, "b", Observation.PINNED);
-    assertEquals(PlacementStatus.FAILED, status("b"));
-  }
-
-  @Test
   void heartbeat_anotherServerRemovedThePeer_isRejected() {
     otherServer().peers().remove("a");
     stage.clock.advance(Duration.ofSeconds(20));
@@ -344,9 +246,20 @@ class SurplusReplicasTest {
     assertNull(otherServer().peers().find("a"));
   }
 
-  private void heartbeatOfVersion2(String peer) {
-    stage.clock.advance(Duration.ofSeconds(10));
-    stage.work.heartbeat(Stage.peer(peer, 100), new HostReport("session", "", true, null));
+  @Test
+  void start_recordOfAnOutdatedAgent_confirmsNoReplica() {
+    ObjectNode record = RecordJson.read(RecordKind.PEERS.get(stage.registry, "a"));
+    record.withObjectProperty("host").put("generation", -1);
+    assertTrue(record.path("host").has("confirmed"));
+    RecordKind.PEERS.put(stage.registry, "a", RecordJson.write(record));
+
+    stage = stage.reopen();
+
+    assertTrue(stage.peers.hasOutdatedAgent("a"));
+    assertFalse(stage.peers.confirmations().hasConfirmedAll("a"));
+    run(30, "a");
+    assertFalse(stage.peers.hasOutdatedAgent("a"));
+    assertTrue(stage.peers.confirmations().hasConfirmedAll("a"));
   }
 
   private Services otherServer() {

@@ -497,7 +497,8 @@ class SweepsTest {
     stage.sweeps.findLost();
     assertFalse(stage.sweeps.step(), "also after a restart");
     // It comes back with its data before the others have it.
-    stage.alive("a", "b", "c");
+    stage.work.heartbeat(Stage.peer("a", 100), "session");
+    stage.alive("b", "c");
     stage.sweeps.findLost();
     stage.sweep();
     assertEquals(had, placements("a", PlacementStatus.PINNED));

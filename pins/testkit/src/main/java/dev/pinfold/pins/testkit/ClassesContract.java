@@ -115,22 +115,20 @@ abstract class ClassesContract extends ContractSection {
   private void heartbeats() {
     regions.forEach(
         (id, region) ->
-            services
-                .work()
-                .heartbeat(
-                    new Peer(
-                        id,
-                        id,
-                        id,
-                        List.of(),
-                        "",
-                        1_000 * SIZE,
-                        0,
-                        Map.of("region", region),
-                        "1",
-                        START,
-                        START),
-                    "session"));
+            confirm(
+                services.work(),
+                new Peer(
+                    id,
+                    id,
+                    id,
+                    List.of(),
+                    "",
+                    1_000 * SIZE,
+                    0,
+                    Map.of("region", region),
+                    "1",
+                    START,
+                    START)));
   }
 
   /// Runs the server and the peers for two minutes.

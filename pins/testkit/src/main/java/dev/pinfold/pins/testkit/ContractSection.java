@@ -16,7 +16,10 @@ import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.rules.RetryPolicy;
+import dev.pinfold.pins.service.Peer;
+import dev.pinfold.pins.service.PeerWork;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -115,6 +118,17 @@ abstract class ContractSection {
   static Command.Acknowledge told(Cid cid, String peer, long epoch, Observation observation) {
     String error = observation == Observation.FAILED ? "it broke" : "";
     return new Command.Acknowledge(cid, peer, epoch, observation, error, 0);
+  }
+
+  /// Sends the heartbeats of an agent that confirms its replicas and syncs its disk at once.
+  void confirm(PeerWork work, Peer peer) {
+    for (int i = 0; i < 2; i++) {
+      work.heartbeat(
+          peer,
+          new HostReport(
+              "session",
+              new HostReport.Progress(0, work.confirmationId(peer.id()), clock.millis())));
+    }
   }
 
   static Operation operation(int owner, String id, String asked) {

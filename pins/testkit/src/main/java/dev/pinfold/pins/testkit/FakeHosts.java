@@ -226,7 +226,6 @@ final class FakeHosts implements AutoCloseable {
         new HostReport(
             "session",
             "",
-            true,
             new HostReport.Progress(0, work.confirmationId(id), host.synced),
             null,
             host.pool));

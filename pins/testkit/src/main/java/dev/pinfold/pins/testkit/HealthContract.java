@@ -17,7 +17,6 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
-import dev.pinfold.pins.rules.NoSpace;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,7 +92,7 @@ abstract class HealthContract extends ContractSection {
     acknowledge(cid, "p", Observation.PINNED, 100);
     assertEquals(PinHealth.PENDING, monitor(0).of(pin(cid)));
     long epoch = placement(cid, "q").epoch();
-    done(new Command.Acknowledge(cid, "q", epoch, Observation.FAILED, NoSpace.FULL, 0));
+    done(new Command.Acknowledge(cid, "q", epoch, Observation.FAILED, "not enough disk space", 0));
     return monitor(0).of(pin(cid));
   }
 

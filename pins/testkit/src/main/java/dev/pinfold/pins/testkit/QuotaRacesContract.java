@@ -18,7 +18,6 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Submission;
-import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.PinService;
@@ -195,7 +194,7 @@ abstract class QuotaRacesContract extends ContractSection {
         .work()
         .heartbeat(
             new Peer(PEER, PEER, PEER, List.of(), "", 1 << 30, 0, Map.of(), "1", START, START),
-            new HostReport("session", "", true, null));
+            "session");
     return server;
   }
 

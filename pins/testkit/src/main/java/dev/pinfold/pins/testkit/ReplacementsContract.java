@@ -96,7 +96,7 @@ abstract class ReplacementsContract extends ContractSection {
 
   private void heartbeat(String id, String error) {
     Peer peer = new Peer(id, id, id, List.of(), error, 100, 0, Map.of(), "1", START, START);
-    services.work().heartbeat(peer, "session");
+    confirm(services.work(), peer);
   }
 
   /// Runs housekeeping without advancing the clock, so that a release must have been triggered by a
@@ -139,7 +139,13 @@ abstract class ReplacementsContract extends ContractSection {
   }
 
   private void report(Cid cid, String peer, Observation observation) {
-    services.work().acknowledge(List.of(told(cid, peer, observation))).getFirst().orThrow();
+    Command.Acknowledge report =
+        observation == Observation.PINNED
+            ? new Command.Acknowledge(cid, peer, placement(cid, peer).epoch(), observation, "", 1)
+            : told(cid, peer, observation);
+    services.work().acknowledge(List.of(report)).getFirst().orThrow();
+    clock.advance(Duration.ofMillis(1));
+    heartbeat(peer, "");
     housekeeping();
   }
 
@@ -211,7 +217,8 @@ abstract class ReplacementsContract extends ContractSection {
   @Test
   void aReportToAnotherServerReleasesTheRoot() {
     replace(pinned(alice, A, ONE), B, ONE);
-    settle(B);
+    String peer = peersOf(B).getFirst();
+    done(new Command.Acknowledge(B, peer, placement(B, peer).epoch(), Observation.PINNED, "", 1));
     pass(Duration.ofSeconds(5));
     assertReleased(A);
   }

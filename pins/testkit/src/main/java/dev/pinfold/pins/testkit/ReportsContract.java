@@ -16,7 +16,6 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.ReadCache;
-import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Quota;
@@ -49,7 +48,7 @@ abstract class ReportsContract extends ContractSection {
   private Services services;
   private Owner limited;
   private Owner unlimited;
-  private boolean measuring;
+
   private int cids;
   private Cid cid = Samples.v1(0);
 
@@ -84,8 +83,7 @@ abstract class ReportsContract extends ContractSection {
       services
           .work()
           .heartbeat(
-              new Peer(id, id, id, List.of(), "", 100, 0, Map.of(), "1", START, START),
-              new HostReport("session", "", measuring, null));
+              new Peer(id, id, id, List.of(), "", 100, 0, Map.of(), "1", START, START), "session");
     }
   }
 
@@ -189,10 +187,10 @@ abstract class ReportsContract extends ContractSection {
 
   @Test
   void agreeingReportsAndSizesOnOtherStatesWriteNoRecord() {
-    want(limited, on(2, 2));
+    want(unlimited, on(2, 2));
     report("a", Observation.PINNING, "", HUGE);
     report("a", Observation.FAILED, "disk error", 7);
-    assertEquals(0, billed(limited));
+    assertEquals(0, billed(unlimited));
     pinned("b", 0);
     pinned("a", SIZE);
     long version = pin(cid).version();
@@ -350,15 +348,15 @@ abstract class ReportsContract extends ContractSection {
   void lateSizeIsBilledAndDoesNotFailARequestThatWasPinned() {
     RequestId id = want(limited, on(1, 1));
     pinned("a", 0);
+    pass(600);
+    pinned("a", 0);
     pinned("a", HUGE);
     assertEquals(PinStatus.PINNED, request(id).status());
     assertEquals(HUGE, billed(limited));
   }
 
   @Test
-  void lateSizesOfOlderAgentsFailAPinThatExceedsTheQuota() {
-    measuring = true;
-    heartbeats();
+  void lateSizesFailAPinThatExceedsTheQuota() {
     RequestId id = want(limited, on(3, 3));
     PEERS.forEach(peer -> pinned(peer, 0));
     services

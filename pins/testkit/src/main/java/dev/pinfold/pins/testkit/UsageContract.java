@@ -101,10 +101,8 @@ abstract class UsageContract extends ContractSection {
   }
 
   private void heartbeat(String id) {
-    services
-        .work()
-        .heartbeat(
-            new Peer(id, id, id, List.of(), "", 100, 0, Map.of(), "1", START, START), "session");
+    confirm(
+        services.work(), new Peer(id, id, id, List.of(), "", 100, 0, Map.of(), "1", START, START));
   }
 
   private void pass(Duration time) {

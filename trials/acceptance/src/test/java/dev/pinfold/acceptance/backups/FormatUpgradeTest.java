@@ -76,7 +76,8 @@ class FormatUpgradeTest {
   private void pinAndArchive(ServerProcess server) throws Exception {
     server
         .admin()
-        .send("PUT", "/v1/peers/a", "{\"session\":\"s\",\"ipfs\":{\"up\":true}}")
+        .send(
+            "PUT", "/v1/peers/a", "{\"session\":\"s\",\"confirmation\":{},\"ipfs\":{\"up\":true}}")
         .expect(200);
     String cid = Cids.of("format " + pins.size());
     Pinset.of(server).pin(cid);

@@ -66,7 +66,11 @@ class GatewayHostsTest {
     put(
             api,
             "/v1/peers/" + peer,
-            "{'session':'s','ipfs':{'up':true,'peer_id':'" + peer + "'}" + gateway + "}")
+            "{'session':'s','confirmation':{},'ipfs':{'up':true,'peer_id':'"
+                + peer
+                + "'}"
+                + gateway
+                + "}")
         .expect(200);
   }
 

@@ -224,7 +224,7 @@ class HolderLossTest {
     started.addLast(() -> own.stop(0));
     int port = own.getAddress().getPort();
     String heartbeat =
-        "{\"session\":\"s\",\"ipfs\":{\"up\":true},\"gateway\":{\"listen\":[\"/ip4/0.0.0.0/tcp/"
+        "{\"session\":\"s\",\"confirmation\":{},\"ipfs\":{\"up\":true},\"gateway\":{\"listen\":[\"/ip4/0.0.0.0/tcp/"
             + port
             + "\"]}}";
     for (int i = 0; i < COUNT; i++) {

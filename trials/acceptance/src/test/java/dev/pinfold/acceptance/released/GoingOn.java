@@ -33,7 +33,8 @@ final class GoingOn {
   private static void works(Served server) throws Exception {
     JsonNode peer = JSON.readTree(server.get("admin", "/v1/peers")).at("/peers/0");
     String at = "/v1/peers/" + peer.path("id").asText();
-    server.ask("admin", "PUT", at, "{\"session\":\"another\",\"ipfs\":{\"up\":true}}");
+    server.ask(
+        "admin", "PUT", at, "{\"session\":\"another\",\"confirmation\":{},\"ipfs\":{\"up\":true}}");
     List<String> work = server.get("admin", at + "/work?max=1000").lines().toList();
     assertTrue(work.size() >= peer.at("/placements/pin_queued").asInt(), work::toString);
     JsonNode item = JSON.readTree(work.getFirst());

@@ -96,7 +96,8 @@ class PinRollbackTest {
   private void pin(ServerProcess server) throws Exception {
     server
         .admin()
-        .send("PUT", "/v1/peers/a", "{\"session\":\"s\",\"ipfs\":{\"up\":true}}")
+        .send(
+            "PUT", "/v1/peers/a", "{\"session\":\"s\",\"confirmation\":{},\"ipfs\":{\"up\":true}}")
         .expect(200);
     String cid = Cids.of("rollback " + created);
     long size = 100L << created++;

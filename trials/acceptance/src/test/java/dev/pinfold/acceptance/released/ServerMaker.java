@@ -65,6 +65,7 @@ final class ServerMaker {
     for (int i = 0; i < PEERS.size(); i++) {
       ObjectNode heartbeat = JSON.createObjectNode();
       heartbeat.put("name", "Süd-" + i).put("session", "s" + i).put("agent_version", "0.1.0");
+      heartbeat.putObject("confirmation");
       heartbeat.putObject("tags").put("region", i == 0 ? "eu" : "us");
       ObjectNode ipfs = heartbeat.putObject("ipfs");
       ipfs.put("up", true).put("peer_id", PEERS.get(i)).put("free_bytes", 1L << (40 + i));

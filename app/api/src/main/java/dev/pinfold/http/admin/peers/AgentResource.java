@@ -57,6 +57,8 @@ import org.jspecify.annotations.Nullable;
 /// All routes but the heartbeat return 404 for a peer that is not registered.
 public final class AgentResource {
 
+  private static final int PROTOCOL = 3;
+
   /// Marking items as fresh costs a read of the store, and saves calls only in a burst.
   private static final int FRESH_ITEMS_MIN = 8;
 
@@ -65,6 +67,7 @@ public final class AgentResource {
   private static final int ERROR_CHARS_MAX = 1_000;
   private static final int WORK = 64;
   private static final int PER_GROUP_MAX = 5_000;
+
   private static final int WAIT_MILLIS_MAX = 60_000;
 
   /// Limits the origins of one item, because agents accept lines of up to 64 KiB.
@@ -108,26 +111,19 @@ public final class AgentResource {
     BackupTransfers.Export export =
         backup == null ? null : backup.heartbeat(peer, AgentBackupResource.report(body));
     String collection = collection(peer, heartbeat.collection());
-    // Agents of protocol version 1 neither run checks nor connect their daemons.
     Heartbeat.Swarm swarm = heartbeat.swarm();
-    PinChecks.Pending checks = swarm == null ? null : work.takeChecks(peer);
-    if (swarm != null) {
-      peers.mesh().report(peer, swarm.connected());
-    }
+    PinChecks.Pending checks = work.takeChecks(peer);
+    peers.mesh().report(peer, swarm.connected());
     exchange.json(
         Json.document(
             json -> {
               json.beginObject().number("interval_ms", interval.toMillis());
-              if (swarm != null) {
-                json.number("protocol", heartbeat.host().confirmation() == null ? 2 : 3);
-                neighbors(peers.mesh().neighbors(heartbeat.peer()), swarm.version(), json);
-              }
-              if (heartbeat.host().confirmation() != null) {
-                json.beginObject("confirmation")
-                    .number("id", work.confirmationId(peer))
-                    .number("time", clock.millis())
-                    .endObject();
-              }
+              json.number("protocol", PROTOCOL);
+              neighbors(peers.mesh().neighbors(heartbeat.peer()), swarm.version(), json);
+              json.beginObject("confirmation")
+                  .number("id", work.confirmationId(peer))
+                  .number("time", clock.millis())
+                  .endObject();
               if (checks != null) {
                 checks(checks, json);
               }
@@ -188,14 +184,24 @@ public final class AgentResource {
     json.endObject();
   }
 
+  /// Returns the peer of a request that takes work or reports on it. An outdated agent continues to
+  /// send such requests after its heartbeats are rejected.
+  private String agentOf(Exchange exchange) {
+    String peer = PeersResource.known(exchange, peers);
+    if (peers.hasOutdatedAgent(peer)) {
+      throw Heartbeat.outdatedAgent();
+    }
+    return peer;
+  }
+
   // ---- work
 
   public void work(Exchange exchange) {
     Parameters parameters = Parameters.of(exchange, "max", "wait_ms", "per_group");
-    int perGroup = (int) parameters.number("per_group", 0, 1, PER_GROUP_MAX);
+    int perGroup = (int) parameters.number("per_group", PER_GROUP_MAX, 1, PER_GROUP_MAX);
     int max = (int) parameters.number("max", WORK, 1, PeerWork.WORK_MAX);
     Duration wait = Duration.ofMillis(parameters.number("wait_ms", 0, 0, WAIT_MILLIS_MAX));
-    String peer = PeersResource.known(exchange, peers);
+    String peer = agentOf(exchange);
     List<Pin> pins;
     exchange.waits();
     try {
@@ -203,7 +209,7 @@ public final class AgentResource {
         // The response has no body, so nothing may be leased.
         pins = List.of();
       } else {
-        pins = perGroup == 0 ? work.work(peer, max, wait) : work.work(peer, max, perGroup, wait);
+        pins = work.work(peer, max, perGroup, wait);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -279,7 +285,7 @@ public final class AgentResource {
   // ---- acknowledgements
 
   public void acknowledge(Exchange exchange) {
-    String peer = PeersResource.known(exchange, peers);
+    String peer = agentOf(exchange);
     List<Command.Acknowledge> told = Ndjson.all(exchange, line -> acknowledgement(peer, line));
     List<Outcome> outcomes = work.acknowledge(told);
     outcomes.forEach(AgentResource::check);
@@ -460,7 +466,7 @@ public final class AgentResource {
   }
 
   public void drift(Exchange exchange) {
-    String peer = PeersResource.known(exchange, peers);
+    String peer = agentOf(exchange);
     Map<Cid, Long> roots = new HashMap<>();
     List<Command.Verify> found =
         Ndjson.all(

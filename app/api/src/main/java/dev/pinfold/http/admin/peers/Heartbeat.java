@@ -1,5 +1,8 @@
 package dev.pinfold.http.admin.peers;
 
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonObject;
@@ -17,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// A parsed heartbeat. Unknown fields are ignored, so that agents may be newer than the server.
 ///
 /// @param collection the last garbage collection that the agent started; null if there was none
-/// @param swarm null for an agent of protocol version 1
-record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, @Nullable Swarm swarm) {
+record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, Swarm swarm) {
 
   /// @param version the version of the neighbor list that the agent has
   /// @param connected the IPFS peer ids of the neighbors that its daemon is connected to
@@ -55,24 +57,33 @@ record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, @Nullabl
             now,
             now);
     String version = ipfs.text("version", "", Integer.MAX_VALUE);
-    Swarm swarm = swarm(body.object());
+
     return new Heartbeat(
         peer,
         new HostReport(
             body.required("session", NAME_CHARS_MAX),
             version.substring(0, Math.min(VERSION_CHARS_MAX, version.length())),
-            swarm != null,
             confirmation(body.object()),
             disk(body.object()),
             PoolJson.read(body.object())),
         collection(body.object()),
-        swarm);
+        swarm(body.object()));
   }
 
-  private static HostReport.@Nullable Progress confirmation(JsonObject body) {
+  /// Returns the error for an agent of protocol version 1 or 2. Such an agent does not sync its
+  /// disk, so its replicas could justify an unpin and then be lost.
+  static ProblemException outdatedAgent() {
+    return new ProblemException(
+        Problem.of(
+            Problem.Kind.CONFLICT,
+            ErrorCodes.AGENT_OUTDATED,
+            "this agent is older than release 1.0.0; upgrade Pinfold on its host and restart the agent"));
+  }
+
+  private static HostReport.Progress confirmation(JsonObject body) {
     JsonValue value = body.optional("confirmation");
     if (value == null) {
-      return null;
+      throw outdatedAgent();
     }
     Members fields = Members.of(value.asObject());
     return new HostReport.Progress(
@@ -94,10 +105,10 @@ record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, @Nullabl
         (int) fields.number("inodes_percent", 0, 0, 100));
   }
 
-  private static @Nullable Swarm swarm(JsonObject body) {
+  private static Swarm swarm(JsonObject body) {
     JsonValue value = body.optional("swarm");
     if (value == null) {
-      return null;
+      return new Swarm("", List.of());
     }
     return new Swarm(
         Members.of(value.asObject()).text("version", "", VERSION_CHARS_MAX),

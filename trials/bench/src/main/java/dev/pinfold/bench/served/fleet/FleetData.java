@@ -163,7 +163,7 @@ record FleetData(int pins) {
       String id = id(peer);
       Map<String, String> tags = Map.of("rack", rack(peer));
       Peer host = new Peer(id, "", id, List.of(), "", capacity(), 0, tags, "", now, now);
-      services.work().heartbeat(host, new HostReport(SESSION, "", true, confirmed));
+      services.work().heartbeat(host, new HostReport(SESSION, confirmed));
     }
     services.sweeps().reconciler().triggers().repeatDue();
     try (Housekeeping housekeeping = services.housekeeping()) {

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -22,6 +24,7 @@ public final class SimulatedPeers implements AutoCloseable {
   private final String kind;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<Future<?>> tasks = new ArrayList<>();
+  private final Map<String, JsonNode> confirmations = new ConcurrentHashMap<>();
   private final LongAdder assignments = new LongAdder();
 
   private SimulatedPeers(List<ServerProcess> servers, List<String> ids, String kind)
@@ -69,14 +72,17 @@ public final class SimulatedPeers implements AutoCloseable {
   private void sendHeartbeats() throws IOException, InterruptedException {
     try (Client client = Client.admin(servers)) {
       for (String peer : ids) {
+        JsonNode last = confirmations.getOrDefault(peer, Client.JSON.missingNode());
         // The free space is so large that a real peer gets only the pins that name it.
         String status =
             """
-            {"name": "simulated", "session": "bench", "tags": {"kind": "%s"}, "ipfs":
+            {"name": "simulated", "session": "bench", "confirmation": {"id": %d, "synced": %d},
+             "tags": {"kind": "%s"}, "ipfs":
               {"up": true, "peer_id": "%s", "free_bytes": 1000000000000000, "repo_bytes": 0}}\
             """
-                .formatted(kind, peer);
-        client.call("PUT", "/v1/peers/" + peer, status);
+                .formatted(last.path("id").asLong(), last.path("time").asLong(), kind, peer);
+        String response = client.call("PUT", "/v1/peers/" + peer, status);
+        confirmations.put(peer, Client.JSON.readTree(response).path("confirmation"));
       }
     }
   }
