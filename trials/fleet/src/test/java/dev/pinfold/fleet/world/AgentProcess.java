@@ -50,6 +50,11 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
   /// Whether the server rejected the last heartbeat because the peer was removed.
   boolean removed;
 
+  /// When the agent first received the ID of its latest garbage collection.
+  long collectionOrdered;
+
+  private String collection = "";
+
   AgentProcess(World world, Host host, String peer) {
     super(world.scheduler, peer);
     this.world = world;
@@ -217,6 +222,11 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
     if (target.endsWith("/" + name())) {
       removed = status == 409;
       world.operator.heartbeatAnswered(answer);
+      String ordered = status == 200 ? parse(answer).path("gc").asText(collection) : collection;
+      if (!ordered.equals(collection)) {
+        collection = ordered;
+        collectionOrdered = world.scheduler.now();
+      }
     } else if (status == 200 && (target.contains("/work?") || target.endsWith("/acks"))) {
       for (JsonNode item : answer.lines().map(AgentProcess::parse).toList()) {
         Block root = Contents.of(Cid.parse(item.path("cid").asText()));

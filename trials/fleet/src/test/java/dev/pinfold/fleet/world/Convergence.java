@@ -238,6 +238,7 @@ final class Convergence {
         && host.space.room() - reservedOutsideClass(host, root) >= neededRoom(root)
         && !seemsFull(host)
         && !host.pool.isDegraded()
+        && !host.isReadOnly()
         && world.operator.isActive(host);
   }
 

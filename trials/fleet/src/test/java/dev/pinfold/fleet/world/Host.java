@@ -3,6 +3,7 @@ package dev.pinfold.fleet.world;
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
 import dev.pinfold.fleet.kubo.Daemon;
+import dev.pinfold.fleet.kubo.Repository;
 import dev.pinfold.fleet.kubo.RpcHandler;
 import dev.pinfold.fleet.runtime.Scheduler;
 import java.util.HashSet;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// A storage host: a daemon, its agents and the faults of its network.
 final class Host {
@@ -46,6 +48,13 @@ final class Host {
 
   boolean dropsResponses;
 
+  /// When a step last named this host.
+  long disturbedAt;
+
+  /// When the daemon last lost a pin without Pinfold's doing.
+  long pinsLostAt;
+
+  private @Nullable Repository snapshot;
   private final World world;
   private long downSince;
 
@@ -57,6 +66,7 @@ final class Host {
     this.location = location;
     this.space = new DiskSpace(world, this);
     this.pool = new ZfsPool(world, this);
+    disturbedAt = world.scheduler.now();
     daemon.onFetch = space::fetched;
     daemon.beforePut = space::beforeChange;
     daemon.hashOnRead = kind == Kind.HASH_ON_READ || kind == Kind.ZFS;
@@ -82,6 +92,22 @@ final class Host {
   boolean isReachable() {
     AgentProcess agent = agents.get(name);
     return agent != null && !agent.isSuspended() && !partitioned && daemon.process() != null;
+  }
+
+  /// Returns whether the host has had no fault since a time.
+  boolean isHealthySince(long time) {
+    return disturbedAt < time
+        && isReachable()
+        && !agents.get(name).removed
+        && !dropsResponses
+        && !hadSecondAgent
+        && !isReadOnly()
+        && !pool.isFaulty()
+        && daemon.latency == Daemon.NORMAL_LATENCY;
+  }
+
+  boolean canStore(long bytes) {
+    return daemon.process() != null && !isReadOnly() && daemon.disk.freeBytes() >= bytes;
   }
 
   String secondPeer() {
@@ -137,11 +163,62 @@ final class Host {
     wipeBlocks();
     daemon.disk.pins.clear();
     daemon.disk.guards.clear();
+    pinsLost();
+  }
+
+  private void pinsLost() {
+    pinsLostAt = world.scheduler.now();
+    world.manualPins.lost(this);
+  }
+
+  /// Removes pins and keeps their blocks, without an outage that the agent could notice.
+  void losePins(List<Block> roots) {
+    world.safety.beforeSilentLoss(this, roots);
+    daemon.disk.pins.removeIf(pin -> roots.contains(pin.whole()));
+    daemon.disk.guards.values().removeIf(block -> roots.contains(block.whole()));
+    pinsLost();
+  }
+
+  /// Copies the disk, unless it has an incomplete replica, which only a scrub would find again.
+  void takeSnapshot() {
+    Repository image = daemon.disk.image();
+    if (image.pins.stream().allMatch(image::hasCopy)) {
+      snapshot = image;
+    }
+  }
+
+  /// Stops the host, and returns its disk to the last snapshot.
+  void rollBack() {
+    if (snapshot != null) {
+      powerOff();
+      space.beforeChange();
+      daemon.disk.restore(snapshot);
+      snapshot.pins.forEach(root -> world.convergence.abandon(name, root.whole()));
+      snapshot.guards.values().forEach(root -> world.convergence.abandon(name, root.whole()));
+      pinsLost();
+    }
+  }
+
+  /// Rejects writes of blocks, and optionally of pins.
+  void setReadOnly(boolean pinsToo) {
+    daemon.disk.blocksReadOnly = true;
+    daemon.disk.pinsReadOnly = pinsToo;
+  }
+
+  boolean isReadOnly() {
+    return daemon.disk.blocksReadOnly;
+  }
+
+  void remount() {
+    daemon.disk.blocksReadOnly = false;
+    daemon.disk.pinsReadOnly = false;
   }
 
   void replaceDisk() {
     wipe();
     daemon.changeId();
+    snapshot = null;
+    remount();
   }
 
   /// Starts a garbage collection of which the agent knows nothing, as `--enable-gc` does.

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Safety {
   /// The time in which a fault can be unknown to the server: three heartbeats, and a probe or a
   /// refresh.
-  private static final long DETECTION = Servers.HEARTBEAT.multipliedBy(4).toNanos();
+  static final long DETECTION = Servers.HEARTBEAT.multipliedBy(4).toNanos();
 
   /// The time from the end of a hash until its result is stored.
   private static final long REPORT = 2 * Scheduler.SECOND;
@@ -61,6 +61,12 @@ final class Safety {
   private final Map<Replica, Long> flips = new HashMap<>();
 
   private final Set<Replica> flippedInFetch = new HashSet<>();
+
+  /// The time at which each replica last lost its pin without an outage.
+  private final Map<Replica, Long> lostPins = new HashMap<>();
+
+  /// The replicas whose pins are lost, and which the store still lists as pinned.
+  private final Set<Replica> unnoticed = new HashSet<>();
 
   Safety(World world) {
     this.world = world;
@@ -129,6 +135,13 @@ final class Safety {
                   assigned.putIfAbsent(
                       new Assignment(peer, pin.cid(), placement.epoch()), world.scheduler.now()));
     }
+    for (Replica replica : List.copyOf(unnoticed)) {
+      Placement placement = world.servers.placement(replica.peer(), replica.root());
+      if (placement == null || placement.status() != PlacementStatus.PINNED) {
+        unnoticed.remove(replica);
+        lateReports.put(replica, world.scheduler.now());
+      }
+    }
     flippedInFetch.forEach(replica -> flips.put(replica, world.scheduler.now()));
     flippedInFetch.removeIf(
         replica -> {
@@ -142,6 +155,27 @@ final class Safety {
     return !world.lies.claims(host, root)
         && root.dag().stream().anyMatch(host.daemon.disk::isFlipped)
         && flips.get(new Replica(host.name, root)) < unpin.decided - REPORT;
+  }
+
+  void beforeSilentLoss(Host host, List<Block> roots) {
+    recordFulfilled();
+    for (Block root : Contents.TARGETS) {
+      if (roots.contains(root.whole()) && isCredible(host, root)) {
+        Replica replica = new Replica(host.name, root);
+        lostPins.put(replica, world.scheduler.now());
+        lateReports.put(replica, world.scheduler.now());
+        unnoticed.add(replica);
+      }
+    }
+  }
+
+  /// Returns whether a replica has lost its pin so early that the check for an unpin must have
+  /// revealed it.
+  private boolean hasOlderLoss(Host host, Block root, Handout unpin) {
+    Replica replica = new Replica(host.name, root);
+    return unnoticed.contains(replica)
+        && !isCredible(host, root)
+        && lostPins.get(replica) < unpin.decided - REPORT;
   }
 
   void beforeOutage(Host host) {
@@ -179,6 +213,11 @@ final class Safety {
         .anyMatch(request -> request.root().equals(root) && world.clients.wasPinned(request));
   }
 
+  /// Returns whether content has been `pinned`, and has been wanted since before a time.
+  boolean isPromised(Block root, long before) {
+    return wasPromised(root) && required(root, before) > 0 && !world.takedowns.denies(root.cid());
+  }
+
   /// Returns whether a host has a complete copy on disk, or Pinfold has no means to know otherwise.
   private boolean isCredible(Host host, Block root) {
     Repository disk = host.daemon.disk;
@@ -194,13 +233,16 @@ final class Safety {
   }
 
   private boolean counts(Host host, Block root, Handout unpin) {
-    return !hasOlderFlip(host, root, unpin) && countsUnhashed(host, root, unpin);
+    return !hasOlderFlip(host, root, unpin)
+        && !hasOlderLoss(host, root, unpin)
+        && countsUnhashed(host, root, unpin);
   }
 
   private boolean countsUnhashed(Host host, Block root, Handout unpin) {
     Replica replica = new Replica(host.name, root);
     long unknownSince = unpin.sent - DETECTION;
     return isCredible(host, root)
+        || unnoticed.contains(replica)
         || lateReports.getOrDefault(replica, Long.MIN_VALUE) >= unknownSince
         || outages.getOrDefault(replica, Long.MIN_VALUE) >= Math.max(unknownSince, unpin.decided);
   }

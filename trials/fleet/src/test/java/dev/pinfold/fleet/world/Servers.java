@@ -46,9 +46,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The real services, housekeeping and admin API. Several servers share the store
@@ -91,6 +93,10 @@ final class Servers {
   final PinStore store;
   final List<Server> running = new ArrayList<>();
   boolean holdsUnpins;
+
+  /// When the servers last started, had an outage, changed their clock or removed a peer.
+  long disturbedAt;
+
   final Registry registry;
   private final Stores stores;
   private final Scheduler scheduler;
@@ -118,6 +124,7 @@ final class Servers {
       SimulatedProcess process = new ServerProcess("server" + i);
       running.add(process.call(() -> boot(process)));
     }
+    disturbedAt = scheduler.now();
     world.site.serversStarted();
   }
 
@@ -129,7 +136,7 @@ final class Servers {
     Services services =
         Services.over(
             new SlowCommits(),
-            registry,
+            world.storeOutages.guard(registry),
             new TimedCache(),
             new ServiceSettings(
                 -1,
@@ -216,6 +223,7 @@ final class Servers {
       world.tiers.endStays();
     }
     clockOffset = offsetNanos;
+    disturbedAt = scheduler.now();
     clockSetAt = scheduler.now();
   }
 
@@ -235,12 +243,20 @@ final class Servers {
     }
 
     @Override
+    protected <T extends @Nullable Object> T call(String operation, Supplier<T> call) {
+      world.storeOutages.requireStore();
+      return call.get();
+    }
+
+    @Override
     public List<Outcome> apply(List<Submission> batch) {
       if (batch.isEmpty()) {
         return List.of();
       }
       scheduler.delay();
-      return commit(batch);
+      return world.storeOutages.awaitStore()
+          ? commit(batch)
+          : Collections.nCopies(batch.size(), new Outcome.Unknown(StoreOutages.PROBLEM));
     }
 
     @Override
@@ -255,7 +271,9 @@ final class Servers {
         return List.of();
       }
       scheduler.delay();
-      return stores.canApplyAll(batch) ? commit(batch) : List.of();
+      return world.storeOutages.awaitStore() && stores.canApplyAll(batch)
+          ? commit(batch)
+          : List.of();
     }
 
     private List<Outcome> commit(List<Submission> batch) {
@@ -333,9 +351,15 @@ final class Servers {
   void failOver(long nanos) {
     kill();
     scheduler.sleep(nanos);
+    wereDown(nanos);
+    start();
+  }
+
+  /// Extends the times within which a running server must learn of a change.
+  void wereDown(long nanos) {
+    disturbedAt = scheduler.now();
     world.classes.serversWereDown(nanos);
     world.hosts.values().forEach(host -> host.space.serversWereDown(nanos));
-    start();
   }
 
   private void kill() {

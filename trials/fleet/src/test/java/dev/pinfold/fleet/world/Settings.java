@@ -1,6 +1,7 @@
 package dev.pinfold.fleet.world;
 
 import dev.pinfold.fleet.scenario.Scenario;
+import dev.pinfold.pins.service.ServiceSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,9 +36,12 @@ record Settings(
         values.put(words[1], Integer.valueOf(words[2]));
       }
     }
+    int reallocateAfter = take(values, "reallocate-after", 0);
     Settings settings =
         new Settings(
-            Duration.ofSeconds(take(values, "reallocate-after", 0)),
+            reallocateAfter < 0
+                ? ServiceSettings.DEFAULT.reallocateAfter()
+                : Duration.ofSeconds(reallocateAfter),
             take(values, "servers", 1),
             take(values, "attempts", ENDLESS),
             take(values, "upload-host", 0),

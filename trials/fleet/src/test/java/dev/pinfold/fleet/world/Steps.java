@@ -83,6 +83,13 @@ final class Steps {
       case "wipe" -> onHost(Host::wipe);
       case "wipe-blocks" -> onHost(Host::wipeBlocks);
       case "replace-disk" -> onHost(Host::replaceDisk);
+      case "lose-pins" -> onHost(host -> host.losePins(Contents.ROOTS));
+      case "lose-pin" -> onHost(host -> host.losePins(List.of(block())));
+      case "pin-by-hand" -> onHost(host -> world.manualPins.pin(host, block()));
+      case "snapshot" -> onHost(Host::takeSnapshot);
+      case "roll-back" -> onHost(Host::rollBack);
+      case "read-only" -> onHost(host -> host.setReadOnly(word().equals("all")));
+      case "remount" -> onHost(Host::remount);
       case "corrupt" -> onHost(host -> host.corrupt(block()));
       case "pin-incomplete" -> onHost(host -> host.daemon.disk.pinWithout(block(), block()));
       case "unreadable" -> onHost(host -> host.daemon.disk.setReadable(block(), false));
@@ -106,6 +113,7 @@ final class Steps {
       case "misreport-sizes" -> onHost(host -> world.lies.misreportSizes(host, word()));
 
       case "clock" -> servers.setClock(nanos());
+      case "store-outage" -> world.storeOutages.run(word().equals("hang"), nanos());
       case "failover" -> servers.failOver(nanos());
       case "backup" -> {
         servers.backUp();
@@ -165,6 +173,7 @@ final class Steps {
       if (List.of(host.name, host.location.rack(), "all").contains(name)) {
         position = arguments;
         action.accept(host);
+        host.disturbedAt = world.scheduler.now();
       }
     }
   }

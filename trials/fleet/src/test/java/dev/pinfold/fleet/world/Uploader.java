@@ -36,6 +36,7 @@ final class Uploader {
   /// The roots whose temporary pins a restore has made unknown to Pinfold.
   private final Set<Block> abandoned = new HashSet<>();
 
+  private final Set<Replica> received = new HashSet<>();
   private final Set<RequestId> accepted = new HashSet<>();
 
   Uploader(World world) {
@@ -65,13 +66,13 @@ final class Uploader {
 
   void upload(String owner, List<Block> roots, int min, int max) {
     Daemon daemon = daemon();
-    if (daemon.process() == null
-        || daemon.disk.freeBytes() < roots.stream().mapToLong(Block::dagBytes).sum()) {
+    if (host() != null && !host().canStore(roots.stream().mapToLong(Block::dagBytes).sum())) {
       return;
     }
 
     roots.forEach(daemon::add);
     recent.addAll(roots);
+    roots.forEach(root -> received.add(new Replica(daemon.toString(), root)));
     List<Cid> cids = roots.stream().map(Block::cid).toList();
     PinSpec spec = PinSpec.DEFAULT.toBuilder().replication(min, max).build();
     List<RequestId> ids =
@@ -96,6 +97,11 @@ final class Uploader {
               }
             });
     accepted.addAll(ids);
+  }
+
+  /// Returns whether an upload may have left a temporary pin on a host.
+  boolean hasPinned(Host host, Block root) {
+    return received.contains(new Replica(host.name, root));
   }
 
   boolean hasAccepted(RequestId id) {

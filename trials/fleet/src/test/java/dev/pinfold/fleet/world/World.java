@@ -52,6 +52,8 @@ public final class World {
   final Convergence convergence = new Convergence(this);
   final Accounts accounts = new Accounts(this);
   final QuotaStops quotaStops = new QuotaStops(this);
+  final ManualPins manualPins = new ManualPins(this);
+  final StoreOutages storeOutages = new StoreOutages(this);
   final Takedowns takedowns = new Takedowns(this);
   final StorageClasses classes = new StorageClasses(this);
   final Tiers tiers = new Tiers(this);
@@ -84,6 +86,7 @@ public final class World {
 
   void storeChanged() {
     safety.storeChanged();
+    manualPins.storeChanged();
     lies.recordUncontested();
     tiers.checkStays();
     clients.poll();
@@ -94,6 +97,7 @@ public final class World {
     safety.checkRequests();
     accounts.checkQuotas();
     takedowns.check();
+    manualPins.check();
     contentBackups.check();
   }
 
@@ -213,12 +217,14 @@ public final class World {
     boolean restricted =
         operator.hasActed()
             || hasSmallDisk()
-            || hosts.values().stream().anyMatch(host -> host.pool.isDegraded());
+            || hosts.values().stream()
+                .anyMatch(host -> host.pool.isDegraded() || host.isReadOnly());
     if (restricted) {
       await(1, convergence::checkRestricted, this::operate);
       scheduler.trace(() -> "STEP (restrictions end)");
       hosts.values().forEach(host -> host.space.enlarge());
       hosts.values().forEach(host -> host.pool.replaceDevice());
+      hosts.values().forEach(Host::remount);
     }
     boolean revisited = restricted || settings.racks();
     await(
@@ -296,6 +302,7 @@ public final class World {
 
   void removePeer(String peer) {
     convergence.peerRemoved(peer);
+    servers.disturbedAt = scheduler.now();
     servers.request("DELETE", "/v1/peers/" + peer, "");
   }
 

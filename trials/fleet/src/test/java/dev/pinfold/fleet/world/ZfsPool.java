@@ -32,6 +32,10 @@ final class ZfsPool {
     return degraded;
   }
 
+  boolean isFaulty() {
+    return degraded || suspended || hanging;
+  }
+
   void degrade() {
     degraded = exists();
   }
