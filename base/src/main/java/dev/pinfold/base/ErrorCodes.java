@@ -27,6 +27,7 @@ public final class ErrorCodes {
   public static final String BACKUP_OF_ANOTHER_DATABASE = "backup_of_another_database";
   public static final String BACKUP_OF_ANOTHER_TIMELINE = "backup_of_another_timeline";
   public static final String BACKUP_TARGET_UNSUITABLE = "backup_target_unsuitable";
+  public static final String BACKUP_TIME_AMBIGUOUS = "backup_time_ambiguous";
   public static final String BACKUP_UNREACHABLE = "backup_unreachable";
   public static final String BATCH_TOO_LARGE = "batch_too_large";
   public static final String BODY_TOO_LONG = "body_too_long";
@@ -47,6 +48,7 @@ public final class ErrorCodes {
   public static final String CID_NOT_PINNED = "cid_not_pinned";
   public static final String CIPHER_MISSING = "cipher_missing";
   public static final String CLASS_NOT_ALLOWED = "class_not_allowed";
+  public static final String CLOCK_DIFFERS = "clock_differs";
   public static final String CLUSTER_UNREACHABLE = "cluster_unreachable";
   public static final String CLUSTERS_CONFLICT = "clusters_conflict";
   public static final String CLUSTERS_DIFFER = "clusters_differ";

@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.base.SteadyClock;
 import dev.pinfold.agent.pool.PoolMonitor;
 import dev.pinfold.agent.pool.SyncingCoordinator;
 import dev.pinfold.agent.pool.ZfsDataset;
@@ -79,6 +80,7 @@ public final class Agent implements AutoCloseable {
   private final Coordinator coordinator;
   private final KuboClient daemon;
   private final Clock clock;
+  private final SteadyClock steadyClock;
   private final RandomGenerator random;
   private final AtomicLong session;
 
@@ -123,7 +125,7 @@ public final class Agent implements AutoCloseable {
   private boolean closed;
 
   /// @param daemon the caller remains responsible for closing it
-  /// @param clock used only for the times in [#figures()]
+  /// @param clock used only for reports; no decision of the agent depends on it
   /// @param random used for the session id, jitter and hash salts
   public Agent(
       AgentOptions options,
@@ -138,6 +140,7 @@ public final class Agent implements AutoCloseable {
     this.coordinator =
         dataset == null ? remote : new SyncingCoordinator(remote, dataset, options.times().probe());
     this.clock = clock;
+    this.steadyClock = new SteadyClock(clock);
     this.random = new SplittableRandom(random.nextLong());
     this.session = new AtomicLong(random.nextLong());
     AgentOptions.Times times = options.times();
@@ -432,7 +435,8 @@ public final class Agent implements AutoCloseable {
         disk.details(),
         gateway.state(),
         exporter.report(),
-        pool == null ? null : pool.state());
+        pool == null ? null : pool.state(),
+ steadyClock.read());
   }
 
   private void instructed(Heartbeat sent, Heartbeat.Answer answer) {

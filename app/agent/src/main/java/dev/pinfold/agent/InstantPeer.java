@@ -181,6 +181,7 @@ public final class InstantPeer implements AutoCloseable {
         null,
         null,
         null,
+        null,
         null);
   }
 

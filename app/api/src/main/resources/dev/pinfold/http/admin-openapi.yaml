@@ -2805,6 +2805,21 @@ paths:
                 $ref: "#/components/schemas/ContentBackupStatus"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/backup/content/start-new:
+    post:
+      operationId: startNewContentBackup
+      tags: [backup]
+      summary: Start a new content backup in an empty destination
+      description: Gives up the missing backup, and exports all pins again. It fails unless the alert `content_missing` is firing.
+      responses:
+        "200":
+          description: The new backup has started.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ContentBackupStatus"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/backup/verify:
     post:
       operationId: verifyBackup
@@ -4205,6 +4220,44 @@ paths:
                     description: The listen address of the Pinning Service API. Null if it is disabled or has a random port.
         default:
           $ref: "#/components/responses/Problem"
+  /v1/clock:
+    get:
+      operationId: getClock
+      tags: [pinset]
+      summary: Get the server's time, and whether it is confirmed
+      responses:
+        "200":
+          description: The state of the clock.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Clock"
+        default:
+          $ref: "#/components/responses/Problem"
+    put:
+      operationId: confirmClock
+      tags: [pinset]
+      summary: Confirm the server's time, so that expiry and pruning resume
+      description: Fails with `clock_differs` unless the server's clock shows the given time, to within a minute.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [time]
+              additionalProperties: false
+              properties:
+                time: {type: string, format: date-time}
+      responses:
+        "200":
+          description: The clock is confirmed.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Clock"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/alerts:
     get:
       operationId: alerts
@@ -5499,6 +5552,18 @@ components:
         full: {type: boolean}
         reserve_bytes: {type: integer}
         file_system_measured: {type: boolean}
+    Clock:
+      type: object
+      required: [time, confirmed, expected]
+      properties:
+        time: {type: string, format: date-time}
+        confirmed:
+          type: boolean
+          description: While it is false, nothing expires or is pruned.
+        expected:
+          type: string
+          format: date-time
+          description: The last confirmed time, plus the running time since.
     Heartbeat:
       type: object
       required: [session, ipfs, confirmation]
@@ -5509,6 +5574,12 @@ components:
           maxLength: 255
           description: An ID that changes each time the agent starts.
         agent_version: {type: string, maxLength: 128}
+        clock:
+          type: object
+          required: [time, steady_ms]
+          properties:
+            time: {type: integer, minimum: 0, description: The host's time in milliseconds since 1970.}
+            steady_ms: {type: integer, minimum: 0, description: The time since the agent's start or the last jump of that clock.}
         tags:
           type: object
           maxProperties: 64

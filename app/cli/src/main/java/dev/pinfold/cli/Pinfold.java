@@ -1,5 +1,6 @@
 package dev.pinfold.cli;
 
+import dev.pinfold.cli.client.admin.ConfirmClockCommand;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -219,6 +220,7 @@ public final class Pinfold implements RootCommand, Runnable {
             .with("follow", FollowCommand::new)
             .with("wait", WaitCommand::new)
             .with("doctor", DoctorCommand::new)
+            .with("confirm-clock", ConfirmClockCommand::new)
             .with("version", VersionCommand::new)
             .heading("Manage pins")
             .withGroup(PinCommand.NAME, PinCommand::commandLine)

@@ -1,5 +1,7 @@
 package dev.pinfold.pins;
 
+import java.util.concurrent.atomic.AtomicLong;
+import dev.pinfold.base.SteadyClock;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -7,16 +9,29 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 
 /// A clock that tests advance manually.
-public final class HandClock extends Clock {
+public final class HandClock extends Clock implements SteadyClock.Monotonic {
 
+  private final AtomicLong nanos = new AtomicLong();
   private volatile Instant now;
 
   public HandClock(Instant start) {
     this.now = start;
   }
 
+  /// Lets time pass. A negative duration is a [#jump].
   public void advance(Duration by) {
+    nanos.addAndGet(by.isNegative() ? 0 : by.toNanos());
+    jump(by);
+  }
+
+  /// Sets the wall clock, while no time passes.
+  public void jump(Duration by) {
     now = now.plus(by);
+  }
+
+  @Override
+  public long nanoTime() {
+    return nanos.get();
   }
 
   @Override

@@ -72,13 +72,13 @@ public final class Pruning {
       boolean needed = continuous && (left > 0 || i + 1 == all.size());
       start = needed ? export.ended() : start;
       if (i + 1 < all.size()) {
-        long interval = Duration.between(export.ended(), all.get(i + 1).ended()).toMillis();
+        long interval = Duration.between(export.ended(), notAhead(all.get(i + 1).ended())).toMillis();
         left -= Math.clamp(interval, 0, Math.ceilDiv(length, 2));
       }
       String reason = needed ? "needed for point-in-time recovery" : "";
       candidates.add(
           new Retention.Candidate(
-              export.name(), export.ended(), i, left > 0 ? "within keep-moments" : reason));
+              export.name(), notAhead(export.ended()), i, left > 0 ? "within keep-moments" : reason));
     }
     if (continuous) {
       changes.putAll(archived.upTo(start));
@@ -96,9 +96,9 @@ public final class Pruning {
 
   /// Returns the start of the point-in-time recovery window. The interval between two base backups
   /// counts for at most half of the window, so a long outage or a clock jump cannot use it up.
-  private static long since(Timeline timeline, long length) {
+  private long since(Timeline timeline, long length) {
     Part newest = timeline.at(Moment.NEWEST);
-    long time = newest == null ? 0 : newest.end().time();
+    long time = newest == null ? 0 : notAhead(newest.end().moment()).toEpochMilli();
     long left = length;
     for (BaseBackup base : timeline.bases().reversed()) {
       long step = Math.clamp(time - base.from(), 0, Math.ceilDiv(length, 2));
@@ -109,6 +109,12 @@ public final class Pruning {
       time = Math.min(time, base.from());
     }
     return 0;
+  }
+
+  /// A time in the future comes from a wrong clock, and must not age the earlier backups.
+  private Instant notAhead(Instant time) {
+    Instant now = clock.instant();
+    return time.isAfter(now) ? now : time;
   }
 
   /// Returns all parts that are needed to restore any time from `since` onward.
@@ -135,7 +141,7 @@ public final class Pruning {
       candidates.add(
           new Retention.Candidate(
               base.name(),
-              base.end().moment(),
+              notAhead(base.end().moment()),
               candidates.size(),
               needed.contains(base) ? "needed for point-in-time recovery" : ""));
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.agent.protocol;
 
+import dev.pinfold.base.SteadyClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param gateway null for a peer without a daemon
 /// @param export null for a peer without a daemon
 /// @param pool null for an agent without a dataset
+/// @param clock null for a peer without a host
 public record Heartbeat(
     String peer,
     String name,
@@ -31,7 +33,8 @@ public record Heartbeat(
     @Nullable Disk disk,
     @Nullable Gateway gateway,
     Export.@Nullable Report export,
-    @Nullable PoolState pool) {
+    @Nullable PoolState pool,
+    SteadyClock.@Nullable Reading clock) {
 
   public Heartbeat {
     tags = Map.copyOf(tags);

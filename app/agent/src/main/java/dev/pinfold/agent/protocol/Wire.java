@@ -1,5 +1,6 @@
 package dev.pinfold.agent.protocol;
 
+import dev.pinfold.base.SteadyClock;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -52,6 +53,12 @@ final class Wire {
           .put("reserve_bytes", disk.reserveBytes())
           .put("file_system", disk.fileSystem())
           .put("inodes_percent", disk.inodesPercent());
+    }
+    SteadyClock.Reading clock = heartbeat.clock();
+    if (clock != null) {
+      node.putObject("clock")
+          .put("time", Math.max(0, clock.time().toEpochMilli()))
+          .put("steady_ms", clock.steady().toMillis());
     }
     PoolState pool = heartbeat.pool();
     if (pool != null) {

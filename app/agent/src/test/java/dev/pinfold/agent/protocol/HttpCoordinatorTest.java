@@ -1,5 +1,7 @@
 package dev.pinfold.agent.protocol;
 
+import java.time.Instant;
+import dev.pinfold.base.SteadyClock;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -79,7 +81,8 @@ final class HttpCoordinatorTest {
             null,
             null,
             null,
-            null);
+            null,
+ new SteadyClock.Reading(Instant.ofEpochMilli(77), Duration.ofSeconds(9), Duration.ofSeconds(5)));
     assertEquals(
         new Heartbeat.Answer(Duration.ofMillis(2500), "gc-7", null),
         coordinator.heartbeat(heartbeat));
@@ -94,6 +97,7 @@ final class HttpCoordinatorTest {
                      "addresses":["/ip4/192.0.2.7/tcp/4001"],"version":"kubo/0.43.1",
                      "free_bytes":9,"repo_bytes":8},
              "in_flight":{"queued":12,"pinning":10,"unpinning":1,"unacknowledged":3},
+             "clock":{"time":77,"steady_ms":5000},
              "confirmation":{"generation":2,"id":7,"synced":9},
              "gc":{"id":"gc-6","state":"failed","removed":5,"error":"no space",
                    "freed":["Qm1"]}}

@@ -178,6 +178,8 @@ public final class AdminApi {
           .add("GET /v1/tiers", READ, RETRY, a -> a.tiers::list)
           .add("GET /v1/usage", OWNER_READ, RETRY, a -> a.usage::list)
           .add("POST /v1/usage/reopen", ADMINISTER, ONCE, NONE, a -> a.usage::reopen)
+          .add("GET /v1/clock", READ, RETRY, a -> a.clock::get)
+          .add("PUT /v1/clock", ADMINISTER, RETRY, kib(4), a -> a.clock::confirm)
           .add("GET /v1/overview", READ, RETRY, a -> a.overview::counts)
           .add("GET /v1/history", READ, RETRY, a -> a.overview::history)
           .add("GET /v1/alerts", READ, RETRY, a -> a.alerts::list)
@@ -206,6 +208,7 @@ public final class AdminApi {
   private final JobsResource jobs;
   private final OverviewResource overview;
   private final UsageResource usage;
+  private final ClockResource clock;
   private final ClassesResource classes;
   private final TiersResource tiers;
   private final AlertsResource alerts;
@@ -254,7 +257,8 @@ public final class AdminApi {
     Owners ownerList = services.owners();
     Clock clock = services.clock();
     Audit audit = new Audit(services.audit());
-    EditJson edits = new EditJson(clock, highest);
+    Clock deadlines = services.confirmedClock().forDeadlines();
+    EditJson edits = new EditJson(deadlines, highest);
     this.front = front;
     this.session = new SessionResource(services.sessions(), publicUrl);
     this.requests = new RequestsResource(services, edits);
@@ -263,6 +267,7 @@ public final class AdminApi {
     this.classes = new ClassesResource(services);
     this.ownerHealth = new OwnerHealthResource(services);
     this.tiers = new TiersResource(services.peers());
+    this.clock = new ClockResource(services.confirmedClock(), audit);
     this.usage = new UsageResource(services);
     this.alerts = new AlertsResource(services, front.readiness(), mover, alerts);
     this.owners =
@@ -287,7 +292,8 @@ public final class AdminApi {
             services.peers(),
             new PeerGateways(services.registry()),
             store,
-            clock);
+            clock,
+ services.confirmedClock());
     this.backup = new AgentBackupResource(services.work(), services.peers());
     this.capacity = new CapacityResource(services);
     this.repair = new RepairResource(services, audit);
@@ -295,11 +301,11 @@ public final class AdminApi {
     this.scrubs = new ScrubResource(services.peers());
     this.pins = new PinsResource(services);
     this.retrying = new RetryingResource(services);
-    this.owned = new OwnedPinsResource(service, store, services.peers(), ownerList, clock);
-    this.bulk = new BulkResource(service, store, services.peers(), ownerList, clock);
+    this.owned = new OwnedPinsResource(service, store, services.peers(), ownerList, deadlines);
+    this.bulk = new BulkResource(service, store, services.peers(), ownerList, deadlines);
     this.imports =
         new ImportResource(
-            service, store, services.registry(), ownerList, importOwner, clock, audit);
+            service, store, services.registry(), ownerList, importOwner, deadlines, audit);
     this.exports = new ExportResource(store);
     this.changes = new ChangesResource(store, ownerList);
     this.state = new StateResource(mover.serving(), clock);

@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin;
 
+import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.base.Problem;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Parameters;
@@ -39,6 +40,10 @@ record AlertsResource(
   /// Appends the firing alerts. Those that need no read from the store come first.
   void addTo(List<Alert> alerts) {
     readiness.get().forEach(reason -> alerts.add(new Alert("server", "not_ready", "", reason)));
+    ConfirmedClock.Status clock = services.confirmedClock().status();
+    if (!clock.confirmed()) {
+      alerts.add(new Alert("server", "clock_unconfirmed", "", clock.message()));
+    }
     ofHealth(alerts);
     alerts.addAll(ofParts.get());
     ofMove(alerts);

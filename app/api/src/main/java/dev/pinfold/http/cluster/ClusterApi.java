@@ -182,7 +182,7 @@ public final class ClusterApi {
     this.local = new LocalPeer(peers, identity.localPeer(), daemon);
     this.clusterPeers = new ClusterPeers(peers, sweeps, identity, local, collecting);
     this.metrics = new PeerMetrics(peers, store, clock);
-    this.uploadHandler = new UploadHandler(uploads, clock);
+    this.uploadHandler = new UploadHandler(uploads, service.confirmedClock().forDeadlines());
   }
 
   /// Wraps a handler that writes, so that suspended owners are rejected.
@@ -403,7 +403,7 @@ public final class ClusterApi {
   // ---- changes
 
   private void pin(Exchange exchange, Cid cid) {
-    PinSpec spec = PinOptions.read(exchange.query(), clock);
+    PinSpec spec = PinOptions.read(exchange.query(), service.confirmedClock().forDeadlines());
     Owner owner = owner(exchange);
     Operation operation = IdempotencyKey.relayed(exchange, owner.number(), 0);
     Pin pin = service.want(owner, PinOptions.wish(cid, spec).as(operation)).pin();

@@ -408,7 +408,7 @@ public final class ResumableUploads implements AutoCloseable {
   }
 
   private boolean removeIfEnded(UploadRecord record) {
-    if (record.expires().isAfter(now()) && record.grant().findOwner(services.owners()) != null) {
+    if (!services.confirmedClock().hasPassed(record.expires()) && record.grant().findOwner(services.owners()) != null) {
       return false;
     }
     if (UploadRecord.update(

@@ -110,7 +110,7 @@ final class UploadUrls {
   private boolean removeIfEnded(String id, byte[] json) {
     Url url = decode(id, json);
     boolean ended =
-        !url.expires().isAfter(services.clock().instant())
+        services.confirmedClock().hasPassed(url.expires())
             || url.grant().findOwner(services.owners()) == null;
     if (ended) {
       remove(id);

@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin;
 
+import dev.pinfold.base.SteadyClock;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -248,6 +249,11 @@ final class TestServer implements AutoCloseable {
     clock.offset = clock.offset.plus(time);
   }
 
+  /// Sets the wall clock, while no time passes.
+  void jump(Duration by) {
+    clock.error = clock.error.plus(by);
+  }
+
   Instant now() {
     return clock.instant();
   }
@@ -311,7 +317,8 @@ final class TestServer implements AutoCloseable {
     store.close();
   }
 
-  private static final class MovingClock extends Clock {
+  private static final class MovingClock extends Clock implements SteadyClock.Monotonic {
+    private volatile Duration error = Duration.ZERO;
     private volatile Duration offset = Duration.ZERO;
 
     @Override
@@ -324,9 +331,14 @@ final class TestServer implements AutoCloseable {
       return this;
     }
 
-    @Override
-    public Instant instant() {
-      return Instant.now().plus(offset);
+  @Override
+  public long nanoTime() {
+    return System.nanoTime() + offset.toNanos();
+  }
+
+  @Override
+  public Instant instant() {
+      return Instant.now().plus(offset).plus(error);
     }
   }
 }

@@ -56,7 +56,8 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
               store.mover().serving()::now,
               Objects.requireNonNull(store.backends().cqlStore()).changeHistory(),
               archive,
-              clock());
+              clock(),
+              store.services().confirmedClock());
       exports.start();
       closing.add("backup", exports::close);
       return exports;
@@ -151,7 +152,7 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
   }
 
   private RunningBackup run(Archiving archiving, Archive into, BooleanSupplier serves) {
-    BackupWork work = new BackupWork(backup, archiving, into, serves, clock());
+    BackupWork work = new BackupWork(backup, archiving, into, serves, clock(), context.store().services().confirmedClock());
     work.start();
     closing.add("backup", work::close);
     return work;

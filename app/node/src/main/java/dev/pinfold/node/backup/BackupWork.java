@@ -1,5 +1,6 @@
 package dev.pinfold.node.backup;
 
+import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Archiver;
 import dev.pinfold.backup.Pruning;
@@ -41,6 +42,7 @@ final class BackupWork implements RunningBackup {
   private final Archive archive;
   private final BooleanSupplier serves;
   private final Clock clock;
+  private final ConfirmedClock confirmed;
   private final Archiving archiver;
   private final BackupVerifier verifying;
   private final BackupTask journal;
@@ -51,6 +53,7 @@ final class BackupWork implements RunningBackup {
   private volatile long complete = System.nanoTime();
 
   private volatile @Nullable String pruningFailure;
+  private boolean pruningPostponed;
   private long nextUpkeep = System.nanoTime();
   private final Backoff upkeepRetries = new Backoff(SECOND, RETRY_MAX);
   private final AlertLog log;
@@ -62,11 +65,13 @@ final class BackupWork implements RunningBackup {
       Archiving archiver,
       Archive archive,
       BooleanSupplier serves,
-      Clock clock) {
+      Clock clock,
+      ConfirmedClock confirmed) {
     this.config = config;
     this.archive = archive;
     this.serves = serves;
     this.clock = clock;
+    this.confirmed = confirmed;
     this.archiver = archiver;
     this.log = new AlertLog(archive.location());
     this.verifying = new BackupVerifier(archive, archiver, config, clock);
@@ -95,6 +100,10 @@ final class BackupWork implements RunningBackup {
 
   private void keepBases() throws IOException, InterruptedException {
     // Prune first, even while writes fail, because that may free space on a full destination.
+    if (pruningPostponed && confirmed.status().confirmed()) {
+      pruningPostponed = false;
+      nextUpkeep = System.nanoTime();
+    }
     if (archiver.progress() != null && System.nanoTime() - nextUpkeep >= 0) {
       pruningFailure = BackupTask.attempt(this::upkeep);
       if (pruningFailure == null) {
@@ -112,6 +121,10 @@ final class BackupWork implements RunningBackup {
 
   private void upkeep() {
     archiver.survey();
+    pruningPostponed = !confirmed.isConfirmed();
+    if (pruningPostponed) {
+      return;
+    }
     Pruning pruning = new Pruning(archive, config.keep(), clock);
     if (!pruning.isHeld()) {
       if (pruning.objects() > 0) {

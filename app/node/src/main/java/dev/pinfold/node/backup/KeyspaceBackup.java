@@ -1,5 +1,6 @@
 package dev.pinfold.node.backup;
 
+import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.ChangeArchive;
 import dev.pinfold.backup.Export;
@@ -76,6 +77,7 @@ final class KeyspaceBackup implements RunningBackup {
   private final Duration interval;
   private final ExportTrial trial;
   private final Clock clock;
+  private final ConfirmedClock confirmed;
   private final Instant started;
   private final List<BackupTask> tasks;
   private final Chore exporting = new Chore();
@@ -104,7 +106,9 @@ final class KeyspaceBackup implements RunningBackup {
       Supplier<Backend> store,
       ChangeHistory history,
       Archive archive,
-      Clock clock) {
+      Clock clock,
+      ConfirmedClock confirmed) {
+    this.confirmed = confirmed;
     this.config = Objects.requireNonNull(node.backup());
     this.store = store;
     this.archive = archive;
@@ -298,7 +302,7 @@ final class KeyspaceBackup implements RunningBackup {
 
   private void prune() {
     Pruning plan = new Pruning(archive, config.keep(), clock);
-    if (!plan.isHeld()) {
+    if (confirmed.isConfirmed() && !plan.isHeld()) {
       plan.run();
     }
   }

@@ -169,7 +169,7 @@ public record RoleApis(Apis policies, Map<String, Api> byName, @Nullable AdminAp
                       services.store(),
                       services.owners(),
                       services.peers(),
-                      new UploadHandler(uploads, services.clock()),
+                      new UploadHandler(uploads, services.confirmedClock().forDeadlines()),
                       new Collecting(
                           services.peers(), services.collections(), identity, uploads.daemon()),
                       daemon,

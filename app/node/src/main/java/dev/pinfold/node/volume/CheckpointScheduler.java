@@ -1,5 +1,6 @@
 package dev.pinfold.node.volume;
 
+import java.util.function.BooleanSupplier;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
@@ -36,6 +37,7 @@ public final class CheckpointScheduler implements Checkpoints, AutoCloseable {
   private final Supplier<@Nullable Database> database;
   private final CheckpointMetrics metrics;
   private final Clock clock;
+  private final BooleanSupplier clockConfirmed;
   private final Grid grid;
   private final Catalogue catalogue;
   private final Pruning pruning;
@@ -48,16 +50,19 @@ public final class CheckpointScheduler implements Checkpoints, AutoCloseable {
   private boolean closed;
 
   /// @param database supplies the database on the volume, or null while no store uses it
+  /// @param clockConfirmed whether a new checkpoint may cause old ones to be destroyed
   /// @throws ProblemException `invalid_grid`
   public CheckpointScheduler(
       Volume volume,
       Supplier<@Nullable Database> database,
       CheckpointMetrics metrics,
-      Clock clock) {
+      Clock clock,
+      BooleanSupplier clockConfirmed) {
     this.volume = volume;
     this.database = database;
     this.metrics = metrics;
     this.clock = clock;
+    this.clockConfirmed = clockConfirmed;
     this.grid = Grid.parse(volume.spec().checkpoints().keep());
     this.catalogue = new Catalogue(volume.zfs().tool());
     this.pruning = new Pruning(volume.zfs(), volume.place());
@@ -178,7 +183,9 @@ public final class CheckpointScheduler implements Checkpoints, AutoCloseable {
   /// Destroys expired checkpoints. A failure here does not fail the new checkpoint.
   private void prune() {
     try {
-      destroyDue();
+      if (clockConfirmed.getAsBoolean()) {
+        destroyDue();
+      }
     } catch (RuntimeException e) {
       warn("cannot destroy expired checkpoints", e);
     }

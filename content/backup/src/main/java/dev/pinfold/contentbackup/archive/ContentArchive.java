@@ -39,10 +39,7 @@ public final class ContentArchive implements AutoCloseable {
     this.parts = ArchiveParts.of(target, key, services, options);
     this.lease =
         new MaintenanceLease(
-            parts.state(),
-            services.clock(),
-            parts.publisher().newId(),
-            services.settings().operationsKept());
+parts.state(), services, parts.publisher().newId());
   }
 
   /// Checks that a target can be read with a key. It writes nothing.

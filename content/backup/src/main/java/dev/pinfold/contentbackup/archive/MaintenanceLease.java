@@ -1,5 +1,7 @@
 package dev.pinfold.contentbackup.archive;
 
+import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.clock.ConfirmedClock;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.time.Clock;
@@ -16,8 +18,12 @@ final class MaintenanceLease {
 
   private final ArchiveState state;
   private final Clock clock;
+  private final ConfirmedClock confirmed;
   private final String self;
+
+  /// The time for which the store keeps the events of a removed pin.
   private final Duration historyKept;
+
   private boolean started;
   private boolean held;
   private long retentionTime;
@@ -37,12 +43,12 @@ final class MaintenanceLease {
   }
 
   /// @param self an id of this process
-  /// @param historyKept the time for which the store keeps the events of a removed pin
-  MaintenanceLease(ArchiveState state, Clock clock, String self, Duration historyKept) {
+  MaintenanceLease(ArchiveState state, Services services, String self) {
     this.state = state;
-    this.clock = clock;
+    this.clock = services.clock();
+    this.confirmed = services.confirmedClock();
     this.self = self;
-    this.historyKept = historyKept;
+    this.historyKept = services.settings().operationsKept();
   }
 
   /// Renews the lease, or acquires it if it has not changed for a whole term.
@@ -90,14 +96,15 @@ final class MaintenanceLease {
     return seen.path("server").asText().equals(self);
   }
 
-  /// Adds the time since the last call to the retention time, unless it is a pause or a clock jump.
+  /// Adds the time since the last call to the retention time, unless it is a pause or the clock is
+  /// unconfirmed.
   ///
   /// @param continuous false for this holder's first call, which would compare two servers' clocks
   void advance(boolean continuous) {
     long now = clock.millis();
     long elapsed = now - advanced;
     if (continuous && elapsed >= 0 && elapsed < TERM_MILLIS) {
-      retentionTime += elapsed;
+      retentionTime += confirmed.isConfirmed() ? elapsed : 0;
     } else if (elapsed > historyKept.toMillis() / 2) {
       // A CID may have been pinned and unpinned meanwhile without a remaining event.
       state.changeProgress(progress -> progress.retentionFloor = retentionTime);

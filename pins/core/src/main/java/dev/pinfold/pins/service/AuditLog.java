@@ -179,8 +179,12 @@ public final class AuditLog {
   ///
   /// @return whether there is more to remove
   public boolean forget() {
-    Instant now = clock.instant();
-    if (!now.isBefore(forgotten) && now.isBefore(forgotten.plus(FORGET_EVERY))) {
+    return forget(clock.instant());
+  }
+
+  /// @param now null while the clock is unconfirmed
+  boolean forget(@Nullable Instant now) {
+    if (now == null || (!now.isBefore(forgotten) && now.isBefore(forgotten.plus(FORGET_EVERY)))) {
       return false;
     }
     SortedMap<String, byte[]> old = RecordKind.AUDIT.list(registry, lastKept(now), PAGE);

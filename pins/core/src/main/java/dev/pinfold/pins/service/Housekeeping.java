@@ -89,6 +89,7 @@ public final class Housekeeping implements AutoCloseable {
     this.clock = clock;
     Stream<BooleanSupplier> own =
         Stream.of(
+            service.confirmedClock()::step,
             this::expireRequests,
             this::findLostPeers,
             this::countQueues,
@@ -168,7 +169,11 @@ public final class Housekeeping implements AutoCloseable {
   }
 
   private boolean deleteOldOperations() {
-    Instant before = clock.instant().minus(settings.operationsKept());
+    Instant now = service.confirmedClock().now();
+    if (now == null) {
+      return false;
+    }
+    Instant before = now.minus(settings.operationsKept());
     Duration interval = store.idlePollInterval().multipliedBy(FORGET_INTERVALS);
     if (Duration.between(forgotten, before).abs().compareTo(interval) < 0) {
       return false;

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -72,6 +73,7 @@ public final class PinService {
   private final PinWriter writer;
   private final Retentions retentions;
   private final ShardedContent sharded;
+  private final ConfirmedClock confirmedClock;
   private final Wiring wiring;
   private final QuotaEvents quotaEvents = new QuotaEvents();
   private volatile @Nullable ContentFilter filter;
@@ -84,6 +86,8 @@ public final class PinService {
     this.ids = new RequestIds(clock, random);
     this.specs = new SpecRules(settings.replicationMin(), settings.replicationMax());
     Registry registry = peers.registry();
+    this.confirmedClock =
+        new ConfirmedClock(registry, clock, peers.lastSeen(), settings.heartbeat().multipliedBy(3));
     UploadReservations uploads = new UploadReservations(registry);
     this.quotas = new Quotas(store, uploads);
     ByteLimits limits = new ByteLimits(registry, store, clock);
@@ -153,6 +157,11 @@ public final class PinService {
   /// call this method, because their released signatures have no parameters for these objects.
   Wiring wiring() {
     return wiring;
+  }
+
+  /// Returns the clock by which everything in this store expires.
+  public ConfirmedClock confirmedClock() {
+    return confirmedClock;
   }
 
   /// The store, for reading.
@@ -881,7 +890,10 @@ public final class PinService {
   ///
   /// @return their number
   int expire(int max) {
-    Instant now = clock.instant();
+    Instant now = confirmedClock.now();
+    if (now == null) {
+      return 0;
+    }
     List<PinRequest> due = store.due(now, max);
     List<Outcome> outcomes =
         writer.apply(

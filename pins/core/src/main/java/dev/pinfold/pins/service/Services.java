@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
@@ -71,6 +72,11 @@ public record Services(
     return pins.wiring().store();
   }
 
+  /// Returns the clock by which everything in this store expires.
+  public ConfirmedClock confirmedClock() {
+    return pins.confirmedClock();
+  }
+
   /// Returns the owners' limits on stored bytes.
   public ByteQuotas byteQuotas() {
     return pins.wiring().byteQuotas();
@@ -132,7 +138,7 @@ public record Services(
         settings,
         clock,
         new ClockWatch(peers, work, sweeps, settings, clock)::step,
-        audit::forget,
+        () -> audit.forget(confirmedClock().now()),
         sessions::forget,
         work.restoreMark()::step,
         work.sizeDisputes()::step,

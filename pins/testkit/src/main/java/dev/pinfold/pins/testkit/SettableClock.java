@@ -1,5 +1,7 @@
 package dev.pinfold.pins.testkit;
 
+import java.util.concurrent.atomic.AtomicLong;
+import dev.pinfold.base.SteadyClock;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,17 +12,29 @@ import java.util.concurrent.atomic.AtomicReference;
 /// A clock that tests advance manually.
 ///
 /// Thread-safe.
-public final class SettableClock extends Clock {
+public final class SettableClock extends Clock implements SteadyClock.Monotonic {
 
   private final AtomicReference<Instant> now;
+  private final AtomicLong nanos = new AtomicLong();
 
   public SettableClock(Instant start) {
     this.now = new AtomicReference<>(start);
   }
 
-  /// Moves it on.
+  /// Lets time pass. A negative duration is a [#jump].
   public void advance(Duration by) {
+    nanos.addAndGet(by.isNegative() ? 0 : by.toNanos());
+    jump(by);
+  }
+
+  /// Sets the wall clock, while no time passes.
+  public void jump(Duration by) {
     now.updateAndGet(before -> before.plus(by));
+  }
+
+  @Override
+  public long nanoTime() {
+    return nanos.get();
   }
 
   @Override

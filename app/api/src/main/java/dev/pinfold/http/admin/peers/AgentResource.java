@@ -1,5 +1,7 @@
 package dev.pinfold.http.admin.peers;
 
+import java.time.Instant;
+import dev.pinfold.pins.clock.ConfirmedClock;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.ErrorCodes;
@@ -82,6 +84,7 @@ public final class AgentResource {
   private final PeerGateways gateways;
   private final PinStore store;
   private final Clock clock;
+  private final ConfirmedClock confirmedClock;
 
   public AgentResource(
       PeerWork work,
@@ -89,13 +92,15 @@ public final class AgentResource {
       Peers peers,
       PeerGateways gateways,
       PinStore store,
-      Clock clock) {
+      Clock clock,
+      ConfirmedClock confirmedClock) {
     this.work = work;
     this.collections = collections;
     this.peers = peers;
     this.gateways = gateways;
     this.store = store;
     this.clock = clock;
+    this.confirmedClock = confirmedClock;
   }
 
   public void heartbeat(Exchange exchange) {
@@ -104,6 +109,14 @@ public final class AgentResource {
     Heartbeat heartbeat = Heartbeat.read(peer, body, clock.instant());
     PeerGateways.Report gateway = GatewayReports.read(exchange, body);
     Duration interval = work.heartbeat(heartbeat.peer(), heartbeat.host());
+    if (body.has("clock")) {
+      Members reading = Members.of(body.object().required("clock").asObject());
+      reading.object().required("time");
+      confirmedClock.witness(
+          peer,
+          Instant.ofEpochMilli(reading.number("time", 0, 0, Long.MAX_VALUE)),
+          Duration.ofMillis(reading.number("steady_ms", 0, 0, Long.MAX_VALUE)));
+    }
     if (gateway != null) {
       gateways.report(peer, gateway);
     }

@@ -106,8 +106,7 @@ public final class ImportResource {
               store,
               registry,
               () -> owner == null ? null : owners.require(owner.name()),
-              dryRun,
-              clock);
+              dryRun);
       ItemSource lines =
           sink ->
               new ImportRun(

@@ -24,7 +24,6 @@ import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.PinService.Imported;
 import dev.pinfold.pins.service.Withdrawal;
 import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,7 +46,6 @@ final class ImportStep {
   private final Supplier<@Nullable Owner> owner;
   private final boolean dryRun;
   private final AdmissionPreview preview;
-  private final Clock clock;
   private final Registry registry;
   private volatile @Nullable PinImport running;
 
@@ -59,15 +57,13 @@ final class ImportStep {
       PinStore store,
       Registry registry,
       Supplier<@Nullable Owner> owner,
-      boolean dryRun,
-      Clock clock) {
+      boolean dryRun) {
     this.service = service;
     this.store = store;
     this.registry = registry;
     this.owner = owner;
     this.dryRun = dryRun;
     this.preview = service.preview();
-    this.clock = clock;
   }
 
   /// The effect of one entry.
@@ -311,7 +307,7 @@ final class ImportStep {
   /// The pin, unless it has expired.
   private @Nullable Imported current(@Nullable Imported pin) {
     Instant end = pin == null ? null : pin.spec().expireAt();
-    return end == null || end.isAfter(clock.instant()) ? pin : null;
+    return end == null || !service.confirmedClock().hasPassed(end) ? pin : null;
   }
 
   private static boolean isSame(@Nullable PinRequest here, @Nullable Imported there) {
