@@ -9,7 +9,6 @@ import dev.pinfold.pins.work.BackupTransfers;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +19,7 @@ public final class ContentBackup implements AutoCloseable {
   ///
   /// @param backfillBytesPerSecond the average rate for pins that were stored earlier; 0 for no
   /// limit
-  /// @param excludedClasses a pin is skipped if all of its requests are in these storage classes
-  public record Settings(long backfillBytesPerSecond, Set<String> excludedClasses) {}
+  public record Settings(long backfillBytesPerSecond) {}
 
   /// The pins that have a replica and are not backed up. All servers report the same numbers.
   ///
@@ -35,6 +33,8 @@ public final class ContentBackup implements AutoCloseable {
   /// @param unverifiable the pins with a hash function, codec or block size that the backup does
   /// not support
   /// @param lastError the last failure of a pin that is still not backed up, or null
+  /// @param writeError a failure of the target that keeps a pin waiting, or null
+  /// @param unverifiableReason one unverifiable pin with the reason, or null
   public record Backlog(
       long pins,
       long bytes,
@@ -43,7 +43,7 @@ public final class ContentBackup implements AutoCloseable {
       boolean scanning,
       long withoutExporter,
       long unverifiable,
-      @Nullable String lastError) {}
+      @Nullable String lastError, @Nullable String writeError, @Nullable String unverifiableReason) {}
 
   private final PeerWork work;
   private final ExportSlots slots;

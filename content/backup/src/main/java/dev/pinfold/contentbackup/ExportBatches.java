@@ -1,5 +1,6 @@
 package dev.pinfold.contentbackup;
 
+import java.util.TreeMap;
 import dev.pinfold.base.Backoff;
 import dev.pinfold.contentbackup.ExportQueue.Entry;
 import java.time.Duration;
@@ -33,6 +34,7 @@ final class ExportBatches {
 
   private final long rate;
   private double backfillDueAt;
+  private boolean retryFirst;
 
   /// @param rate of the backfill in bytes per second; 0 for no limit
   ExportBatches(long rate) {
@@ -43,10 +45,25 @@ final class ExportBatches {
     return now < backfillDueAt;
   }
 
-  /// Returns the pins to export now, which are either all new or all of the backfill.
+  /// Returns the pins to export now, which are either all new or all of the backfill. Pins from a
+  /// failed export are kept apart from the others, and take only every second turn while those wait.
   ///
   /// @param offered the pins that one peer can export, the oldest first
   List<Entry> select(List<Entry> offered, boolean mayBackfill, long now) {
+    TreeMap<Integer, List<Entry>> byLimit = new TreeMap<>();
+    offered.forEach(
+        entry -> byLimit.computeIfAbsent(entry.batchMax, _ -> new ArrayList<>()).add(entry));
+    for (List<Entry> alike : (retryFirst ? byLimit : byLimit.reversed()).values()) {
+      List<Entry> batch = selectAmong(alike, mayBackfill, now);
+      if (!batch.isEmpty()) {
+        retryFirst = batch.getFirst().batchMax == Integer.MAX_VALUE;
+        return batch;
+      }
+    }
+    return List.of();
+  }
+
+  private List<Entry> selectAmong(List<Entry> offered, boolean mayBackfill, long now) {
     List<Entry> batch = take(offered, false, BYTES_MAX);
     if (!batch.isEmpty()
         && (batch.size() < offered.stream().filter(entry -> !entry.backfill).count()
@@ -71,7 +88,7 @@ final class ExportBatches {
     for (Entry entry : offered) {
       if (entry.backfill == backfill) {
         bytes += backfill && entry.bytes == 0 ? UNKNOWN_BYTES : entry.bytes;
-        if (batch.size() == PINS_MAX || (bytes > bytesMax && !batch.isEmpty())) {
+        if (batch.size() == Math.min(PINS_MAX, entry.batchMax) || (bytes > bytesMax && !batch.isEmpty())) {
           break;
         }
         batch.add(entry);

@@ -53,6 +53,10 @@ final class ExportDispatcher {
   private final Seldom throttle = new Seldom();
   private final Map<String, Started> started = new HashMap<>();
   private final Map<String, Long> pausedUntil = new HashMap<>();
+
+  /// The peers whose last export failed.
+  private final Set<String> failing = new HashSet<>();
+
   private @Nullable Instant progressed;
 
   ExportDispatcher(
@@ -91,6 +95,7 @@ final class ExportDispatcher {
           }
         });
     started.keySet().retainAll(running.keySet());
+    failing.retainAll(all.keySet());
     pausedUntil.values().removeIf(until -> until <= now);
     if (archive.isReady() && archive.isWritable()) {
       dispatch(exporters, running, now);
@@ -121,22 +126,34 @@ final class ExportDispatcher {
       }
       result = live ? TIMED_OUT : Result.failure("the peer is down");
     }
-    if (!result.error().isEmpty()) {
-      pausedUntil.put(peer, now + PEER_PAUSE.toMillis());
+    if (result.error().isEmpty()) {
+      failing.remove(peer);
+    } else {
+      // A single pin has its own backoff, and one failure may be the fault of one pin.
+      if (!isRetryOfOnePin(export) && !failing.add(peer)) {
+        pausedUntil.put(peer, now + PEER_PAUSE.toMillis());
+      }
       warn(
           "failed", "an export to the content backup failed: peer=" + peer + ": " + result.error());
     }
     for (Cid cid : export.pins().keySet()) {
       Entry entry = queue.get(cid);
       if (entry != null && entry.mode == export.pins().get(cid)) {
-        settle(entry, peer, result, startedAt, now);
+        settle(entry, peer, result, export.pins().size(), startedAt, now);
       }
     }
     slots.clear(peer, export.id());
     return true;
   }
 
-  private void settle(Entry entry, String peer, Result result, long startedAt, long now) {
+  private boolean isRetryOfOnePin(Export export) {
+    return export.pins().keySet().stream()
+        .map(queue::get)
+        .allMatch(entry -> entry != null && entry.batchMax == 1);
+  }
+
+  /// A pin that caused a failure is retried alone. If the cause is unknown, the export is halved.
+  private void settle(Entry entry, String peer, Result result, int pins, long startedAt, long now) {
     ArchivedPin copy = archive.lookup(entry.cid);
     Rejection rejection = result.rejected().get(entry.cid);
     if (copy != null && !copy.damaged() && copy.covers(entry.mode)) {
@@ -146,12 +163,16 @@ final class ExportDispatcher {
         batches.charge(copy.bytes(), startedAt);
       }
     } else if (rejection != null) {
-      entry.fail(peer, rejection, REJECTED_RETRY_MAX, now);
+      entry.batchMax = result.error().isEmpty() ? entry.batchMax : 1;
+      entry.targetFailed = result.targetFailed() && !rejection.permanent();
+      entry.fail(peer, rejection, result.targetFailed() ? FAILED_RETRY_MAX : REJECTED_RETRY_MAX, now);
       warn(
           "rejected",
           "the content backup rejected a pin: cid=%s peer=%s: %s"
               .formatted(entry.cid, peer, rejection.reason()));
-    } else {
+    } else if (result.error().isEmpty() || result.rejected().isEmpty()) {
+      entry.batchMax = Math.ceilDiv(pins, 2);
+      entry.targetFailed = result.targetFailed();
       entry.timeouts += result.equals(TIMED_OUT) ? 1 : 0;
       String reason = result.error().isEmpty() ? "the pin was not stored" : result.error();
       entry.fail(peer, new Rejection(reason, false), FAILED_RETRY_MAX, now);

@@ -1,5 +1,6 @@
 package dev.pinfold.contentbackup;
 
+import dev.pinfold.model.PinMode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.contentbackup.archive.ArchivedPin;
@@ -7,7 +8,6 @@ import dev.pinfold.contentbackup.archive.ContentArchive;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PlacementStatus;
-import dev.pinfold.model.Requirement;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.Services;
@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +48,6 @@ final class ExportFinder {
   private final Services services;
   private final PinStore store;
   private final ContentArchive archive;
-  private final Set<String> excludedClasses;
   private final ExportQueue queue;
   private final Instant created;
   private long position;
@@ -64,13 +62,11 @@ final class ExportFinder {
   ExportFinder(
       Services services,
       ContentArchive archive,
-      Set<String> excludedClasses,
       ExportQueue queue,
       PlannerLease.Progress start) {
     this.services = services;
     this.store = services.store();
     this.archive = archive;
-    this.excludedClasses = excludedClasses;
     this.queue = queue;
     this.created = services.clock().instant();
     long last = store.lastChange();
@@ -178,23 +174,21 @@ final class ExportFinder {
             .filter(each -> each.getValue().status() == PlacementStatus.PINNED)
             .map(each -> each.getKey().intern())
             .toList();
-    if (holders.isEmpty() || !needsExport(pin)) {
+    PinMode mode = archive.coverage().mode(pin);
+    if (holders.isEmpty() || mode == null || !needsExport(pin.cid(), mode)) {
       queue.remove(pin.cid());
       return;
     }
-    ExportQueue.Entry entry = queue.add(pin, backfill, position, services.clock().instant(), now);
+    ExportQueue.Entry entry = queue.add(pin.cid(), mode, backfill, position, services.clock().instant(), now);
     entry.holders = holders;
     entry.bytes = Math.min(pin.size(), BYTES_MAX);
   }
 
-  private boolean needsExport(Pin pin) {
-    if (Requirement.of(pin).stream()
-            .map(Requirement::storageClass)
-            .allMatch(excludedClasses::contains)
-        || services.pins().isDenied(pin.cid())) {
+  private boolean needsExport(Cid cid, PinMode mode) {
+    if (services.pins().isDenied(cid)) {
       return false;
     }
-    ArchivedPin copy = archive.lookup(pin.cid());
-    return copy == null || copy.damaged() || !copy.covers(pin.mode());
+    ArchivedPin copy = archive.lookup(cid);
+    return copy == null || copy.damaged() || !copy.covers(mode);
   }
 }

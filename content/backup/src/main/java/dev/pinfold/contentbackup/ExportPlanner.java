@@ -69,7 +69,7 @@ final class ExportPlanner {
   private Term begin() {
     ExportQueue queue = new ExportQueue();
     ExportFinder finder =
-        new ExportFinder(services, archive, settings.excludedClasses(), queue, lease.progress());
+        new ExportFinder(services, archive, queue, lease.progress());
     return new Term(
         finder,
         new ExportDispatcher(

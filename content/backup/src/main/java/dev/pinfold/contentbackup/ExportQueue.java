@@ -2,7 +2,6 @@ package dev.pinfold.contentbackup;
 
 import dev.pinfold.base.Backoff;
 import dev.pinfold.model.Cid;
-import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,6 +42,13 @@ final class ExportQueue {
     long bytes;
     List<String> holders = List.of();
     int timeouts;
+
+    /// The limit for the pins of its next export, which it shares only with pins of the same limit.
+    int batchMax = Integer.MAX_VALUE;
+
+    /// Whether the last failure was the target's.
+    boolean targetFailed;
+
     private int failures;
 
     /// The holders that have failed since all of them last had a turn.
@@ -51,9 +57,9 @@ final class ExportQueue {
     private boolean unverifiable;
     private @Nullable String error;
 
-    private Entry(Pin pin, boolean backfill, long position, Instant found, long now) {
-      this.cid = pin.cid();
-      this.mode = pin.mode();
+    private Entry(Cid cid, PinMode mode, boolean backfill, long position, Instant found, long now) {
+      this.cid = cid;
+      this.mode = mode;
       this.backfill = backfill;
       this.position = position;
       this.found = found;
@@ -119,11 +125,11 @@ final class ExportQueue {
   }
 
   /// Returns the entry of a pin, and creates it if the pin or its mode is new.
-  Entry add(Pin pin, boolean backfill, long feedPosition, Instant found, long now) {
-    Entry entry = entries.get(pin.cid());
-    if (entry == null || entry.mode != pin.mode()) {
-      entry = new Entry(pin, backfill, feedPosition, found, now);
-      entries.put(pin.cid(), entry);
+  Entry add(Cid cid, PinMode mode, boolean backfill, long feedPosition, Instant found, long now) {
+    Entry entry = entries.get(cid);
+    if (entry == null || entry.mode != mode) {
+      entry = new Entry(cid, mode, backfill, feedPosition, found, now);
+      entries.put(cid, entry);
       count(entry);
     }
     return entry;
@@ -162,6 +168,8 @@ final class ExportQueue {
     Totals kept = new Totals();
     Instant oldest = null;
     String error = null;
+    String writeError = null;
+    String unverifiableReason = null;
     int blocked = 0;
     newPins = 0;
     backfillPins = 0;
@@ -183,6 +191,8 @@ final class ExportQueue {
       if (entry.error != null && (error == null || !entry.unverifiable)) {
         error = entry.error;
       }
+      writeError = entry.targetFailed ? entry.error : writeError;
+      unverifiableReason = entry.unverifiable ? entry.error : unverifiableReason;
     }
     return new ContentBackup.Backlog(
         kept.pins + dropped.pins,
@@ -192,6 +202,6 @@ final class ExportQueue {
         scanning,
         kept.withoutExporter + dropped.withoutExporter,
         kept.unverifiable + dropped.unverifiable,
-        error);
+        error, writeError, unverifiableReason);
   }
 }

@@ -52,11 +52,13 @@ final class ExportReceiver {
               ErrorCodes.NOT_FOUND,
               "The server is not waiting for this export."));
     }
+    Map<Cid, Rejection> rejected = new LinkedHashMap<>();
     Result result;
     try {
-      result = store(export, new ExportFrames(body, whileRunning(peer, id)));
+      result = store(export, new ExportFrames(body, whileRunning(peer, id)), rejected);
     } catch (ProblemException e) {
-      slots.finish(peer, id, Result.failure(String.valueOf(e.getMessage())));
+      boolean ofTarget = e.problem().code().equals(ErrorCodes.BACKUP_UNREACHABLE);
+      slots.finish(peer, id, new Result(e.problem().message(), ofTarget, rejected));
       throw RestoreSource.withoutDetails(e);
     } finally {
       receiving.remove(id);
@@ -74,8 +76,8 @@ final class ExportReceiver {
     return suspects;
   }
 
-  private Result store(BackupTransfers.Export export, ExportFrames frames) {
-    Map<Cid, Rejection> rejected = new LinkedHashMap<>();
+  /// @param rejected receives the rejected pins, and the pin that was being written at a failure
+  private Result store(BackupTransfers.Export export, ExportFrames frames, Map<Cid, Rejection> rejected) {
     long pins = 0;
     long bytes = 0;
     try (PackWriter writer = archive.writer()) {
@@ -84,7 +86,13 @@ final class ExportReceiver {
           frames.next();
           continue;
         }
-        PackWriter.Result added = writer.add(pin.getKey(), pin.getValue(), frames);
+        PackWriter.Result added;
+        try {
+          added = writer.add(pin.getKey(), pin.getValue(), frames);
+        } catch (ProblemException e) {
+          rejected.put(pin.getKey(), new Rejection(e.problem().message(), false));
+          throw e;
+        }
         String cut = frames.next();
         switch (added.verdict()) {
           case STORED -> {
@@ -101,7 +109,7 @@ final class ExportReceiver {
     storedPins.add(pins);
     storedBytes.add(bytes);
     rejectedPins.add(rejected.size());
-    Result result = new Result(Objects.requireNonNullElse(frames.broken(), ""), rejected);
+    Result result = new Result(Objects.requireNonNullElse(frames.broken(), ""), false, rejected);
     // A response before the end of the body would close the connection.
     int _ = frames.read();
     return result;

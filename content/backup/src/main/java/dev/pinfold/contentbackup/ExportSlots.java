@@ -31,9 +31,11 @@ final class ExportSlots {
   record Rejection(String reason, boolean permanent) {}
 
   /// @param error the reason why the request failed, or an empty string
-  record Result(String error, Map<Cid, Rejection> rejected) {
+  /// @param targetFailed whether the error is the target's
+  /// @param rejected includes the pin that was being transferred when the request failed
+  record Result(String error, boolean targetFailed, Map<Cid, Rejection> rejected) {
     static Result failure(String error) {
-      return new Result(error, Map.of());
+      return new Result(error, false, Map.of());
     }
   }
 
@@ -136,7 +138,7 @@ final class ExportSlots {
     }
     Result result = slot.result();
     if (result != null) {
-      ArrayNode rejected = json.put("error", printable(result.error())).putArray("rejected");
+      ArrayNode rejected = json.put("error", printable(result.error())).put("target_failed", result.targetFailed()).putArray("rejected");
       result
           .rejected()
           .forEach(
@@ -177,6 +179,6 @@ final class ExportSlots {
     return new Slot(
         new Export(json.path("export").asText(), pins),
         Duration.ofMillis(json.path("timeout_ms").asLong()),
-        json.has("error") ? new Result(json.path("error").asText(), rejected) : null);
+        json.has("error") ? new Result(json.path("error").asText(), json.path("target_failed").asBoolean(), rejected) : null);
   }
 }

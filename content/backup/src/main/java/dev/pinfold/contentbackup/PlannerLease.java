@@ -44,7 +44,7 @@ final class PlannerLease {
   private boolean held;
   private long writes;
   private Progress progress = new Progress(-1, null);
-  private volatile Backlog backlog = new Backlog(0, 0, null, null, true, 0, 0, null);
+  private volatile Backlog backlog = new Backlog(0, 0, null, null, true, 0, 0, null, null, null);
 
   PlannerLease(Registry registry) {
     this.registry = registry;
@@ -99,7 +99,9 @@ final class PlannerLease {
                 .put("scanning", current.scanning())
                 .put("without_exporter", current.withoutExporter())
                 .put("unverifiable", current.unverifiable())
-                .put("error", Objects.toString(current.lastError(), "")));
+                .put("error", Objects.toString(current.lastError(), ""))
+.put("write_error", Objects.toString(current.writeError(), ""))
+.put("unverifiable_reason", Objects.toString(current.unverifiableReason(), "")));
     adopt(KIND.update(registry, ID, old -> stamp(old).equals(seen) ? next : old), now);
     held = stamp.equals(seen);
   }
@@ -122,7 +124,7 @@ final class PlannerLease {
             json.path("scanning").asBoolean(),
             json.path("without_exporter").asLong(),
             json.path("unverifiable").asLong(),
-            optional(json, "error", text -> text));
+            optional(json, "error", text -> text), optional(json, "write_error", text -> text), optional(json, "unverifiable_reason", text -> text));
   }
 
   private static String stamp(byte @Nullable [] stored) {

@@ -1,5 +1,10 @@
 package dev.pinfold.contentbackup;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.jspecify.annotations.Nullable;
+import java.util.SortedMap;
+import dev.pinfold.backup.targets.Target;
+import dev.pinfold.contentbackup.archive.Coverage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -70,7 +75,50 @@ class ContentBackupTest {
 
   private record Offer(String peer, Export export) {}
 
+  /// Has no space for a file of half a segment.
+  private record SmallTarget(Target files) implements Target {
+    @Override
+    public void put(String name, byte[] bytes) throws IOException {
+      if (bytes.length > 1 << 19) {
+        throw new IOException("No space left on device");
+      }
+      files.put(name, bytes);
+    }
+
+    @Override
+    public boolean putIfAbsent(String name, byte[] bytes) throws IOException {
+      return files.putIfAbsent(name, bytes);
+    }
+
+    @Override
+    public byte @Nullable [] get(String name) throws IOException {
+      return files.get(name);
+    }
+
+    @Override
+    public SortedMap<String, Long> list(String folder) throws IOException {
+      return files.list(folder);
+    }
+
+    @Override
+    public void delete(List<String> names) throws IOException {
+      files.delete(names);
+    }
+
+    @Override
+    public String location() {
+      return files.location();
+    }
+
+    @Override
+    public void close() {
+      files.close();
+    }
+  }
+
   @TempDir Path directory;
+
+  private int blockBytes = BLOCK_BYTES;
 
   private Instant now = Instant.parse("2026-03-01T12:00:00Z");
   private final Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
@@ -97,12 +145,13 @@ class ContentBackupTest {
     owner = services.owners().create("alice", Quota.UNLIMITED);
     archive =
         new ContentArchive(
-            new DirectoryTarget(Files.createDirectory(directory.resolve("backup"))),
+            new SmallTarget(new DirectoryTarget(Files.createDirectory(directory.resolve("backup")))),
             null,
             services,
             new ArchiveOptions(
                 "cluster",
                 "server",
+                new Coverage(Set.of("scratch")),
                 Duration.ofDays(1),
                 0,
                 1 << 20,
@@ -205,6 +254,39 @@ class ContentBackupTest {
     assertEquals(0, backup.backlog().pins());
     assertEquals(1, backup.backlog().unverifiable());
     assertNull(backup.backlog().oldest());
+    assertTrue(String.valueOf(backup.backlog().unverifiableReason()).contains("codec 0x78"));
+  }
+
+  /// The first size fails while its pin is written, and the second only in the shared pack.
+  @ParameterizedTest
+  @ValueSource(ints = {2 << 20, 3 << 18})
+  void pinThatDoesNotFitKeepsNoOtherOutOfTheBackup(int bytes) {
+    blockBytes = bytes;
+    Cid large = pin(1);
+    blockBytes = BLOCK_BYTES;
+    pin(7);
+    for (int second = 0; second < 120; second++) {
+      for (Offer offer : tick()) {
+        if (offer.export().pins().containsKey(large)) {
+          assertThrows(ProblemException.class, () -> send(offer, body(offer)));
+        } else {
+          send(offer, body(offer));
+        }
+      }
+    }
+    assertEquals(
+        List.of(large),
+        blocks.keySet().stream().filter(cid -> archive.lookup(cid) == null).toList());
+    assertTrue(String.valueOf(backup.backlog().writeError()).startsWith(large.toString()));
+
+    Cid later = pin(1);
+    Offer next =
+        Stream.generate(this::awaitOffer)
+            .limit(2)
+            .filter(offer -> offer.export().pins().containsKey(later))
+            .findFirst()
+            .orElseThrow();
+    assertEquals(Set.of(later), next.export().pins().keySet());
   }
 
   @Test
@@ -250,7 +332,7 @@ class ContentBackupTest {
 
   private void start(long rate) {
     backup =
-        new ContentBackup(services, archive, new ContentBackup.Settings(rate, Set.of("scratch")));
+        new ContentBackup(services, archive, new ContentBackup.Settings(rate));
   }
 
   private BackupTransfers transfers() {
@@ -265,7 +347,7 @@ class ContentBackupTest {
   private Cid pin(int count, long codec, int factor) {
     List<Command.Acknowledge> pinned = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      byte[] data = Arrays.copyOf(("block " + blocks.size()).getBytes(UTF_8), BLOCK_BYTES);
+      byte[] data = Arrays.copyOf(("block " + blocks.size()).getBytes(UTF_8), blockBytes);
       Cid cid = Cid.v1(codec, Multihash.of(Multihash.SHA2_256, Sha256.of(data)));
       blocks.put(cid, data);
       PinSpec spec = PinSpec.DEFAULT.toBuilder().replication(factor, factor).build();

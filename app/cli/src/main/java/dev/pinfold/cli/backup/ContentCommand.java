@@ -19,7 +19,8 @@ final class ContentCommand {
             .with("status", ContentStatusCommand::new)
             .with("ls", ContentListCommand::new)
             .with("decrypt", ContentDecryptCommand::new)
-            .with("take-over", ContentTakeOverCommand::new),
+            .with("take-over", ContentTakeOverCommand::new)
+.with("start-new", ContentStartNewCommand::new),
         arguments,
         "Inspects and manages the backup of the pinned content.",
         "",

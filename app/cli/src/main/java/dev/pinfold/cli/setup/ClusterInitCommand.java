@@ -1,5 +1,6 @@
 package dev.pinfold.cli.setup;
 
+import java.nio.file.Files;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
@@ -68,8 +69,8 @@ public final class ClusterInitCommand implements Callable<Integer> {
       names = "--backup",
       paramLabel = "LOCATION",
       description =
-          "Back up pins, documents and content to s3://BUCKET/PREFIX, or to an existing directory"
-              + " that all members share.")
+          "Back up pins, documents and content to s3://BUCKET/PREFIX, or to a share that all members"
+              + " mount. Create the directory pinfold in that share.")
   @Nullable String backup;
 
   @Option(names = "--gateway", description = "Serve the pinned content on port 8443.")
@@ -85,6 +86,9 @@ public final class ClusterInitCommand implements Callable<Integer> {
           "Set a configuration key on all members. A file with a relative path is copied into"
               + " their directories. May be repeated.")
   Map<String, String> others = new LinkedHashMap<>();
+
+  /// The directory inside the share that the operator must create, or null.
+  private @Nullable Path backupParent;
 
   @Override
   public Integer call() throws IOException {
@@ -137,6 +141,11 @@ public final class ClusterInitCommand implements Callable<Integer> {
         throw common.usage("--backup must not be empty");
       }
       String prefix = backup.endsWith("/") ? backup : backup + "/";
+      if (!backup.contains(":") && !isUsedByAMember(Path.of(prefix + "pins"))) {
+        // A server never creates the parent, so it cannot start a backup under an empty mount point.
+        backupParent = Path.of(backup, "pinfold").toAbsolutePath().normalize();
+        prefix = backupParent + "/";
+      }
       settings.put("backup.to", prefix + "pins");
       settings.put("backup.content.to", prefix + "content");
     }
@@ -154,6 +163,18 @@ public final class ClusterInitCommand implements Callable<Integer> {
                   : Path.of(value).toAbsolutePath().normalize().toString());
     }
     return settings;
+  }
+
+  /// A new member needs the destination of the existing ones, which may be the share itself.
+  private boolean isUsedByAMember(Path destination) {
+    return addresses().stream()
+        .map(member -> to.resolve(member.name()).resolve(ClusterFolder.CONFIGURATION))
+        .filter(Files::exists)
+        .map(file -> NodeConfig.read(file, Map.of(), Map.of()).backup())
+        .anyMatch(
+            existing ->
+                existing != null
+                    && existing.to().equals(destination.toAbsolutePath().normalize().toString()));
   }
 
   private static Object json(Member member) {
@@ -193,6 +214,10 @@ public final class ClusterInitCommand implements Callable<Integer> {
       output.line(
           "The existing members' directories are unchanged. Add each new member to the cluster:");
       added.forEach(member -> output.line(command + " cluster add " + member.address()));
+    }
+    if (backupParent != null && !Files.isDirectory(backupParent)) {
+      output.line("Create the backup's directory once, on a member that has mounted the share:");
+      output.line("  mkdir " + backupParent);
     }
     for (Member member : added) {
       output.line(

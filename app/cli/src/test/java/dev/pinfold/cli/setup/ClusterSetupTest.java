@@ -1,5 +1,6 @@
 package dev.pinfold.cli.setup;
 
+import java.util.Objects;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -114,6 +115,25 @@ class ClusterSetupTest {
     assertEquals(List.of(), PrivateFiles.openToAll(config));
     assertFalse(
         Files.exists(moved.resolve("ca.key")) || Files.exists(moved.resolve("authority.key")));
+  }
+
+  @Test
+  void init_backupOnAShare_usesAParentInsideIt() {
+    Path share = directory.resolve("share");
+    assertDone(init(MEMBERS, "--backup", share.toString()));
+
+    assertEquals(share + "/pinfold/pins", Objects.requireNonNull(config("a").backup()).to());
+    assertEquals(share + "/pinfold/content", Objects.requireNonNull(config("a").contentBackup()).to());
+  }
+
+  @Test
+  void init_newMemberOfAClusterWithAnotherBackupLayout_getsTheSameDestinations() {
+    Path share = directory.resolve("share");
+    assertDone(init(MEMBERS, "--set", "backup.to=" + share + "/pins"));
+    assertDone(init(MEMBERS + ",d=127.0.0.9", "--backup", share.toString()));
+
+    assertEquals(share + "/pins", Objects.requireNonNull(config("d").backup()).to());
+    assertEquals(share + "/content", Objects.requireNonNull(config("d").contentBackup()).to());
   }
 
   @Test

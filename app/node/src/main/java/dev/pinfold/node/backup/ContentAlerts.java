@@ -12,13 +12,14 @@ import org.jspecify.annotations.Nullable;
 /// Derives the alerts of the content backup from its state.
 final class ContentAlerts {
   static final String FAILING = "content_failing";
+  private static final String MISSING = "content_missing";
   private static final String READ_ONLY = "content_read_only";
   private static final String STALLED = "content_stalled";
   private static final String NO_EXPORTER = "content_no_exporter";
   private static final String UNVERIFIABLE = "content_unverifiable";
   private static final String DAMAGED = "content_damaged";
   static final List<String> NAMES =
-      List.of(FAILING, READ_ONLY, STALLED, NO_EXPORTER, UNVERIFIABLE, DAMAGED);
+      List.of(FAILING, MISSING, READ_ONLY, STALLED, NO_EXPORTER, UNVERIFIABLE, DAMAGED);
 
   private static final Duration STALL = Duration.ofMinutes(10);
   private static final Duration STALL_OF_ONE_PIN = Duration.ofHours(1);
@@ -30,8 +31,10 @@ final class ContentAlerts {
   static Map<String, String> of(
       ArchiveStatus archive, ContentBackup.Backlog backlog, Instant now, @Nullable String failure) {
     Map<String, String> alerts = new LinkedHashMap<>();
-    BackupWork.put(alerts, FAILING, failure);
-    if (failure == null && archive.ready()) {
+    BackupWork.put(alerts, FAILING, failure == null ? backlog.writeError() : failure);
+    if (archive.missing()) {
+      BackupWork.put(alerts, MISSING, archive.obstacle());
+    } else if (failure == null && archive.ready()) {
       BackupWork.put(alerts, READ_ONLY, archive.obstacle());
     }
     if (isStalled(backlog, now)) {
@@ -52,6 +55,10 @@ final class ContentAlerts {
         UNVERIFIABLE,
         backlog.unverifiable(),
         "pins that are not backed up, because their blocks cannot be verified");
+    if (backlog.unverifiableReason() != null) {
+      alerts.computeIfPresent(
+          UNVERIFIABLE, (_, count) -> count + "; for example " + backlog.unverifiableReason());
+    }
     putCount(
         alerts,
         DAMAGED,

@@ -1,5 +1,6 @@
 package dev.pinfold.node.backup;
 
+import dev.pinfold.contentbackup.archive.Coverage;
 import dev.pinfold.backup.targets.Target;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.contentbackup.ContentBackup;
@@ -66,7 +67,7 @@ final class ContentBackupWork {
         new ContentBackup(
             services,
             archive,
-            new ContentBackup.Settings(config.backfillRate(), config.excludedClasses()));
+            new ContentBackup.Settings(config.backfillRate()));
     ContentBackupWork work = new ContentBackupWork(config, archive, backup, services.clock());
     closing.add("content backup", work::close);
     context.takedownListeners().add(archive::review);
@@ -80,6 +81,7 @@ final class ContentBackupWork {
         // Unlike the database's id, the peer ID survives a store migration and a keyspace restore.
         Identity.of(context.store().services().registry(), random).id(),
         Backends.host() + ":" + context.store().config().data().toAbsolutePath().normalize(),
+        new Coverage(config.excludedClasses()),
         config.keep(),
         config.verifyRate(),
         ArchiveOptions.defaultSegmentBytes(),

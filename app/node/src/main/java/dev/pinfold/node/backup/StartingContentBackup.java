@@ -28,8 +28,8 @@ record StartingContentBackup(
     return new Status(
         config.key() != null,
         config.keep(),
-        new ArchiveStatus(config.to(), false, false, null, 0, 0, 0, 0, 0),
-        new ContentBackup.Backlog(0, 0, null, null, true, 0, 0, null),
+        new ArchiveStatus(config.to(), false, false, false, null, 0, 0, 0, 0, 0),
+        new ContentBackup.Backlog(0, 0, null, null, true, 0, 0, null, null, null),
         Duration.ZERO,
         failure == null ? Map.of() : Map.of(ContentAlerts.FAILING, failure));
   }

@@ -1,5 +1,8 @@
 package dev.pinfold.node.backup;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.api.Test;
+import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinfold.contentbackup.ContentBackup.Backlog;
@@ -14,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ContentAlertsTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final ArchiveStatus ARCHIVE =
-      new ArchiveStatus("/content", true, true, null, 0, 0, 0, 0, 0);
+      new ArchiveStatus("/content", true, false, true, null, 0, 0, 0, 0, 0);
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
@@ -42,11 +45,20 @@ class ContentAlertsTest {
             false,
             0,
             0,
-            error);
+            error, null, null);
     assertEquals(
         stalled ? Set.of("content_stalled") : Set.of(),
         ContentAlerts.of(ARCHIVE, backlog, NOW, null).keySet(),
         condition);
+  }
+
+  @Test
+  void alertsGiveTheReasonsOfPinsThatCannotBeStored() {
+    Backlog backlog = new Backlog(1, 0, NOW, NOW, false, 0, 2, null, "disk full", "bad codec");
+    Map<String, String> alerts = ContentAlerts.of(ARCHIVE, backlog, NOW, null);
+    assertEquals(Set.of("content_failing", "content_unverifiable"), alerts.keySet());
+    assertEquals("disk full", alerts.get("content_failing"));
+    assertTrue(alerts.getOrDefault("content_unverifiable", "").endsWith("bad codec"));
   }
 
   private static @Nullable Instant minutesAgo(@Nullable Long minutes) {

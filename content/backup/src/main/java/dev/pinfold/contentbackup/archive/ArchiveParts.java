@@ -20,7 +20,7 @@ record ArchiveParts(
       Target target, byte @Nullable [] key, Services services, ArchiveOptions options) {
     PackStore store = new PackStore(target, key);
     ArchiveState state = new ArchiveState(services.registry(), services.clock());
-    ContentIndex index = new ContentIndex(services, state, options.executor());
+    ContentIndex index = new ContentIndex(services, state, options);
     return new ArchiveParts(
         services,
         options,
@@ -29,7 +29,7 @@ record ArchiveParts(
         index,
         new PackPublisher(store, index, services.clock(), options.random()),
         new PackReader(store, index),
-        new Ownership(new Archive(target, key).within(PackStore.ROOT), state, services, options));
+        new Ownership(new Archive(target, key).within(PackStore.ROOT), store, index, state, services, options));
   }
 
   /// Runs maintenance that keeps up to three segments in memory.

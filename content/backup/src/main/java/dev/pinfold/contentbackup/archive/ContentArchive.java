@@ -68,7 +68,7 @@ parts.state(), services, parts.publisher().newId());
     }
     try {
       parts.ownership().refresh(maintenance != null);
-      return maintenance != null && maintenance.step();
+      return maintenance != null && !parts.ownership().isMissing() && maintenance.step();
     } finally {
       readSnapshot();
     }
@@ -77,18 +77,15 @@ parts.state(), services, parts.publisher().newId());
   private void readSnapshot() {
     ArchiveState state = parts.state();
     ArchiveState.Progress progress = state.progress();
-    boolean ready =
-        progress.ready
-            && progress.location.equals(parts.store().location())
-            && progress.restore.equals(parts.ownership().restoreId());
+    boolean ready = parts.ownership().isIndexReady(progress);
     snapshot =
         new Snapshot(
             ready, progress.generation, state.totals(), state.items(WorkList.DAMAGED).size());
   }
 
-  /// Returns whether the index has caught up with the manifests.
+  /// Returns whether the index has caught up with the manifests, and the backup is not missing.
   public boolean isReady() {
-    return snapshot.ready();
+    return snapshot.ready() && !parts.ownership().isMissing();
   }
 
   /// Returns whether this server may add content.
@@ -120,6 +117,7 @@ parts.state(), services, parts.publisher().newId());
                   "this server cannot write to the content backup")
               .with("reason", obstacle));
     }
+    parts.ownership().requirePresent();
     return new PackWriter(parts.store(), parts.publisher(), parts.options());
   }
 
@@ -129,6 +127,9 @@ parts.state(), services, parts.publisher().newId());
   /// @param segment counted from 0
   /// @return null after the last segment, and for unknown or denied content
   public byte @Nullable [] read(Cid cid, int segment) {
+    if (parts.ownership().isMissing()) {
+      throw Ownership.missing();
+    }
     return parts.services().pins().isDenied(cid) ? null : parts.reader().read(cid, segment);
   }
 
@@ -151,13 +152,27 @@ parts.state(), services, parts.publisher().newId());
     parts.ownership().takeOver();
   }
 
+  /// Gives up a backup that is missing from the target, so that all pins are exported again.
+  ///
+  /// @throws ProblemException `backup_not_ready` if it is not missing, or the store is a restored copy
+  public void startNew() {
+    parts.ownership().startNew();
+    readSnapshot();
+  }
+
+  /// Returns the rule for the content that belongs in the archive.
+  public Coverage coverage() {
+    return parts.options().coverage();
+  }
+
   /// Returns the state after the last step, without blocking.
   public ArchiveStatus status() {
     Snapshot last = snapshot;
     String obstacle = parts.ownership().obstacle();
     return new ArchiveStatus(
         parts.store().location(),
-        last.ready(),
+        isReady(),
+        parts.ownership().isMissing(),
         obstacle == null,
         Ownership.UNCHECKED.equals(obstacle) ? null : obstacle,
         last.totals().pins(),

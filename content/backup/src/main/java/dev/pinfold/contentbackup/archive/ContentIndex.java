@@ -1,5 +1,6 @@
 package dev.pinfold.contentbackup.archive;
 
+import dev.pinfold.model.PinMode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.contentbackup.archive.ArchiveState.WorkList;
@@ -36,15 +37,17 @@ final class ContentIndex {
   private final Registry registry;
   private final ArchiveState state;
   private final Executor executor;
+  private final Coverage coverage;
 
   /// Manifests never change, so the cache needs no invalidation.
   private final LinkedHashMap<String, Manifest> cache = new LinkedHashMap<>();
 
-  ContentIndex(Services services, ArchiveState state, Executor executor) {
+  ContentIndex(Services services, ArchiveState state, ArchiveOptions options) {
     this.services = services;
     this.registry = services.registry();
     this.state = state;
-    this.executor = executor;
+    this.executor = options.executor();
+    this.coverage = options.coverage();
   }
 
   IndexRecord get(Cid cid) {
@@ -218,7 +221,8 @@ final class ContentIndex {
     List<Cid> found = new ArrayList<>();
     for (Pin pin : CidVersions.wanted(services.store(), cids)) {
       ArchivedPin best = get(pin.cid()).best();
-      if (best == null || best.damaged() || !best.covers(pin.mode())) {
+      PinMode mode = coverage.mode(pin);
+      if (mode != null && (best == null || best.damaged() || !best.covers(mode))) {
         found.add(pin.cid());
       }
     }

@@ -97,6 +97,7 @@ final class IndexSync {
     if (manifest == null) {
       noteOrphan(id, listing);
     } else if (stored == null && listing.objects.isEmpty()) {
+      parts.ownership().requirePresent();
       index.withdraw(manifest);
       index.requestExports(manifest.cids());
       index.forget(id);

@@ -31,7 +31,12 @@ final class Ownership {
   private static final String FOREIGN =
       "the content backup belongs to another cluster, or to another copy of this one. If this cluster replaces it, run: pinfold backup content take-over";
 
+  private static final String MISSING =
+      "the destination has none of the packs of the content backup, so nothing is backed up or restored. Mount it, or correct backup.content.to. If the backup is lost, or the destination is new, run: pinfold backup content start-new";
+
   private final Archive archive;
+  private final String location;
+  private final Presence presence;
   private final ArchiveState state;
   private final RestoreMark mark;
   private final ArchiveOptions options;
@@ -46,7 +51,9 @@ final class Ownership {
   private volatile @Nullable String obstacle = UNCHECKED;
   private volatile boolean leased;
 
-  Ownership(Archive archive, ArchiveState state, Services services, ArchiveOptions options) {
+  Ownership(Archive archive, PackStore store, ContentIndex index, ArchiveState state, Services services, ArchiveOptions options) {
+    this.location = store.location();
+    this.presence = new Presence(store, index);
     this.archive = archive;
     this.state = state;
     this.mark = services.work().restoreMark();
@@ -65,7 +72,40 @@ final class Ownership {
 
   /// Returns the reason why this server may not add packs, or null if it may.
   @Nullable String obstacle() {
+    if (presence.isMissing()) {
+      return MISSING;
+    }
     return mark.isCopy() ? COPY : obstacle;
+  }
+
+  /// Returns whether the last check found that the backup [has vanished][Presence].
+  boolean isMissing() {
+    return presence.isMissing();
+  }
+
+  /// Looks for the backup again, immediately before a write or before a pack is given up.
+  ///
+  /// @throws ProblemException `backup_not_ready`, `backup_unreachable`
+  void requirePresent() {
+    if (checkMissing(archive.database() != null)) {
+      throw missing();
+    }
+  }
+
+  static ProblemException missing() {
+    return new ProblemException(
+        Problem.of(Problem.Kind.UNAVAILABLE, ErrorCodes.BACKUP_NOT_READY, MISSING));
+  }
+
+  private boolean checkMissing(boolean claimed) {
+    return presence.check(claimed && !isIndexReady(state.progress()));
+  }
+
+  /// Returns whether the index has caught up with this target, since the store's last restore.
+  boolean isIndexReady(ArchiveState.Progress progress) {
+    return progress.ready
+        && progress.location.equals(location)
+        && progress.restore.equals(restoreId());
   }
 
   /// Returns whether the last check allowed deletions.
@@ -113,13 +153,13 @@ final class Ownership {
       // This read also rejects a wrong key, with which the archive would look empty.
       String database = archive.database();
       readable = database != null;
-      if (checkedAsCopy || (database != null && !database.equals(options.identity()))) {
+      if (checkMissing(readable)) {
+        obstacle = MISSING;
+      } else if (checkedAsCopy || (database != null && !database.equals(options.identity()))) {
         obstacle = checkedAsCopy ? COPY : FOREIGN;
       } else {
         if (database == null) {
-          // The target is new or was emptied, so the index may list content that is gone.
-          state.changeProgress(progress -> progress.location = "");
-          owner.claim();
+          claim();
         }
         updateLease(maintainer, wasLeased);
         obstacle = null;
@@ -128,6 +168,12 @@ final class Ownership {
       obstacle = obstacleFrom(e, readable);
     }
     checked = clock.instant();
+  }
+
+  /// Claims an unused target, and distrusts the index, which may list content that is gone.
+  private void claim() {
+    state.changeProgress(progress -> progress.location = "");
+    owner.claim();
   }
 
   private void updateLease(boolean maintainer, boolean wasLeased) {
@@ -171,10 +217,28 @@ final class Ownership {
     }
     // The check throws for a wrong key, which must not overwrite the claim.
     check(checkedAsMaintainer);
+    if (isMissing()) {
+      throw missing();
+    }
     if (obstacle != null) {
       owner.takeOver(() -> state.changeProgress(progress -> progress.location = ""));
       check(checkedAsMaintainer);
     }
+  }
+
+  /// See [ContentArchive#startNew].
+  synchronized void startNew() {
+    check(checkedAsMaintainer);
+    if (mark.isCopy() || !isMissing()) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              ErrorCodes.BACKUP_NOT_READY,
+              "cannot start a new content backup: "
+                  + (mark.isCopy() ? COPY : "the existing one is not missing")));
+    }
+    claim();
+    check(checkedAsMaintainer);
   }
 
   synchronized void release() {

@@ -1,5 +1,7 @@
 package dev.pinfold.contentbackup.archive;
 
+import java.util.HashSet;
+import java.util.HashMap;
 import dev.pinfold.content.car.CarBlocks;
 import dev.pinfold.contentbackup.archive.ArchiveState.WorkList;
 import dev.pinfold.model.Cid;
@@ -13,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Applies retention and takedowns to one pack, and removes duplicates. Packs are immutable, so the
@@ -34,6 +35,9 @@ final class PackReview {
 
   /// The start of the retention period of each expired pin.
   private final Map<Cid, IndexRecord.Unpinned> expired = new LinkedHashMap<>();
+
+  /// The CIDs of version 1 whose content only excluded classes request.
+  private final Set<Cid> excluded = new HashSet<>();
 
   private final List<Runnable> indexWrites = new ArrayList<>();
   private boolean takedown;
@@ -79,14 +83,21 @@ final class PackReview {
     }
   }
 
-  /// Returns the widest requested mode of the pack's pins, by CID of version 1.
+  /// Returns the widest covered mode of the pack's pins, by CID of version 1.
   private Map<Cid, PinMode> wantedModes() {
-    return CidVersions.wanted(parts.services().store(), manifest.cids()).stream()
-        .collect(
-            Collectors.toMap(
-                pin -> CidVersions.v1(pin.cid()),
-                Pin::mode,
-                (one, other) -> one == PinMode.RECURSIVE ? one : other));
+    Map<Cid, PinMode> modes = new HashMap<>();
+    excluded.clear();
+    for (Pin pin : CidVersions.wanted(parts.services().store(), manifest.cids())) {
+      Cid cid = CidVersions.v1(pin.cid());
+      PinMode mode = parts.options().coverage().mode(pin);
+      if (mode != pin.mode()) {
+        excluded.add(cid);
+      }
+      if (mode != null) {
+        modes.merge(cid, mode, (one, other) -> one == PinMode.RECURSIVE ? one : other);
+      }
+    }
+    return modes;
   }
 
   /// A direct pin does not keep a whole DAG, for which no owner would pay.
@@ -130,6 +141,10 @@ final class PackReview {
 
   /// Continues the retention period of an unpinned CID, or starts one if the pin has a new event.
   private IndexRecord.Unpinned period(Cid cid, IndexRecord.@Nullable Unpinned running) {
+    if (running != null && excluded.contains(CidVersions.v1(cid))) {
+      // A pin that excluded classes use has new events all the time.
+      return running;
+    }
     long event =
         CidVersions.all(cid).stream()
             .flatMap(version -> parts.services().store().events(version, 1).stream())

@@ -108,6 +108,15 @@ final class PackStore {
     }
   }
 
+  /// Returns whether the first file of a pack exists.
+  boolean exists(String pack) {
+    try {
+      return target.get(objectName(pack, 0) + suffix, 0, 1) != null;
+    } catch (IOException e) {
+      throw unreachable(e);
+    }
+  }
+
   /// Returns null if the manifest is missing or damaged.
   @Nullable Manifest manifest(String pack) {
     return Manifest.parse(pack, new String(get(manifestName(pack)), UTF_8));

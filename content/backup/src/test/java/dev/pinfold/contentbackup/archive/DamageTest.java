@@ -1,5 +1,7 @@
 package dev.pinfold.contentbackup.archive;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -78,12 +80,66 @@ class DamageTest extends SiteFixture {
     site.assertStored(B.with(all -> all.remove(B.last())));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"running", "restarted", "claim remains", "during a sync"})
+  void step_targetVanishes_writesNothingAndResumesWhenItReturns(String how) throws IOException {
+    site.backUp(A, LARGE);
+    site.run(25);
+    if (how.equals("during a sync")) {
+      new ArchiveState(site.services.registry(), site.clock)
+          .changeProgress(progress -> progress.syncRequested = true);
+    }
+    Path away = Files.move(site.root, directory.resolve("away"));
+    Files.createDirectory(site.root);
+    switch (how) {
+      case "restarted" -> site.restart();
+      case "during a sync" -> assertFails("backup_not_ready", site::settle);
+      case "claim remains" -> {
+        Path claim = site.root.resolve("content/about/database");
+        Files.createDirectories(site.root.resolve("content/about"));
+        Files.copy(away.resolve(site.root.relativize(claim)), claim);
+      }
+      default -> {}
+    }
+    List<Path> before = site.files("");
+    assertFails("backup_not_ready", site.archive::writer);
+    site.run(3 * Site.KEEP_SECONDS);
+    assertFails("backup_not_ready", site.archive::takeOver);
+    assertFails("backup_not_ready", () -> site.archive.read(A.root(), 0));
+    assertTrue(site.archive.status().missing());
+    assertEquals(before, site.files(""));
+
+    Disk.deleteTree(site.root);
+    Files.move(away, site.root);
+    site.run(25);
+    assertFalse(site.archive.status().missing());
+    assertEquals(List.of(), site.archive.damaged(10));
+    site.backUp(B);
+    site.assertStored(A, B, LARGE);
+  }
+
   @Test
-  void step_targetIsEmptied_requestsNewExports() throws IOException {
+  void step_onePackOfSeveralIsLost_requestsItsExport() throws IOException {
     site.backUp(A);
+    List<Path> lost = List.of(site.files(".car").getFirst(), site.files(".manifest").getFirst());
+    site.backUp(B);
+    for (Path file : lost) {
+      Files.delete(file);
+    }
+    site.restart();
+    assertFalse(site.archive.status().missing());
+    assertEquals(List.of(A.root()), site.archive.damaged(10));
+  }
+
+  @Test
+  void startNew_targetIsEmptied_requestsNewExports() throws IOException {
+    site.backUp(A);
+    assertFails("backup_not_ready", site.archive::startNew);
     long generation = site.archive.generation();
     Disk.deleteTree(site.root);
+    site.archive.startNew();
     site.run(25);
+    assertTrue(site.archive.isReady() && site.archive.isWritable());
     assertNull(site.archive.lookup(A.root()));
     assertEquals(List.of(A.root()), site.archive.damaged(10));
     assertNotEquals(generation, site.archive.generation());

@@ -33,6 +33,16 @@ class KuboRoundTripTest extends SiteFixture {
         .strip();
   }
 
+  /// Returns a link to a new block that nothing else links to.
+  private static String link(Kubo kubo, String content) throws IOException {
+    return "{\"/\":\"" + block(kubo, "raw", content) + "\"}";
+  }
+
+  private static String block(Kubo kubo, String codec, String text) throws IOException {
+    return new String(kubo.pipe(text.getBytes(UTF_8), "block", "put", "--cid-codec=" + codec), UTF_8)
+        .strip();
+  }
+
   private static List<String> addSamples(Kubo kubo) throws IOException {
     byte[] data = new byte[20_000];
     new SplittableRandom(1).nextBytes(data);
@@ -46,6 +56,10 @@ class KuboRoundTripTest extends SiteFixture {
         kubo.add(new byte[20_000], "--chunker=size-100"),
         kubo.add(data, "--hash=blake3"),
         put(kubo, "dag-json", inline, file),
+        block(kubo, "dag-json", "[".repeat(1_010) + link(kubo, "deep") + "]".repeat(1_010)),
+        block(kubo, "dag-json", "{\"" + "n".repeat(60_000) + "\": " + link(kubo, "name") + "}"),
+        block(kubo, "dag-json", "[" + link(kubo, "escape").replace("\"/", " \"\\u002f") + "]"),
+        block(kubo, "dag-json", "[{\"/\":{\"bytes\":\"AA\"}},{\"a\":\"\\\"}]\"},{\"/\":1}]"),
         // One block under three CIDs.
         put(
             kubo,

@@ -1,5 +1,7 @@
 package dev.pinfold.contentbackup.archive;
 
+import dev.pinfold.pins.service.Quota;
+import dev.pinfold.pins.service.Owner;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -179,5 +181,40 @@ class RetentionTest extends SiteFixture {
     site.restart();
     assertEquals(0, site.archive.status().damagedPacks());
     assertEquals(1, site.files(".txt").size());
+  }
+
+  @Test
+  void review_onlyExcludedClassesRequestThePin_expiresItDespiteNewRequests() throws IOException {
+    site.backUp(A, B, LARGE);
+    Owner other = site.services.owners().create("other", Quota.UNLIMITED);
+    site.services.pins().want(other, Wish.of(B.root(), PinSpec.DEFAULT, true));
+    PinSpec direct = PinSpec.DEFAULT.toBuilder().mode(PinMode.DIRECT).build();
+    site.services.pins().want(other, Wish.of(LARGE.root(), direct, true));
+    site.services.classes().set(site.owner.number(), "excluded", null);
+    List.of(A, B, LARGE).forEach(dag -> site.pin(dag.root()));
+    site.run(Site.KEEP_SECONDS - 25);
+    site.assertStored(A, B, LARGE);
+
+    for (int i = 0; i < 6; i++) {
+      site.unpin(A);
+      site.pin(A.root());
+      site.run(50);
+    }
+    site.assertStored(B, LARGE.with(all -> all.keySet().retainAll(Set.of(LARGE.root()))));
+    assertEquals(List.of(), site.archive.damaged(10));
+  }
+
+  @Test
+  void review_clockIsUnconfirmed_expiresNothing() throws IOException {
+    site.backUp(A);
+    site.unpin(A);
+    site.run(25);
+    site.clock.jump(Duration.ofDays(365));
+    site.run(3 * Site.KEEP_SECONDS);
+    site.assertStored(A);
+
+    site.services.confirmedClock().confirm(site.clock.instant());
+    site.run(2 * Site.KEEP_SECONDS);
+    site.assertStored();
   }
 }

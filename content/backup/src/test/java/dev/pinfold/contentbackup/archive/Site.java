@@ -1,5 +1,7 @@
 package dev.pinfold.contentbackup.archive;
 
+import dev.pinfold.pins.StorageClass;
+import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -52,7 +54,7 @@ final class Site implements AutoCloseable, ContentFilter {
 
   private final ArchiveOptions options;
   private final byte @Nullable [] key;
-  private final Owner owner;
+  final Owner owner;
 
   Site(Path directory) {
     this(directory, "first", "cluster", null);
@@ -73,11 +75,13 @@ final class Site implements AutoCloseable, ContentFilter {
             clock,
             new SecureRandom());
     services.pins().filter(this);
+    services.peers().defineClasses(Map.of("excluded", new StorageClass(Map.of(), 0, 0, null)));
     owner = services.owners().create("owner", Quota.UNLIMITED);
     options =
         new ArchiveOptions(
             identity,
             name,
+            new Coverage(Set.of("excluded")),
             Duration.ofSeconds(KEEP_SECONDS),
             1 << 20,
             4_096,

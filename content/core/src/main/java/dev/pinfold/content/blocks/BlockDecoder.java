@@ -2,13 +2,13 @@ package dev.pinfold.content.blocks;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +19,8 @@ public final class BlockDecoder {
 
   /// The codecs without links, including plain CBOR and JSON.
   private static final Set<Long> LEAVES = Set.of(Cid.RAW, Cid.LIBP2P_KEY, 0x51L, 0x200L);
+
+  private static final int ESCAPE_BYTES_MAX = 6;
 
   private static final JsonFactory JSON = new JsonFactory();
 
@@ -57,20 +59,64 @@ public final class BlockDecoder {
     }
   }
 
-  /// A link is an object whose only field has the name `/` and a string value.
+  /// A link is an object whose only field has the name `/` and a string value. The scan keeps no
+  /// state per level, so it has no limit on nesting, or on the length of names and numbers.
   private static List<Cid> ofDagJson(byte[] block) throws IOException {
     List<Cid> links = new ArrayList<>();
-    try (JsonParser json = JSON.createParser(block)) {
-      String link = null;
-      for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
-        if (link != null && token == JsonToken.END_OBJECT) {
-          links.add(Cid.parse(link));
+    int depth = 0;
+    // The start of the innermost object while it contains only strings, and their number.
+    int flatObject = -1;
+    int strings = 0;
+    for (int at = 0; at < block.length && depth >= 0; at++) {
+      switch (block[at]) {
+        case '"' -> {
+          at = endOfString(block, at);
+          strings++;
         }
-        boolean firstString =
-            token == JsonToken.VALUE_STRING && json.getParsingContext().getCurrentIndex() == 0;
-        link = firstString && "/".equals(json.currentName()) ? json.getText() : null;
+        case '{', '[' -> {
+          depth++;
+          flatObject = block[at] == '{' ? at : -1;
+          strings = 0;
+        }
+        case '}', ']' -> {
+          depth--;
+          if (flatObject >= 0 && strings == 2) {
+            addLink(links, block, flatObject, at + 1);
+          }
+          flatObject = -1;
+        }
+        case ':', ' ', '\t', '\r', '\n' -> {}
+        default -> flatObject = -1;
       }
     }
+    if (depth != 0) {
+      throw new IOException("the block has unbalanced brackets");
+    }
     return links;
+  }
+
+  private static int endOfString(byte[] block, int start) throws IOException {
+    for (int at = start + 1; at < block.length; at += block[at] == '\\' ? 2 : 1) {
+      if (block[at] == '"') {
+        return at;
+      }
+    }
+    throw new IOException("the block ends in a string");
+  }
+
+  /// Parses an object with one string field, unless its name is too long to be an escaped `/`.
+  private static void addLink(List<Cid> links, byte[] block, int from, int to) throws IOException {
+    int name = from;
+    while (block[name] != '"') {
+      name++;
+    }
+    if (endOfString(block, name) - name - 1 <= ESCAPE_BYTES_MAX) {
+      try (JsonParser json = JSON.createParser(block, from, to - from)) {
+        json.nextToken();
+        if ("/".equals(json.nextFieldName())) {
+          links.add(Cid.parse(Objects.requireNonNullElse(json.nextTextValue(), "")));
+        }
+      }
+    }
   }
 }

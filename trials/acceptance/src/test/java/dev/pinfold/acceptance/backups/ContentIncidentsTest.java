@@ -135,6 +135,21 @@ class ContentIncidentsTest {
   }
 
   @Test
+  void lostDestinationStaysEmptyUntilANewBackupIsStarted() throws Exception {
+    ContentSite.awaitState(server, pin("outlives its backup"), "stored");
+    ContentSite.awaitHealthy(server);
+    Files.move(share.resolve("cars"), share.resolve("lost"));
+    ContentSite.awaitAlert(server, "content_missing");
+    site.shell(server, "pinfold backup status").expect(1);
+    assertEquals("", site.shell(server, "find share/cars -name '*.car' 2>/dev/null").output());
+
+    site.shell(server, ContentSite.guide("A missing backup").next("start-new")).orFail();
+    Await.until("a new backup exists", () -> Files.exists(share.resolve("cars/content")));
+    awaitInFiles("outlives its backup", true);
+    ContentSite.awaitHealthy(server);
+  }
+
+  @Test
   void corruptObjectIsReplacedFromTheReplica() throws Exception {
     ContentSite.awaitState(server, pin("rots in the backup"), "stored");
     for (String name : awaitInFiles("rots in the backup", true)) {

@@ -81,7 +81,7 @@ class ClusterGuideTest {
   }
 
   private void follow(Kubo first, Kubo second) throws Exception {
-    run("for i in 1 2 3; do ip addr add 10.0.0.$i/32 dev lo; done; mkdir backup");
+    run("for i in 1 2 3; do ip addr add 10.0.0.$i/32 dev lo; done; mkdir -p backup/pinfold");
     Guide guide = new Guide(PAGE, "Bootstrap a cluster");
     run(
         guide.next("cluster init").replace("/mnt/backup", "backup")

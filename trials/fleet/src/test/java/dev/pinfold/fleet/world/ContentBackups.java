@@ -1,5 +1,6 @@
 package dev.pinfold.fleet.world;
 
+import dev.pinfold.contentbackup.archive.Coverage;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.pinfold.base.MemoryPool;
@@ -66,6 +67,7 @@ final class ContentBackups {
             new ArchiveOptions(
                 "cluster",
                 process.name(),
+                new Coverage(Set.of()),
                 world.settings.contentKept(),
                 1 << 10,
                 SEGMENT_BYTES,
@@ -75,7 +77,7 @@ final class ContentBackups {
                 world.scheduler.random()));
     archives.put(process.name(), archive);
     ContentBackup backup =
-        new ContentBackup(services, archive, new ContentBackup.Settings(100, Set.of()));
+        new ContentBackup(services, archive, new ContentBackup.Settings(100));
     process.start(() -> repeat(archive::step));
     process.start(() -> repeat(backup::step));
   }

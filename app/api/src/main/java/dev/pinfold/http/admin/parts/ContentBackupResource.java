@@ -32,7 +32,8 @@ public record ContentBackupResource(@Nullable ContentBackups backups, Audit audi
       new Routes<ContentBackupResource>()
           .add("GET /v1/backup/content", READ, RETRY, api -> api::status)
           .add("GET /v1/backup/content/pins/{cid}", READ, RETRY, api -> api::lookUp)
-          .add("POST /v1/backup/content/take-over", ADMINISTER, ONCE, NONE, api -> api::takeOver);
+          .add("POST /v1/backup/content/take-over", ADMINISTER, ONCE, NONE, api -> api::takeOver)
+.add("POST /v1/backup/content/start-new", ADMINISTER, ONCE, NONE, api -> api::startNew);
 
   private ContentBackups configured() {
     if (backups == null) {
@@ -85,7 +86,9 @@ public record ContentBackupResource(@Nullable ContentBackups backups, Audit audi
           Problem.of(
               Problem.Kind.UNAVAILABLE,
               ErrorCodes.BACKUP_NOT_READY,
-              "the server has not read the manifests of the content backup yet"));
+              archive.status().missing()
+                  ? "the content backup is missing from its destination; see \"pinfold backup status\""
+                  : "the server has not read the manifests of the content backup yet"));
     }
     ArchivedPin pin = archive.lookup(cid);
     exchange.json(
@@ -103,6 +106,13 @@ public record ContentBackupResource(@Nullable ContentBackups backups, Audit audi
               }
               json.endObject();
             }));
+  }
+
+  void startNew(Exchange exchange) {
+    Parameters.of(exchange);
+    configured().archive().startNew();
+    audit.note(exchange, AuditEvent.Kind.SETTINGS_CHANGED, null, "started a new content backup");
+    status(exchange);
   }
 
   void takeOver(Exchange exchange) {
