@@ -1,6 +1,5 @@
 package dev.pinfold.agent;
 
-import dev.pinfold.base.SteadyClock;
 import dev.pinfold.agent.pool.PoolMonitor;
 import dev.pinfold.agent.pool.SyncingCoordinator;
 import dev.pinfold.agent.pool.ZfsDataset;
@@ -29,6 +28,7 @@ import dev.pinfold.agent.verify.Verification;
 import dev.pinfold.agent.verify.VerifiedBuckets;
 import dev.pinfold.agent.verify.Verifier;
 import dev.pinfold.base.Backoff;
+import dev.pinfold.base.SteadyClock;
 import dev.pinfold.base.Threads;
 import dev.pinfold.content.http.Deadline;
 import dev.pinfold.content.kubo.KuboClient;
@@ -436,7 +436,7 @@ public final class Agent implements AutoCloseable {
         gateway.state(),
         exporter.report(),
         pool == null ? null : pool.state(),
- steadyClock.read());
+        steadyClock.read());
   }
 
   private void instructed(Heartbeat sent, Heartbeat.Answer answer) {

@@ -1,6 +1,5 @@
 package dev.pinfold.cli;
 
-import dev.pinfold.cli.client.admin.ConfirmClockCommand;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -9,6 +8,7 @@ import dev.pinfold.cli.backup.RestoreCommand;
 import dev.pinfold.cli.client.VersionCommand;
 import dev.pinfold.cli.client.WaitCommand;
 import dev.pinfold.cli.client.admin.ClassCommand;
+import dev.pinfold.cli.client.admin.ConfirmClockCommand;
 import dev.pinfold.cli.client.admin.DenylistCommand;
 import dev.pinfold.cli.client.admin.OwnerCommand;
 import dev.pinfold.cli.client.admin.PeerCommand;

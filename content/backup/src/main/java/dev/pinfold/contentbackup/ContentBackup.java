@@ -43,7 +43,9 @@ public final class ContentBackup implements AutoCloseable {
       boolean scanning,
       long withoutExporter,
       long unverifiable,
-      @Nullable String lastError, @Nullable String writeError, @Nullable String unverifiableReason) {}
+      @Nullable String lastError,
+      @Nullable String writeError,
+      @Nullable String unverifiableReason) {}
 
   private final PeerWork work;
   private final ExportSlots slots;

@@ -1,11 +1,11 @@
 package dev.pinfold.contentbackup;
 
-import java.util.TreeMap;
 import dev.pinfold.base.Backoff;
 import dev.pinfold.contentbackup.ExportQueue.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 
 /// Selects the pins of one export, and limits the rate of the backfill. An export becomes at least
 /// two objects, so small pins wait for others while more keep arriving. Times are monotonic, in
@@ -46,7 +46,8 @@ final class ExportBatches {
   }
 
   /// Returns the pins to export now, which are either all new or all of the backfill. Pins from a
-  /// failed export are kept apart from the others, and take only every second turn while those wait.
+  /// failed export are kept apart from the others, and take only every second turn while those
+  /// wait.
   ///
   /// @param offered the pins that one peer can export, the oldest first
   List<Entry> select(List<Entry> offered, boolean mayBackfill, long now) {
@@ -88,7 +89,8 @@ final class ExportBatches {
     for (Entry entry : offered) {
       if (entry.backfill == backfill) {
         bytes += backfill && entry.bytes == 0 ? UNKNOWN_BYTES : entry.bytes;
-        if (batch.size() == Math.min(PINS_MAX, entry.batchMax) || (bytes > bytesMax && !batch.isEmpty())) {
+        if (batch.size() == Math.min(PINS_MAX, entry.batchMax)
+            || (bytes > bytesMax && !batch.isEmpty())) {
           break;
         }
         batch.add(entry);

@@ -165,7 +165,8 @@ final class ExportDispatcher {
     } else if (rejection != null) {
       entry.batchMax = result.error().isEmpty() ? entry.batchMax : 1;
       entry.targetFailed = result.targetFailed() && !rejection.permanent();
-      entry.fail(peer, rejection, result.targetFailed() ? FAILED_RETRY_MAX : REJECTED_RETRY_MAX, now);
+      entry.fail(
+          peer, rejection, result.targetFailed() ? FAILED_RETRY_MAX : REJECTED_RETRY_MAX, now);
       warn(
           "rejected",
           "the content backup rejected a pin: cid=%s peer=%s: %s"

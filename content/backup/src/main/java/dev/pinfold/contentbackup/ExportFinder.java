@@ -1,12 +1,12 @@
 package dev.pinfold.contentbackup;
 
-import dev.pinfold.model.PinMode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.contentbackup.archive.ArchivedPin;
 import dev.pinfold.contentbackup.archive.ContentArchive;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
@@ -60,10 +60,7 @@ final class ExportFinder {
   private long damagedDueAt;
 
   ExportFinder(
-      Services services,
-      ContentArchive archive,
-      ExportQueue queue,
-      PlannerLease.Progress start) {
+      Services services, ContentArchive archive, ExportQueue queue, PlannerLease.Progress start) {
     this.services = services;
     this.store = services.store();
     this.archive = archive;
@@ -179,7 +176,8 @@ final class ExportFinder {
       queue.remove(pin.cid());
       return;
     }
-    ExportQueue.Entry entry = queue.add(pin.cid(), mode, backfill, position, services.clock().instant(), now);
+    ExportQueue.Entry entry =
+        queue.add(pin.cid(), mode, backfill, position, services.clock().instant(), now);
     entry.holders = holders;
     entry.bytes = Math.min(pin.size(), BYTES_MAX);
   }

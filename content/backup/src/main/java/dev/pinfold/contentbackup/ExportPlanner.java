@@ -68,8 +68,7 @@ final class ExportPlanner {
 
   private Term begin() {
     ExportQueue queue = new ExportQueue();
-    ExportFinder finder =
-        new ExportFinder(services, archive, queue, lease.progress());
+    ExportFinder finder = new ExportFinder(services, archive, queue, lease.progress());
     return new Term(
         finder,
         new ExportDispatcher(

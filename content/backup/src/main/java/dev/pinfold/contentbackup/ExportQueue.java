@@ -202,6 +202,8 @@ final class ExportQueue {
         scanning,
         kept.withoutExporter + dropped.withoutExporter,
         kept.unverifiable + dropped.unverifiable,
-        error, writeError, unverifiableReason);
+        error,
+        writeError,
+        unverifiableReason);
   }
 }

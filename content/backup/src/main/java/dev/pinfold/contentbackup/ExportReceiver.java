@@ -77,7 +77,8 @@ final class ExportReceiver {
   }
 
   /// @param rejected receives the rejected pins, and the pin that was being written at a failure
-  private Result store(BackupTransfers.Export export, ExportFrames frames, Map<Cid, Rejection> rejected) {
+  private Result store(
+      BackupTransfers.Export export, ExportFrames frames, Map<Cid, Rejection> rejected) {
     long pins = 0;
     long bytes = 0;
     try (PackWriter writer = archive.writer()) {

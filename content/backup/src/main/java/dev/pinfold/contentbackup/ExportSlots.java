@@ -138,7 +138,10 @@ final class ExportSlots {
     }
     Result result = slot.result();
     if (result != null) {
-      ArrayNode rejected = json.put("error", printable(result.error())).put("target_failed", result.targetFailed()).putArray("rejected");
+      ArrayNode rejected =
+          json.put("error", printable(result.error()))
+              .put("target_failed", result.targetFailed())
+              .putArray("rejected");
       result
           .rejected()
           .forEach(
@@ -179,6 +182,9 @@ final class ExportSlots {
     return new Slot(
         new Export(json.path("export").asText(), pins),
         Duration.ofMillis(json.path("timeout_ms").asLong()),
-        json.has("error") ? new Result(json.path("error").asText(), json.path("target_failed").asBoolean(), rejected) : null);
+        json.has("error")
+            ? new Result(
+                json.path("error").asText(), json.path("target_failed").asBoolean(), rejected)
+            : null);
   }
 }

@@ -100,8 +100,8 @@ final class PlannerLease {
                 .put("without_exporter", current.withoutExporter())
                 .put("unverifiable", current.unverifiable())
                 .put("error", Objects.toString(current.lastError(), ""))
-.put("write_error", Objects.toString(current.writeError(), ""))
-.put("unverifiable_reason", Objects.toString(current.unverifiableReason(), "")));
+                .put("write_error", Objects.toString(current.writeError(), ""))
+                .put("unverifiable_reason", Objects.toString(current.unverifiableReason(), "")));
     adopt(KIND.update(registry, ID, old -> stamp(old).equals(seen) ? next : old), now);
     held = stamp.equals(seen);
   }
@@ -124,7 +124,9 @@ final class PlannerLease {
             json.path("scanning").asBoolean(),
             json.path("without_exporter").asLong(),
             json.path("unverifiable").asLong(),
-            optional(json, "error", text -> text), optional(json, "write_error", text -> text), optional(json, "unverifiable_reason", text -> text));
+            optional(json, "error", text -> text),
+            optional(json, "write_error", text -> text),
+            optional(json, "unverifiable_reason", text -> text));
   }
 
   private static String stamp(byte @Nullable [] stored) {

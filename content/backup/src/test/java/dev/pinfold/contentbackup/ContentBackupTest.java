@@ -1,10 +1,5 @@
 package dev.pinfold.contentbackup;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.jspecify.annotations.Nullable;
-import java.util.SortedMap;
-import dev.pinfold.backup.targets.Target;
-import dev.pinfold.contentbackup.archive.Coverage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,14 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.backup.targets.DirectoryTarget;
+import dev.pinfold.backup.targets.Target;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Sha256;
 import dev.pinfold.content.car.CarBlocks;
 import dev.pinfold.contentbackup.archive.ArchiveOptions;
 import dev.pinfold.contentbackup.archive.ContentArchive;
+import dev.pinfold.contentbackup.archive.Coverage;
 import dev.pinfold.documents.Database;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
@@ -59,8 +57,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -145,7 +145,8 @@ class ContentBackupTest {
     owner = services.owners().create("alice", Quota.UNLIMITED);
     archive =
         new ContentArchive(
-            new SmallTarget(new DirectoryTarget(Files.createDirectory(directory.resolve("backup")))),
+            new SmallTarget(
+                new DirectoryTarget(Files.createDirectory(directory.resolve("backup")))),
             null,
             services,
             new ArchiveOptions(
@@ -331,8 +332,7 @@ class ContentBackupTest {
   }
 
   private void start(long rate) {
-    backup =
-        new ContentBackup(services, archive, new ContentBackup.Settings(rate));
+    backup = new ContentBackup(services, archive, new ContentBackup.Settings(rate));
   }
 
   private BackupTransfers transfers() {

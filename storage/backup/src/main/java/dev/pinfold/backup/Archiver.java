@@ -75,6 +75,7 @@ public final class Archiver implements AutoCloseable {
   private final Lease lease;
   private final BaseBackupWriter bases;
   private final SegmentMerger merger;
+  private final ClockSetbacks setbacks;
   private final AtomicBoolean distrusted = new AtomicBoolean();
   private volatile @Nullable Term term;
   private @Nullable JournalReader journal;
@@ -91,6 +92,7 @@ public final class Archiver implements AutoCloseable {
     this.guard = new TimelineGuard(archive, begun.branch());
     this.lease = new Lease(archive, guard.holder(options.writer()), options.lease(), clock);
     this.bases = new BaseBackupWriter(database, archive, options.scratch(), clock);
+    this.setbacks = new ClockSetbacks(archive, clock);
     this.merger = new SegmentMerger(archive);
   }
 
@@ -99,10 +101,12 @@ public final class Archiver implements AutoCloseable {
   /// @throws ProblemException `backup_in_use`, `backup_of_another_database`,
   ///     `backup_of_another_timeline`, and the errors of [Archive]
   public void step() {
-    long end = Objects.requireNonNull(database.journalEnd()).number();
+    Envelope latest = Objects.requireNonNull(database.journalEnd());
+    long end = latest.number();
     boolean done = false;
     try {
       Term now = leased();
+      setbacks.note(Instant.ofEpochMilli(latest.time()));
       if (now.archived.entry() < end && database.failure() == null) {
         // Make unsynced commits durable before they are archived.
         database.sync();

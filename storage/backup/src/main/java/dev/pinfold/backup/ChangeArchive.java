@@ -55,9 +55,15 @@ public final class ChangeArchive {
   }
 
   private final Archive archive;
+  private final InstantSource clock;
 
   public ChangeArchive(Archive archive) {
+    this(archive, InstantSource.system());
+  }
+
+  ChangeArchive(Archive archive, InstantSource clock) {
     this.archive = archive;
+    this.clock = clock;
   }
 
   public static long numberOf(Instant time) {
@@ -159,9 +165,14 @@ public final class ChangeArchive {
   /// can restore.
   ///
   /// @param warnings receives a message if changes before the restore point are unavailable
+  /// @throws ProblemException `backup_time_ambiguous`
   public Instant reach(Export export, Moment moment, Consumer<String> warnings) {
     if (!ExportJob.hasWritten(archive, export)) {
       return export.ended();
+    }
+    if (moment.isTimed()) {
+      new ClockSetbacks(archive, clock)
+          .requireUnambiguous(moment.millis(), cut(export, moment.micros()));
     }
     Head head = head();
     long wanted = moment.micros();
@@ -178,6 +189,19 @@ public final class ChangeArchive {
     }
     // A restore point has whole milliseconds, so that a second attempt can select the same one.
     return timeOf(reached).truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  /// Returns the bounds of the segment that has a number. A segment covers a few seconds of
+  /// changes.
+  private ClockSetbacks.Cut cut(Export export, long number) {
+    long included = numberOf(export.ended());
+    for (Segment segment : segments()) {
+      if (segment.last() > number) {
+        return new ClockSetbacks.Cut(Math.ceilDiv(included, 1_000), segment.last() / 1_000);
+      }
+      included = Math.max(included, segment.last());
+    }
+    return new ClockSetbacks.Cut(Math.ceilDiv(included, 1_000), null);
   }
 
   /// Returns the latest restore point of each export. It reads no segment, so it assumes that all

@@ -39,6 +39,7 @@ final class LogicalJournal {
   private final InstantSource clock;
   private final Runnable requireLease;
   private final SegmentMerger merger;
+  private final ClockSetbacks setbacks;
   private final RandomGenerator random = new SecureRandom();
   private final AtomicLong bytes = new AtomicLong();
 
@@ -81,6 +82,7 @@ final class LogicalJournal {
     this.feed = feed;
     this.clock = clock;
     this.requireLease = requireLease;
+    this.setbacks = new ClockSetbacks(archive, clock);
     this.merger = new SegmentMerger(archive);
   }
 
@@ -105,6 +107,7 @@ final class LogicalJournal {
   /// @throws ProblemException `changes_gone`, `catalog_changed`, `view_lost`
   void append(boolean always) {
     upload();
+    setbacks.note(last.moment());
     String position = database.changeReader().position();
     List<Contents.Described> collections = Contents.describe(database);
     if (!always

@@ -39,11 +39,16 @@ public record LogicalRestoration(
   /// The result of writing the documents, before the indexes are built.
   record Replayed(Restoration.Restored restored, Contents contents) {}
 
-  /// Checks that a restore point exists and that the key fits. Changes nothing.
+  /// Checks that a restore point exists and is unambiguous, and that the key fits. Changes nothing.
   ///
-  /// @throws ProblemException `backup_missing`, `backup_incomplete`, and the errors of [Archive]
+  /// @throws ProblemException `backup_missing`, `backup_incomplete`, `backup_time_ambiguous`, and
+  /// the errors of [Archive]
   public void require(Moment moment) {
-    from.requireReadable(from.archive().timeline().route(moment).base());
+    from.require(
+        moment,
+        (segment, times) ->
+            LogicalEntry.read(
+                from.archive(), segment, entry -> times.accept(entry.position().time())));
   }
 
   /// Returns the homes of a restore point, or null if it has none. It also returns null if their

@@ -49,6 +49,16 @@ public final class Moment {
     return has(other) ? other : Instant.ofEpochMilli(time);
   }
 
+  /// Returns whether a time selects this restore point.
+  boolean isTimed() {
+    return time != Long.MAX_VALUE;
+  }
+
+  /// Returns the time in milliseconds since 1970.
+  long millis() {
+    return time;
+  }
+
   /// Returns the time in microseconds since 1970.
   long micros() {
     return TimeUnit.MILLISECONDS.toMicros(time);
@@ -62,13 +72,16 @@ public final class Moment {
   /// Returns whether this restore point is within or after a part.
   boolean reaches(Part part) {
     long first = part instanceof JournalSegment segment ? segment.first() : part.end().entry();
-    return part.from() <= time
-        && first <= entry
-        && isIn(HexFormat.of().toHexDigits(part.end().branch()));
+    return part.from() <= time && first <= entry && accepts(part);
   }
 
   boolean reaches(Timeline.Stretch stretch) {
     return stretch.from().toEpochMilli() <= time && isIn(stretch.branch());
+  }
+
+  /// Returns whether a part is in a timeline that this restore point accepts.
+  boolean accepts(Part part) {
+    return isIn(HexFormat.of().toHexDigits(part.end().branch()));
   }
 
   private boolean isIn(String id) {

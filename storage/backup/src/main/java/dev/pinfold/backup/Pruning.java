@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -72,13 +73,17 @@ public final class Pruning {
       boolean needed = continuous && (left > 0 || i + 1 == all.size());
       start = needed ? export.ended() : start;
       if (i + 1 < all.size()) {
-        long interval = Duration.between(export.ended(), notAhead(all.get(i + 1).ended())).toMillis();
+        long interval =
+            Duration.between(export.ended(), notAhead(all.get(i + 1).ended())).toMillis();
         left -= Math.clamp(interval, 0, Math.ceilDiv(length, 2));
       }
       String reason = needed ? "needed for point-in-time recovery" : "";
       candidates.add(
           new Retention.Candidate(
-              export.name(), notAhead(export.ended()), i, left > 0 ? "within keep-moments" : reason));
+              export.name(),
+              notAhead(export.ended()),
+              i,
+              left > 0 ? "within keep-moments" : reason));
     }
     if (continuous) {
       changes.putAll(archived.upTo(start));
@@ -199,5 +204,10 @@ public final class Pruning {
     archive.delete(bases);
     archive.delete(List.copyOf(chunks.keySet()));
     archive.delete(holds(false));
+    fates.stream()
+        .filter(Fate::kept)
+        .map(Fate::moment)
+        .min(Comparator.naturalOrder())
+        .ifPresent(oldest -> archive.delete(new ClockSetbacks(archive, clock).before(oldest)));
   }
 }

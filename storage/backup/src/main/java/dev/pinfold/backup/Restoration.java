@@ -11,6 +11,7 @@ import dev.pinfold.documents.storage.Replay;
 import dev.pinfold.documents.storage.StoreOptions;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -18,6 +19,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -25,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +65,8 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
   /// @param directory a missing or empty directory; the database appears there only when it is
   ///     complete and synced
   /// @param finish may read and change the database before it appears
-  /// @throws ProblemException `backup_missing`, `backup_incomplete`, `directory_not_empty`, and the
+  /// @throws ProblemException `backup_missing`, `backup_incomplete`, `backup_time_ambiguous`,
+  /// `directory_not_empty`, and the
   ///     errors of [Archive]
   public Restored run(Moment moment, Path directory, BiConsumer<Database, Restored> finish)
       throws IOException {
@@ -136,7 +141,15 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
   Restored copy(
       Moment moment, Path work, Consumer<Replay> inspect, @Nullable Consumer<String> skipped)
       throws IOException {
-    requireReadable(archive.timeline().route(moment).base());
+    require(
+        moment,
+        (segment, times) ->
+            read(segment)
+                .read(
+                    entry -> {
+                      times.accept(entry.envelope().time());
+                      return true;
+                    }));
     try (Hold _ = new Hold(archive, clock)) {
       Timeline timeline = archive.timeline();
       Iterator<Timeline.Route> routes = timeline.routes(moment).iterator();
@@ -172,9 +185,43 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
     }
   }
 
+  /// Reads the time of each entry of a segment.
+  interface EntryTimes {
+    void read(JournalSegment segment, LongConsumer times) throws IOException;
+  }
+
+  /// Checks that a restore point exists and is unambiguous, and that the key fits. Changes nothing.
+  void require(Moment moment, EntryTimes entries) {
+    Timeline timeline = archive.timeline();
+    requireReadable(timeline.route(moment).base());
+    if (!moment.isTimed()) {
+      return;
+    }
+    Part last = Objects.requireNonNull(timeline.at(moment));
+    TreeSet<Long> times = new TreeSet<>(List.of(last.from(), last.end().time()));
+    if (last instanceof JournalSegment segment && !moment.has(last.end())) {
+      try {
+        entries.read(segment, times::add);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      } catch (ProblemException e) {
+        throw withAdvice(e, segment, timeline);
+      }
+    }
+    Part next = timeline.after(moment);
+    if (next != null) {
+      times.add(next.from());
+    }
+    long time = moment.millis();
+    new ClockSetbacks(archive, clock)
+        .requireUnambiguous(
+            time,
+            new ClockSetbacks.Cut(Objects.requireNonNull(times.floor(time)), times.higher(time)));
+  }
+
   /// Checks the key before a hold is written with it. Damage is reported when the base backup is
   /// used.
-  void requireReadable(BaseBackup base) {
+  private void requireReadable(BaseBackup base) {
     try {
       base.chunks(archive);
     } catch (ProblemException e) {

@@ -126,6 +126,15 @@ public final class Timeline {
     return parts.reversed().stream().filter(moment::reaches).findFirst().orElse(null);
   }
 
+  /// Returns the first part after the one that a restore point needs last, or null.
+  @Nullable Part after(Moment moment) {
+    return parts.stream()
+        .skip(parts.indexOf(at(moment)) + 1L)
+        .filter(moment::accepts)
+        .findFirst()
+        .orElse(null);
+  }
+
   /// Returns the objects needed for a restore point, or null if it cannot be restored.
   @Nullable Route find(Moment moment) {
     Part last = at(moment);

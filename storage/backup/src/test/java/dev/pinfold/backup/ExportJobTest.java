@@ -42,7 +42,7 @@ class ExportJobTest implements ExportJob.Content {
   @BeforeEach
   void open() {
     archive = new Archive(new DirectoryTarget(directory.resolve("archive")), new byte[32]);
-    changes = new ChangeArchive(archive);
+    changes = new ChangeArchive(archive, () -> now);
     changes.restart(ChangeArchive.numberOf(now));
   }
 
@@ -179,6 +179,30 @@ class ExportJobTest implements ExportJob.Content {
     Files.delete(last);
     assertEquals(START.plusSeconds(5), changes.reach(export, Moment.NEWEST, warnings::add));
     assertEquals(2, warnings.size());
+  }
+
+  @Test
+  void reach_timeThatTheClockSkippedAndReturnedTo_isRejected() throws IOException {
+    Export export = exportAndArchiveUntil(5);
+    Instant ahead = START.plusSeconds(3_600);
+    long number = ChangeArchive.numberOf(ahead);
+    changes.append(
+        changes.head(),
+        number,
+        (_, sink) -> {
+          sink.accept(new byte[1], number);
+          return number;
+        });
+    now = START.plusSeconds(60);
+    new ClockSetbacks(archive, () -> now).note(ahead);
+    now = ahead.plusSeconds(1);
+
+    Ledger.assertProblem(
+        "backup_time_ambiguous",
+        () -> changes.reach(export, Moment.at(START.plusSeconds(100)), Assertions::fail));
+    for (Instant time : List.of(START.plusSeconds(3), START.plusSeconds(5))) {
+      assertEquals(time, changes.reach(export, Moment.at(time), Assertions::fail));
+    }
   }
 
   @Test

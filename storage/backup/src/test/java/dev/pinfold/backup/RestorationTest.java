@@ -11,6 +11,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.documents.storage.Fingerprint;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -213,5 +214,18 @@ class RestorationTest extends WithLedger {
     assertTrue(ledger.archive());
     assertEquals(
         ledger.database.sequence(), verification.run(ledger.database.fingerprint()).commit());
+  }
+
+  @Test
+  void commitsThatAreAheadOfTheClockAreRestoredOnlyByTheirExactTime() throws Exception {
+    Instant first = ledger.begin().write(1);
+    ledger.write(1);
+    ledger.pass(Duration.ofMinutes(-5));
+    ledger.archive();
+
+    Ledger.assertProblem(
+        "backup_time_ambiguous", () -> ledger.restore(Moment.at(first.plusMillis(1))));
+    ledger.assertRestores(first);
+    ledger.assertNewest();
   }
 }

@@ -1,9 +1,9 @@
 package dev.pinfold.agent.protocol;
 
-import dev.pinfold.base.SteadyClock;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.base.SteadyClock;
 import dev.pinfold.content.http.JsonLines;
 import dev.pinfold.model.Priority;
 import java.time.Duration;

@@ -1,7 +1,5 @@
 package dev.pinfold.agent.protocol;
 
-import java.time.Instant;
-import dev.pinfold.base.SteadyClock;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,9 +8,11 @@ import dev.pinfold.agent.protocol.Acknowledgement.State;
 import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.SteadyClock;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
@@ -82,7 +82,8 @@ final class HttpCoordinatorTest {
             null,
             null,
             null,
- new SteadyClock.Reading(Instant.ofEpochMilli(77), Duration.ofSeconds(9), Duration.ofSeconds(5)));
+            new SteadyClock.Reading(
+                Instant.ofEpochMilli(77), Duration.ofSeconds(9), Duration.ofSeconds(5)));
     assertEquals(
         new Heartbeat.Answer(Duration.ofMillis(2500), "gc-7", null),
         coordinator.heartbeat(heartbeat));

@@ -293,7 +293,7 @@ public final class AdminApi {
             new PeerGateways(services.registry()),
             store,
             clock,
- services.confirmedClock());
+            services.confirmedClock());
     this.backup = new AgentBackupResource(services.work(), services.peers());
     this.capacity = new CapacityResource(services);
     this.repair = new RepairResource(services, audit);

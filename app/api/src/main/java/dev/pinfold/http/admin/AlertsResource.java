@@ -1,11 +1,11 @@
 package dev.pinfold.http.admin;
 
-import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.base.Problem;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
+import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.hosts.PoolReport;

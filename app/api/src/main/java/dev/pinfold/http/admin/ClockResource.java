@@ -1,6 +1,14 @@
 package dev.pinfold.http.admin;
 
-import dev.pinfold.http.Exchange;import dev.pinfold.http.admin.support.Audit;import dev.pinfold.http.admin.support.Parameters;import dev.pinfold.http.json.Json;import dev.pinfold.model.Rfc3339;import dev.pinfold.pins.service.AuditEvent;import dev.pinfold.http.admin.support.Members;import dev.pinfold.pins.clock.ConfirmedClock;import java.time.Instant;
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.admin.support.Audit;
+import dev.pinfold.http.admin.support.Members;
+import dev.pinfold.http.admin.support.Parameters;
+import dev.pinfold.http.json.Json;
+import dev.pinfold.model.Rfc3339;
+import dev.pinfold.pins.clock.ConfirmedClock;
+import dev.pinfold.pins.service.AuditEvent;
+import java.time.Instant;
 
 /// Serves the state of the server's clock, and its confirmation by an operator.
 record ClockResource(ConfirmedClock clock, Audit audit) {

@@ -408,7 +408,8 @@ public final class ResumableUploads implements AutoCloseable {
   }
 
   private boolean removeIfEnded(UploadRecord record) {
-    if (!services.confirmedClock().hasPassed(record.expires()) && record.grant().findOwner(services.owners()) != null) {
+    if (!services.confirmedClock().hasPassed(record.expires())
+        && record.grant().findOwner(services.owners()) != null) {
       return false;
     }
     if (UploadRecord.update(

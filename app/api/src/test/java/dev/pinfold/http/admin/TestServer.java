@@ -1,10 +1,10 @@
 package dev.pinfold.http.admin;
 
-import dev.pinfold.base.SteadyClock;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Sha256;
+import dev.pinfold.base.SteadyClock;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.transaction.Durability;
@@ -331,13 +331,13 @@ final class TestServer implements AutoCloseable {
       return this;
     }
 
-  @Override
-  public long nanoTime() {
-    return System.nanoTime() + offset.toNanos();
-  }
+    @Override
+    public long nanoTime() {
+      return System.nanoTime() + offset.toNanos();
+    }
 
-  @Override
-  public Instant instant() {
+    @Override
+    public Instant instant() {
       return Instant.now().plus(offset).plus(error);
     }
   }

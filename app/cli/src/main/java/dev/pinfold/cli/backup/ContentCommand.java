@@ -20,7 +20,7 @@ final class ContentCommand {
             .with("ls", ContentListCommand::new)
             .with("decrypt", ContentDecryptCommand::new)
             .with("take-over", ContentTakeOverCommand::new)
-.with("start-new", ContentStartNewCommand::new),
+            .with("start-new", ContentStartNewCommand::new),
         arguments,
         "Inspects and manages the backup of the pinned content.",
         "",

@@ -1,6 +1,5 @@
 package dev.pinfold.cli.setup;
 
-import java.nio.file.Files;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
@@ -11,6 +10,7 @@ import dev.pinfold.node.config.ClientProfile;
 import dev.pinfold.node.config.MemberAddress;
 import dev.pinfold.node.config.NodeConfig;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -142,7 +142,8 @@ public final class ClusterInitCommand implements Callable<Integer> {
       }
       String prefix = backup.endsWith("/") ? backup : backup + "/";
       if (!backup.contains(":") && !isUsedByAMember(Path.of(prefix + "pins"))) {
-        // A server never creates the parent, so it cannot start a backup under an empty mount point.
+        // A server never creates the parent, so it cannot start a backup under an empty mount
+        // point.
         backupParent = Path.of(backup, "pinfold").toAbsolutePath().normalize();
         prefix = backupParent + "/";
       }

@@ -141,15 +141,39 @@ class DocumentBackupCommandsTest {
       assertSays(0, "pins restored", restore("test-copy"));
       awaitAlert("test-copy", "another server is writing");
     }
+    Files.createDirectory(directory.resolve("stranger"));
+    Database.open(directory.resolve("stranger/pins")).close();
     awaitAlert("stranger", "belongs to another pin store");
     assertFalse(Files.exists(directory.resolve("archive/local-documents")));
 
     put("data", "one");
     backUp();
     Disk.deleteTree(documents("data"));
+    assertDoesNotStart("data", "pinfold restore --only documents");
+    assertFalse(Files.exists(documents("data")));
+    put("data", "other");
     awaitAlert("data", "local-documents/ contains the backup of another database");
     assertSays(0, "documents restored", restore("new"));
     assertEquals(1, orders("new"));
+  }
+
+  @Test
+  void serverThatHasLostItsDataDirectoryStartsOnlyAfterARestore() throws Exception {
+    put("data", "one");
+    backUp();
+    Disk.deleteTree(directory.resolve("data"));
+
+    assertDoesNotStart("data", "run `pinfold restore`");
+    assertSays(0, "pins restored", restore("data"));
+    start("data", true, false).close();
+    assertEquals(1, orders("data"));
+  }
+
+  private void assertDoesNotStart(String data, String advice) {
+    ProblemException refusal =
+        assertThrows(ProblemException.class, () -> start(data, true, false).close());
+    assertEquals("backup_of_another_database", refusal.problem().code());
+    assertTrue(refusal.problem().message().contains(advice), refusal::getMessage);
   }
 
   private void awaitAlert(String data, String words) throws InterruptedException {

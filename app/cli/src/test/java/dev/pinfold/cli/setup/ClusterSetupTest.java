@@ -1,6 +1,5 @@
 package dev.pinfold.cli.setup;
 
-import java.util.Objects;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -23,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
@@ -123,7 +123,8 @@ class ClusterSetupTest {
     assertDone(init(MEMBERS, "--backup", share.toString()));
 
     assertEquals(share + "/pinfold/pins", Objects.requireNonNull(config("a").backup()).to());
-    assertEquals(share + "/pinfold/content", Objects.requireNonNull(config("a").contentBackup()).to());
+    assertEquals(
+        share + "/pinfold/content", Objects.requireNonNull(config("a").contentBackup()).to());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Export;
 import dev.pinfold.backup.targets.AwsCredentialSource;
 import dev.pinfold.backup.targets.Bucket;
 import dev.pinfold.backup.targets.DirectoryTarget;
@@ -59,11 +60,12 @@ public final class Archives {
         : new S3Target(bucket);
   }
 
-  /// Returns whether the destination has the backup of a database. Needs no encryption key.
+  /// Returns whether the destination has the backup of a database or keyspace. Needs no encryption
+  /// key.
   /// @throws ProblemException if the destination cannot be read
   static boolean isUsed(BackupConfig config) {
     try (Archive archive = new Archive(target(config), null)) {
-      return !archive.timeline().isEmpty();
+      return !archive.timeline().isEmpty() || !Export.list(archive).isEmpty();
     }
   }
 }

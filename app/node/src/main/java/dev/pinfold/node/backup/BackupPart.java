@@ -5,8 +5,6 @@ import dev.pinfold.backup.ChangeArchive;
 import dev.pinfold.backup.Export;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Timeline;
-import dev.pinfold.base.ErrorCodes;
-import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.http.Routes;
@@ -65,6 +63,8 @@ public final class BackupPart implements Part {
       try (Archive archive = Archives.open(backup)) {
         BackupRestore.ifEmpty(config, archive, () -> false);
       }
+    } else if (backup != null && config.member() == null) {
+      new LostStore(config, backup).requireDatabase();
     }
     return context -> {
       PendingRestoreMark.apply(config.databaseDirectory(), context.store().services());
@@ -112,25 +112,19 @@ public final class BackupPart implements Part {
       UnfinishedRestore.requireNone(config);
       return;
     }
-    try {
-      if (backup == null || !Archives.isUsed(backup)) {
-        return;
-      }
-    } catch (ProblemException e) {
-      LOG.warn(
-          "bootstrapping a new cluster without checking for an earlier backup: {}",
-          e.problem().message());
-      return;
+    if (backup != null) {
+      new LostStore(config, backup).requireNewCluster();
     }
-    throw new ProblemException(
-        Problem.of(
-            Problem.Kind.CONFLICT,
-            ErrorCodes.BACKUP_OF_ANOTHER_DATABASE,
-            "it does not bootstrap an empty cluster, because "
-                + backup.to()
-                + " has the backup of an existing one. Start that cluster's other members. If"
-                + " all are lost, stop this member and run `pinfold restore`. For a new cluster,"
-                + " choose another backup.to"));
+  }
+
+  @Override
+  public void verifyStore(Store store) {
+    BackupConfig backup = store.config().backup();
+    if (backup != null && store.config().member() == null) {
+      LostStore lost = new LostStore(store.config(), backup);
+      lost.requireKeyspace(store);
+      lost.requireDocuments(store);
+    }
   }
 
   private static Optional<ShardNode> shardNode(Context context) {

@@ -152,7 +152,9 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
   }
 
   private RunningBackup run(Archiving archiving, Archive into, BooleanSupplier serves) {
-    BackupWork work = new BackupWork(backup, archiving, into, serves, clock(), context.store().services().confirmedClock());
+    BackupWork work =
+        new BackupWork(
+            backup, archiving, into, serves, clock(), context.store().services().confirmedClock());
     work.start();
     closing.add("backup", work::close);
     return work;

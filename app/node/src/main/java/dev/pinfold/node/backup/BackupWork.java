@@ -1,12 +1,12 @@
 package dev.pinfold.node.backup;
 
-import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Archiver;
 import dev.pinfold.backup.Pruning;
 import dev.pinfold.base.Backoff;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.doctor.Finding.Status;
+import dev.pinfold.pins.clock.ConfirmedClock;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.ChangeArchive;
+import dev.pinfold.backup.ClockSetbacks;
 import dev.pinfold.backup.ExportWriter;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
@@ -24,6 +25,7 @@ final class ChangeArchiver {
 
   private final ChangeHistory history;
   private final ChangeArchive changes;
+  private final ClockSetbacks setbacks;
   private final ExportWriter owner;
   private final ExportWriter lease;
   private ExportWriter.@Nullable Turn turn;
@@ -32,6 +34,7 @@ final class ChangeArchiver {
   ChangeArchiver(
       ChangeHistory history, Archive archive, String holder, Duration lease, Clock clock) {
     this.history = history;
+    this.setbacks = new ClockSetbacks(archive, clock);
     this.changes = new ChangeArchive(archive);
     this.owner = new ExportWriter(archive, holder, lease, clock);
     this.lease = new ExportWriter(archive.within("change-writer"), holder, lease, clock);
@@ -71,6 +74,7 @@ final class ChangeArchiver {
   private void catchUp(ExportWriter.Turn held, RestoreMark.@Nullable Restore restore)
       throws IOException {
     long target = history.settled();
+    setbacks.note(ChangeArchive.timeOf(target));
     ChangeArchive.Head known = head;
     // A restored snapshot keeps the identity of its keyspace, but has undone archived changes.
     long restored = restore == null ? 0 : ChangeArchive.numberOf(restore.moment());

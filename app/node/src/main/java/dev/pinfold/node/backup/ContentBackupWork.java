@@ -1,12 +1,12 @@
 package dev.pinfold.node.backup;
 
-import dev.pinfold.contentbackup.archive.Coverage;
 import dev.pinfold.backup.targets.Target;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.contentbackup.ContentBackup;
 import dev.pinfold.contentbackup.archive.ArchiveOptions;
 import dev.pinfold.contentbackup.archive.ArchiveStatus;
 import dev.pinfold.contentbackup.archive.ContentArchive;
+import dev.pinfold.contentbackup.archive.Coverage;
 import dev.pinfold.http.admin.parts.ContentBackups;
 import dev.pinfold.node.config.ContentBackupConfig;
 import dev.pinfold.node.lifecycle.Closing;
@@ -64,10 +64,7 @@ final class ContentBackupWork {
     ContentArchive archive =
         new ContentArchive(target, Archives.key(config.key()), services, options(config, context));
     ContentBackup backup =
-        new ContentBackup(
-            services,
-            archive,
-            new ContentBackup.Settings(config.backfillRate()));
+        new ContentBackup(services, archive, new ContentBackup.Settings(config.backfillRate()));
     ContentBackupWork work = new ContentBackupWork(config, archive, backup, services.clock());
     closing.add("content backup", work::close);
     context.takedownListeners().add(archive::review);

@@ -1,6 +1,5 @@
 package dev.pinfold.node.backup;
 
-import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.ChangeArchive;
 import dev.pinfold.backup.Export;
@@ -16,6 +15,7 @@ import dev.pinfold.cql.pins.ChangeHistory;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.doctor.Finding.Status;
+import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.pins.move.Backend;
 import java.io.IOException;
 import java.nio.file.Path;

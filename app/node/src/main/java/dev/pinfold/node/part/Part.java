@@ -42,6 +42,10 @@ public interface Part extends PartCheck {
   /// @param stopping whether the member is shutting down
   default void verifyNewCluster(NodeConfig config, BooleanSupplier stopping) {}
 
+  /// Throws if the part has evidence that data of the open store is lost. Runs before the server
+  /// writes to the store, and before it opens the documents.
+  default void verifyStore(Store store) {}
+
   /// The second half of a part's startup.
   interface Starter {
     /// Runs once the store is open, before any request or background job. A failure stops the

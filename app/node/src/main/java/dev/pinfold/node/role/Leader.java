@@ -84,6 +84,7 @@ public record Leader(
 
     // 2. The store, its services, the documents and the uploads.
     Store store = Store.open(config, backends, metrics, process.clock(), closing);
+    parts.forEach(part -> part.verifyStore(store));
     Services services = store.services();
     readiness.check("store", store::unready);
     closing.add(

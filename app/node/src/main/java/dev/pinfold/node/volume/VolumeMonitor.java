@@ -155,7 +155,8 @@ final class VolumeMonitor implements AutoCloseable {
       // A follower still has the checkpoints from its terms as the leader.
       CheckpointScheduler checkpoints =
           leading == null
-              ? new CheckpointScheduler(volume, () -> null, new CheckpointMetrics(), clock, () -> false)
+              ? new CheckpointScheduler(
+                  volume, () -> null, new CheckpointMetrics(), clock, () -> false)
               : leading.checkpoints();
       return checkpoints.pruneNow() + " bytes reclaimed";
     }

@@ -24,7 +24,12 @@ record VolumeWork(
   static VolumeWork start(Volume volume, Store store, CheckpointMetrics metrics, Closing closing) {
     Clock clock = store.services().clock();
     CheckpointScheduler checkpoints =
-        new CheckpointScheduler(volume, store.backends()::database, metrics, clock, store.services().confirmedClock()::isConfirmed);
+        new CheckpointScheduler(
+            volume,
+            store.backends()::database,
+            metrics,
+            clock,
+            store.services().confirmedClock()::isConfirmed);
     closing.add("checkpoints", checkpoints::close);
     checkpoints.start();
     Database open = store.backends().database();

@@ -1,16 +1,16 @@
 package dev.pinfold.node.backup;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.contentbackup.ContentBackup.Backlog;
 import dev.pinfold.contentbackup.archive.ArchiveStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -45,7 +45,9 @@ class ContentAlertsTest {
             false,
             0,
             0,
-            error, null, null);
+            error,
+            null,
+            null);
     assertEquals(
         stalled ? Set.of("content_stalled") : Set.of(),
         ContentAlerts.of(ARCHIVE, backlog, NOW, null).keySet(),

@@ -29,7 +29,13 @@ record ArchiveParts(
         index,
         new PackPublisher(store, index, services.clock(), options.random()),
         new PackReader(store, index),
-        new Ownership(new Archive(target, key).within(PackStore.ROOT), store, index, state, services, options));
+        new Ownership(
+            new Archive(target, key).within(PackStore.ROOT),
+            store,
+            index,
+            state,
+            services,
+            options));
   }
 
   /// Runs maintenance that keeps up to three segments in memory.

@@ -37,9 +37,7 @@ public final class ContentArchive implements AutoCloseable {
   public ContentArchive(
       Target target, byte @Nullable [] key, Services services, ArchiveOptions options) {
     this.parts = ArchiveParts.of(target, key, services, options);
-    this.lease =
-        new MaintenanceLease(
-parts.state(), services, parts.publisher().newId());
+    this.lease = new MaintenanceLease(parts.state(), services, parts.publisher().newId());
   }
 
   /// Checks that a target can be read with a key. It writes nothing.
@@ -154,7 +152,8 @@ parts.state(), services, parts.publisher().newId());
 
   /// Gives up a backup that is missing from the target, so that all pins are exported again.
   ///
-  /// @throws ProblemException `backup_not_ready` if it is not missing, or the store is a restored copy
+  /// @throws ProblemException `backup_not_ready` if it is not missing, or the store is a restored
+  /// copy
   public void startNew() {
     parts.ownership().startNew();
     readSnapshot();

@@ -1,11 +1,11 @@
 package dev.pinfold.contentbackup.archive;
 
-import dev.pinfold.model.PinMode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.contentbackup.archive.ArchiveState.WorkList;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;

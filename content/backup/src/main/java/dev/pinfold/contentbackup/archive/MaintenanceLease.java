@@ -1,9 +1,9 @@
 package dev.pinfold.contentbackup.archive;
 
-import dev.pinfold.pins.service.Services;
-import dev.pinfold.pins.clock.ConfirmedClock;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.pinfold.pins.clock.ConfirmedClock;
+import dev.pinfold.pins.service.Services;
 import java.time.Clock;
 import java.time.Duration;
 

@@ -51,7 +51,13 @@ final class Ownership {
   private volatile @Nullable String obstacle = UNCHECKED;
   private volatile boolean leased;
 
-  Ownership(Archive archive, PackStore store, ContentIndex index, ArchiveState state, Services services, ArchiveOptions options) {
+  Ownership(
+      Archive archive,
+      PackStore store,
+      ContentIndex index,
+      ArchiveState state,
+      Services services,
+      ArchiveOptions options) {
     this.location = store.location();
     this.presence = new Presence(store, index);
     this.archive = archive;

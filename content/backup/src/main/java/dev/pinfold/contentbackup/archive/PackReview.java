@@ -1,7 +1,5 @@
 package dev.pinfold.contentbackup.archive;
 
-import java.util.HashSet;
-import java.util.HashMap;
 import dev.pinfold.content.car.CarBlocks;
 import dev.pinfold.contentbackup.archive.ArchiveState.WorkList;
 import dev.pinfold.model.Cid;
@@ -9,6 +7,8 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -39,7 +39,8 @@ class KuboRoundTripTest extends SiteFixture {
   }
 
   private static String block(Kubo kubo, String codec, String text) throws IOException {
-    return new String(kubo.pipe(text.getBytes(UTF_8), "block", "put", "--cid-codec=" + codec), UTF_8)
+    return new String(
+            kubo.pipe(text.getBytes(UTF_8), "block", "put", "--cid-codec=" + codec), UTF_8)
         .strip();
   }
 

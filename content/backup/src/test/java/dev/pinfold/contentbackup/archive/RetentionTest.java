@@ -1,7 +1,5 @@
 package dev.pinfold.contentbackup.archive;
 
-import dev.pinfold.pins.service.Quota;
-import dev.pinfold.pins.service.Owner;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -10,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.Wish;
 import java.io.IOException;
 import java.nio.file.Files;

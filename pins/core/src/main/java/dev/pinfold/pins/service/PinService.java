@@ -1,6 +1,5 @@
 package dev.pinfold.pins.service;
 
-import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -28,6 +27,7 @@ import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.allocation.Allocators;
 import dev.pinfold.pins.classes.ClassAlerts;
 import dev.pinfold.pins.classes.OwnerClasses;
+import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.names.NameRecords;
 import dev.pinfold.pins.quotas.ByteLimits;

@@ -1,6 +1,5 @@
 package dev.pinfold.pins.service;
 
-import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
@@ -8,6 +7,7 @@ import dev.pinfold.pins.classes.ClassAlerts;
 import dev.pinfold.pins.classes.ClassChanges;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.classes.PolicyWatch;
+import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.quotas.UploadReservations;
 import dev.pinfold.pins.requests.PresetRequests;

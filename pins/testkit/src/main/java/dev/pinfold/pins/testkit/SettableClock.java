@@ -1,12 +1,12 @@
 package dev.pinfold.pins.testkit;
 
-import java.util.concurrent.atomic.AtomicLong;
 import dev.pinfold.base.SteadyClock;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// A clock that tests advance manually.

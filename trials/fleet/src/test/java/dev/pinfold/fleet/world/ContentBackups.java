@@ -1,6 +1,5 @@
 package dev.pinfold.fleet.world;
 
-import dev.pinfold.contentbackup.archive.Coverage;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.pinfold.base.MemoryPool;
@@ -9,6 +8,7 @@ import dev.pinfold.contentbackup.ContentBackup;
 import dev.pinfold.contentbackup.archive.ArchiveOptions;
 import dev.pinfold.contentbackup.archive.ArchivedPin;
 import dev.pinfold.contentbackup.archive.ContentArchive;
+import dev.pinfold.contentbackup.archive.Coverage;
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
 import dev.pinfold.fleet.runtime.Scheduler;
@@ -76,8 +76,7 @@ final class ContentBackups {
                 Runnable::run,
                 world.scheduler.random()));
     archives.put(process.name(), archive);
-    ContentBackup backup =
-        new ContentBackup(services, archive, new ContentBackup.Settings(100));
+    ContentBackup backup = new ContentBackup(services, archive, new ContentBackup.Settings(100));
     process.start(() -> repeat(archive::step));
     process.start(() -> repeat(backup::step));
   }

@@ -33,7 +33,7 @@ public record ContentBackupResource(@Nullable ContentBackups backups, Audit audi
           .add("GET /v1/backup/content", READ, RETRY, api -> api::status)
           .add("GET /v1/backup/content/pins/{cid}", READ, RETRY, api -> api::lookUp)
           .add("POST /v1/backup/content/take-over", ADMINISTER, ONCE, NONE, api -> api::takeOver)
-.add("POST /v1/backup/content/start-new", ADMINISTER, ONCE, NONE, api -> api::startNew);
+          .add("POST /v1/backup/content/start-new", ADMINISTER, ONCE, NONE, api -> api::startNew);
 
   private ContentBackups configured() {
     if (backups == null) {

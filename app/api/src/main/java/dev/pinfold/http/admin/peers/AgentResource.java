@@ -1,7 +1,5 @@
 package dev.pinfold.http.admin.peers;
 
-import java.time.Instant;
-import dev.pinfold.pins.clock.ConfirmedClock;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.ErrorCodes;
@@ -27,6 +25,7 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.pins.hosts.PeerGateways;
 import dev.pinfold.pins.service.Assignment;
 import dev.pinfold.pins.service.ByteQuotas;
@@ -39,6 +38,7 @@ import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.work.BackupTransfers;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.HashMap;

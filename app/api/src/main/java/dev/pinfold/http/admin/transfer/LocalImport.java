@@ -20,11 +20,7 @@ public record LocalImport(
   public void run(InputStream in, long skip, Runnable permission, ItemSink answer) {
     new ImportRun(
             new ImportStep(
-                services.pins(),
-                services.store(),
-                services.registry(),
-                () -> owner,
-                false),
+                services.pins(), services.store(), services.registry(), () -> owner, false),
             skip,
             answer,
             (kind, details) -> services.audit().add(kind, "command", "load", owner.name(), details),
