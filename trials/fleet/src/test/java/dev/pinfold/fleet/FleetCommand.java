@@ -10,8 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,6 +34,7 @@ public final class FleetCommand {
 
   private final List<Stream<Scenario>> scenarios = new ArrayList<>();
   private final List<Patch> mutation = new ArrayList<>();
+  private final Map<Scenario, Path> files = new HashMap<>();
   private final long start = System.nanoTime();
   private int finished;
   private int failed;
@@ -72,8 +75,12 @@ public final class FleetCommand {
     if (!argument.contains(";") && !Files.isRegularFile(Path.of(argument))) {
       throw new IllegalArgumentException("unknown option or file: " + argument);
     }
-    return Stream.of(
-        Scenario.parse(argument.contains(";") ? argument : Files.readString(Path.of(argument))));
+    if (argument.contains(";")) {
+      return Stream.of(Scenario.parse(argument));
+    }
+    Scenario stored = Scenario.parse(Files.readString(Path.of(argument)));
+    files.put(stored, Path.of(argument).getFileName());
+    return Stream.of(stored);
   }
 
   public static void main(String[] arguments) throws IOException {
@@ -118,8 +125,7 @@ public final class FleetCommand {
       return true;
     }
     System.out.println(
-        "seed "
-            + scenario.seed()
+        (files.containsKey(scenario) ? files.get(scenario) : "seed " + scenario.seed())
             + ": "
             + (shrink && !trace ? simulator.explain(scenario, violation) : violation.getMessage()));
     if (violation.getCause() != null) {
