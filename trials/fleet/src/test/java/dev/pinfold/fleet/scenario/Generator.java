@@ -86,6 +86,8 @@ public final class Generator {
           // Servers.
           "failover 0|5|60|150",
           "clock 90|3600|259200|-90|-259200; wait $time; wait $time; clock 0",
+          "expire $c 200|86400; clock 90|3600|259200; wait $time; wait 45|100; clock 0",
+          "expire $c 86400; clock 259200; failover 0|5|150; wait 45|100; clock 0",
           "backup; wait $time; wait $time; restore; wait $time; release-unpins",
           // Operators.
           "gc $p",
@@ -132,6 +134,8 @@ public final class Generator {
               + PIN
               + "; wait 0.02|0.2; daemon-gc all",
           "target-down; " + PIN + "; wait $time; target-up",
+          "unmount-target; " + PIN + "; wait $time; wait $time; mount-target|start-new-backup",
+          "unmount-target; failover 0|60; " + PIN + "; wait 45; mount-target|start-new-backup",
           "damage-target $block",
           "forge-exports p1; " + PIN);
 

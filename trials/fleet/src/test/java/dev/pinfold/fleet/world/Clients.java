@@ -17,7 +17,6 @@ import dev.pinfold.pins.service.Wish;
 import dev.pinfold.pins.service.Withdrawal;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -57,6 +56,7 @@ final class Clients {
   /// The requests that have been `pinned`, with the content that they covered at that time.
   private final Map<RequestId, Block> pinned = new HashMap<>();
 
+  private final List<Accepted> expired = new ArrayList<>();
   private final Set<Block> purged = new HashSet<>();
 
   /// When each request's last quota failure ended, or `Long.MAX_VALUE` while it lasts.
@@ -75,12 +75,21 @@ final class Clients {
 
   /// Returns the requests that have neither been removed nor expired.
   List<Accepted> requests() {
-    Instant now =
-        Collections.max(List.of(world.scheduler.clock().instant(), world.servers.clock.instant()));
-    accepted.removeIf(
-        request -> request.spec.expireAt() != null && !request.spec.expireAt().isAfter(now));
+    Instant now = world.servers.latestCredibleTime();
+    for (Accepted request : List.copyOf(accepted)) {
+      if (request.spec.expireAt() != null && !request.spec.expireAt().isAfter(now)) {
+        accepted.remove(request);
+        expired.add(request);
+      }
+    }
     accepted.removeIf(request -> world.site.isReleased(request.id));
     return List.copyOf(accepted);
+  }
+
+  /// Returns the expired requests that the servers keep until they have confirmed their clock.
+  List<Accepted> overdue() {
+    expired.removeIf(request -> world.servers.store.request(request.id) == null);
+    return List.copyOf(expired);
   }
 
   void add(Accepted request) {
@@ -280,16 +289,17 @@ final class Clients {
         old.replaced.stream().map(earlier -> handedOver(heir, earlier)).toList());
   }
 
-  /// Returns the request whose root must stay until `successor` has its minimum of copies.
+  /// Returns the request whose root must stay until `successor` has its minimum of copies. In a
+  /// chain of replacements, that is the last one that was `pinned`, or the only one.
   Optional<Accepted> predecessor(Accepted successor) {
     return successor.replaced.reversed().stream()
+        .filter(old -> wasPinned(old) || successor.replaced.size() == 1)
         .findFirst()
         .filter(
             old ->
                 !purged.contains(old.root.whole())
                     && (wasPinned(old)
-                        || (old.replaced.isEmpty()
-                            && !old.id.equals(successor.id)
+                        || (!old.id.equals(successor.id)
                             && !world.takedowns.denies(old.root.cid())
                             && !world.accounts.mayExceed(old.root)
                             && lastOverQuota(old) < Long.MAX_VALUE)));

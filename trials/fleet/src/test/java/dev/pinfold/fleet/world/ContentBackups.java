@@ -36,6 +36,9 @@ final class ContentBackups {
   /// No run lasts this long.
   private static final Duration ENDLESS = Duration.ofDays(1);
 
+  /// The time in which the writes end that began before the target vanished.
+  private static final long WRITE = 10 * Scheduler.SECOND;
+
   final MemoryTarget target;
 
   /// The hosts that corrupt the raw blocks in their exports.
@@ -49,6 +52,11 @@ final class ContentBackups {
 
   /// The content whose objects a step may have damaged.
   private final Set<Block> damaged = new HashSet<>();
+
+  private long vanishedAt;
+
+  /// Until this time, the index may list objects that were written while the share was unmounted.
+  private long doubtfulUntil;
 
   ContentBackups(World world) {
     this.world = world;
@@ -110,12 +118,59 @@ final class ContentBackups {
     Contents.TARGETS.stream().filter(root -> root.dag().contains(block)).forEach(damaged::add);
   }
 
+  /// Empties the target, if the servers know that it has content.
+  void vanish() {
+    check();
+    if (target.isMounted()
+        && promised.stream().anyMatch(root -> isWanted(root) && isReported(root))) {
+      target.unmount();
+      vanishedAt = world.scheduler.now();
+      doubtfulUntil = Scheduler.FOREVER;
+    }
+  }
+
+  /// Brings a vanished target back.
+  void reappear() {
+    if (!target.isMounted()) {
+      check();
+      target.mount();
+      doubtfulUntil =
+          target.writtenAt < vanishedAt ? 0 : world.scheduler.now() + 2 * Safety.DETECTION;
+    }
+  }
+
+  /// Gives a vanished backup up, and starts a new one as soon as the first server reports the loss.
+  void startNew() {
+    if (target.isMounted() || target.down || world.servers.holdsUnpins) {
+      return;
+    }
+    ContentArchive archive = archives.firstEntry().getValue();
+    long deadline = world.scheduler.now() + Safety.DETECTION;
+    while (!world.servers.call(_ -> archive.status().missing())) {
+      if (world.scheduler.now() > deadline) {
+        throw new Violation("vanished", "the target is empty, and no server reports it");
+      }
+      world.scheduler.sleep(Scheduler.SECOND);
+    }
+    check();
+    world.servers.call(services -> services.work().restoreMark().declareReplacement());
+    target.abandonShare();
+    promised.clear();
+    world.servers.call(
+        _ -> {
+          archive.startNew();
+          return true;
+        });
+    doubtfulUntil = 0;
+  }
+
   void review() {
     archives.values().forEach(ContentArchive::review);
   }
 
   void endFaults() {
     target.down = false;
+    reappear();
     forgers.clear();
     if (!archives.isEmpty()) {
       world.servers.call(services -> services.work().restoreMark().declareReplacement());
@@ -142,13 +197,16 @@ final class ContentBackups {
     if (archives.isEmpty()) {
       return;
     }
+    if (!target.isMounted() && target.writtenAt > vanishedAt + WRITE) {
+      throw new Violation("vanished", "a server writes to the target in place of the backup");
+    }
     boolean expires = world.settings.contentKept().compareTo(ENDLESS) < 0;
     for (Block root : Contents.TARGETS) {
       if (world.takedowns.denies(root.cid())
           || damaged.contains(root)
           || (expires && !isWanted(root))) {
         promised.remove(root);
-      } else if (isReported(root)) {
+      } else if (world.scheduler.now() >= doubtfulUntil && isReported(root)) {
         promised.add(root);
       }
       require(
@@ -161,7 +219,7 @@ final class ContentBackups {
 
   /// Returns whether the backup counts as a source.
   boolean provides(Block root) {
-    return promised.contains(root);
+    return promised.contains(root) && target.isMounted();
   }
 
   void checkFinished(Block root) {

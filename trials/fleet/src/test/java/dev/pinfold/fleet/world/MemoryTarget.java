@@ -20,6 +20,12 @@ final class MemoryTarget implements Target {
   /// The bytes of each object as Latin-1 text, which can be searched.
   private final NavigableMap<String, String> objects = new TreeMap<>();
 
+  /// The objects on a share that is not mounted; null while it is.
+  private @Nullable NavigableMap<String, String> unmounted;
+
+  /// When an object was last written.
+  long writtenAt;
+
   MemoryTarget(World world) {
     this.world = world;
   }
@@ -36,13 +42,39 @@ final class MemoryTarget implements Target {
   }
 
   void corrupt(Block block) {
-    objects.replaceAll((_, bytes) -> corrupt(bytes, block));
+    share().replaceAll((_, bytes) -> corrupt(bytes, block));
+  }
+
+  private NavigableMap<String, String> share() {
+    return unmounted == null ? objects : unmounted;
+  }
+
+  boolean isMounted() {
+    return unmounted == null;
+  }
+
+  /// Leaves an empty destination, as an unmounted share does.
+  void unmount() {
+    unmounted = new TreeMap<>(objects);
+    objects.clear();
+  }
+
+  /// Brings the objects back, which hides those that were written in their place.
+  void mount() {
+    objects.clear();
+    objects.putAll(unmounted);
+    unmounted = null;
+  }
+
+  /// Loses the unmounted objects permanently.
+  void abandonShare() {
+    unmounted = null;
   }
 
   /// Returns whether some object has a block, without using the archive's code.
   boolean has(Block block) {
     String section = text(block.cid().bytes()) + text(block.data());
-    return objects.values().stream().anyMatch(bytes -> bytes.contains(section));
+    return share().values().stream().anyMatch(bytes -> bytes.contains(section));
   }
 
   private void reach() throws IOException {
@@ -56,6 +88,7 @@ final class MemoryTarget implements Target {
   public void put(String name, byte[] bytes) throws IOException {
     reach();
     objects.put(name, text(bytes));
+    writtenAt = world.scheduler.now();
     reach();
   }
 
@@ -63,6 +96,7 @@ final class MemoryTarget implements Target {
   public boolean putIfAbsent(String name, byte[] bytes) throws IOException {
     reach();
     boolean stored = objects.putIfAbsent(name, text(bytes)) == null;
+    writtenAt = stored ? world.scheduler.now() : writtenAt;
     reach();
     return stored;
   }

@@ -59,6 +59,9 @@ final class Servers {
   static final Duration HEARTBEAT = Duration.ofSeconds(10);
   private static final long CLOCK_ERROR_MIN = 2 * Scheduler.SECOND;
 
+  /// The documented error of a clock that does not count as a jump.
+  private static final long CLOCK_TOLERANCE = 60 * Scheduler.SECOND;
+
   record Server(
       SimulatedProcess process, Services services, Api api, UsageLedger ledger, Uploads uploads) {
     /// Serves a request on the current thread, which must belong to this server's process.
@@ -104,6 +107,7 @@ final class Servers {
   private final World world;
   private long clockOffset;
   private long clockSetAt;
+  private long clockChangedAt;
   private @Nullable Instant backedUp;
 
   Servers(World world) {
@@ -221,10 +225,18 @@ final class Servers {
     }
     if (clockOffset != offsetNanos) {
       world.tiers.endStays();
+      clockChangedAt = scheduler.now();
     }
     clockOffset = offsetNanos;
     disturbedAt = scheduler.now();
     clockSetAt = scheduler.now();
+  }
+
+  /// Returns the latest time by which a request may have expired. A clock that is ahead counts if
+  /// its error is small, or has been constant for as long as the error.
+  Instant latestCredibleTime() {
+    boolean credible = clockOffset - CLOCK_TOLERANCE <= scheduler.now() - clockChangedAt;
+    return scheduler.clock().instant().plusNanos(credible ? Math.max(0, clockOffset) : 0);
   }
 
   void closeDays() {

@@ -128,6 +128,7 @@ final class Steps {
       case "restore" ->
           servers.restore(
               () -> {
+                world.contentBackups.reappear();
                 clients.restore();
                 world.accounts.restore();
                 world.readers.restore();
@@ -140,6 +141,9 @@ final class Steps {
               });
       case "target-down" -> world.contentBackups.target.down = true;
       case "target-up" -> world.contentBackups.target.down = false;
+      case "unmount-target" -> world.contentBackups.vanish();
+      case "mount-target" -> world.contentBackups.reappear();
+      case "start-new-backup" -> world.contentBackups.startNew();
       case "damage-target" -> world.contentBackups.damage(block());
       case "forge-exports" -> onHost(host -> world.contentBackups.forgers.add(host.name));
       case "await-restore" -> world.contentBackups.awaitRestore(block(), nanos());

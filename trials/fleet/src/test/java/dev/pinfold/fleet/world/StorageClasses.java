@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The owners' own record of their storage classes, with the invariant `class`.
 final class StorageClasses {
@@ -82,7 +83,8 @@ final class StorageClasses {
       requesting(request.owner(), request.root(), request.spec());
       request.replaced().forEach(old -> requesting(request.owner(), old.root(), old.spec()));
     }
-    world.site.promisedVersions().forEach(old -> requesting(old.owner(), old.root(), old.spec()));
+    Stream.concat(world.site.promisedVersions().stream(), world.clients.overdue().stream())
+        .forEach(old -> requesting(old.owner(), old.root(), old.spec()));
   }
 
   /// A server cannot relabel requests or remove expired ones while it is down.
