@@ -7,7 +7,6 @@ import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.agent.session.Counter;
 import dev.pinfold.agent.session.Outbox;
 import dev.pinfold.agent.session.ServerOutageLog;
-import dev.pinfold.agent.verify.ConfirmationState;
 import dev.pinfold.base.Backoff;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Priority;
@@ -26,7 +25,7 @@ final class Acknowledger {
   private final WorkTable table;
   private final Outbox outbox;
   private final WorkFetcher fetcher;
-  private final ConfirmationState confirmation;
+
   private final Backoff backoff;
   private final ServerOutageLog server;
   private final Counter.Board counters;
@@ -38,7 +37,6 @@ final class Acknowledger {
       WorkTable table,
       Outbox outbox,
       WorkFetcher fetcher,
-      ConfirmationState confirmation,
       Backoff backoff,
       ServerOutageLog server,
       Counter.Board counters) {
@@ -47,7 +45,7 @@ final class Acknowledger {
     this.table = table;
     this.outbox = outbox;
     this.fetcher = fetcher;
-    this.confirmation = confirmation;
+
     this.backoff = backoff;
     this.server = server;
     this.counters = counters;
@@ -63,9 +61,7 @@ final class Acknowledger {
         table.awaitLull(options.times().gather());
       }
       List<Acknowledgement> taken = outbox.take(alone > 0 ? 1 : batch);
-      if (taken.stream().anyMatch(each -> each.state() == Acknowledgement.State.PINNED)) {
-        confirmation.markDirty();
-      }
+
       try {
         List<Acknowledgement.Answer> answers = coordinator.acknowledge(options.peer(), taken);
         server.answered(ServerOutageLog.Call.ACKS);

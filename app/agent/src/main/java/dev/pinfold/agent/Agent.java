@@ -1,7 +1,6 @@
 package dev.pinfold.agent;
 
 import dev.pinfold.agent.pool.PoolMonitor;
-import dev.pinfold.agent.pool.SyncingCoordinator;
 import dev.pinfold.agent.pool.ZfsDataset;
 import dev.pinfold.agent.protocol.Coordinator;
 import dev.pinfold.agent.protocol.Export;
@@ -24,6 +23,7 @@ import dev.pinfold.agent.verify.DamageLedger;
 import dev.pinfold.agent.verify.PinFilter;
 import dev.pinfold.agent.verify.Scrubber;
 import dev.pinfold.agent.verify.StoppedFetches;
+import dev.pinfold.agent.verify.SyncingCoordinator;
 import dev.pinfold.agent.verify.Verification;
 import dev.pinfold.agent.verify.VerifiedBuckets;
 import dev.pinfold.agent.verify.Verifier;
@@ -31,6 +31,7 @@ import dev.pinfold.base.Backoff;
 import dev.pinfold.base.SteadyClock;
 import dev.pinfold.base.Threads;
 import dev.pinfold.content.http.Deadline;
+import dev.pinfold.content.kubo.DiskSync;
 import dev.pinfold.content.kubo.KuboClient;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -77,7 +78,7 @@ public final class Agent implements AutoCloseable {
   }
 
   private final AgentOptions options;
-  private final Coordinator coordinator;
+  private final SyncingCoordinator coordinator;
   private final KuboClient daemon;
   private final Clock clock;
   private final SteadyClock steadyClock;
@@ -138,7 +139,12 @@ public final class Agent implements AutoCloseable {
     String datasetName = options.disk().dataset();
     ZfsDataset dataset = datasetName == null ? null : new ZfsDataset(datasetName, clock);
     this.coordinator =
-        dataset == null ? remote : new SyncingCoordinator(remote, dataset, options.times().probe());
+        new SyncingCoordinator(
+            remote,
+            new DiskSync(daemon, options.disk().directory()),
+            dataset,
+            confirmation,
+            options.times().probe());
     this.clock = clock;
     this.steadyClock = new SteadyClock(clock);
     this.random = new SplittableRandom(random.nextLong());
@@ -175,15 +181,7 @@ public final class Agent implements AutoCloseable {
             options, coordinator, table, outbox, heartbeats, backoff(random), server, counters);
     this.acknowledger =
         new Acknowledger(
-            options,
-            coordinator,
-            table,
-            outbox,
-            fetcher,
-            confirmation,
-            backoff(random),
-            server,
-            counters);
+            options, coordinator, table, outbox, fetcher, backoff(random), server, counters);
     this.scrubber =
         new Scrubber(options, daemon, coordinator, watch, damage, this::suspectLoss, clock);
     StoppedFetches stopped = new StoppedFetches();
@@ -197,7 +195,6 @@ public final class Agent implements AutoCloseable {
             stopped,
             scrubber,
             this::suspectLoss,
-            confirmation,
             server,
             backoff(random));
     this.sizes =
@@ -216,6 +213,7 @@ public final class Agent implements AutoCloseable {
             canaries,
             stopped,
             damage,
+            scrubber,
             filter,
             new Restorer(options.peer(), daemon.blocks(), coordinator, disk, damage),
             counters);
@@ -457,7 +455,7 @@ public final class Agent implements AutoCloseable {
       verifier.request();
     }
     if (!answer.checks().isEmpty()) {
-      verifier.requestChecks(answer.checks());
+      verifier.requestChecks(answer.checks(), answer.hashed());
     }
   }
 

@@ -7,13 +7,18 @@ import dev.pinfold.content.blocks.BlockChecker;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.model.Cid;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Pins content that the daemon already has, without using the network.
 ///
@@ -28,6 +33,8 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// Thread-safe.
 final class LocalPins {
+
+  private static final Logger LOG = System.getLogger(LocalPins.class.getName());
 
   static final int BATCH_MAX = 16;
 
@@ -47,7 +54,8 @@ final class LocalPins {
 
   /// @param checked whether the daemon has reported that it has no pin
   /// @param result completes with INCOMPLETE if the batch failed for any reason but this CID's root
-  private record Member(String cid, boolean checked, CompletableFuture<Result> result) {}
+  private record Member(
+      String cid, boolean checked, @Nullable LongConsumer size, CompletableFuture<Result> result) {}
 
   private final KuboClient daemon;
   private final PinFilter filter;
@@ -65,14 +73,15 @@ final class LocalPins {
   /// Pins a CID if all its blocks are local.
   ///
   /// @param fresh see [Run#fresh]
-  Result pin(String cid, boolean recursive, boolean fresh) {
+  /// @param size receives the size of a DAG that a batch has pinned; null if it is not needed
+  Result pin(String cid, boolean recursive, boolean fresh, @Nullable LongConsumer size) {
     boolean skipsCheck = fresh && recursive && batching && !filter.mayContain(cid);
     if (!skipsCheck && holds(cid, recursive)) {
       return Result.PINNED;
     }
     if (skipsCheck || (recursive && batching)) {
       // Not interruptible, so that an unpin of this CID cannot overtake the batch.
-      Result result = enqueue(cid, !skipsCheck).join();
+      Result result = enqueue(cid, !skipsCheck, size).join();
       if (result != Result.INCOMPLETE) {
         return result;
       }
@@ -120,8 +129,9 @@ final class LocalPins {
         : Result.INCOMPLETE;
   }
 
-  private synchronized CompletableFuture<Result> enqueue(String cid, boolean checked) {
-    Member member = new Member(cid, checked, new CompletableFuture<>());
+  private synchronized CompletableFuture<Result> enqueue(
+      String cid, boolean checked, @Nullable LongConsumer size) {
+    Member member = new Member(cid, checked, size, new CompletableFuture<>());
     waiting.add(member);
     if (calls == 0 || (calls < CALLS_MAX && waiting.size() >= BATCH_MAX)) {
       calls++;
@@ -154,6 +164,24 @@ final class LocalPins {
     if (!cids.isEmpty()) {
       // A timeout could interrupt the replacement of a pin that was not checked.
       daemon.pinLocal(cids, true, sampled ? grace() : Duration.ZERO);
+      measure(
+          batch.stream().filter(one -> one.size() != null && cids.contains(one.cid())).toList());
+    }
+  }
+
+  /// These DAGs were just read within the short timeout, so measuring them delays their reports
+  /// little, and saves a second report of each.
+  private void measure(List<Member> pinned) {
+    if (pinned.isEmpty()) {
+      return;
+    }
+    try {
+      List<Long> sizes = daemon.smallDagSizes(pinned.stream().map(Member::cid).toList());
+      for (int i = 0; i < sizes.size(); i++) {
+        Objects.requireNonNull(pinned.get(i).size()).accept(sizes.get(i));
+      }
+    } catch (ProblemException e) {
+      LOG.log(Level.DEBUG, "cannot measure a batch of pins now; retrying later", e);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.pinfold.agent;
 
 import dev.pinfold.agent.verify.DamageLedger;
+import dev.pinfold.agent.verify.Scrubber;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -12,8 +13,9 @@ import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.model.Cid;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Hashes the blocks of a work item's replica and replaces the damaged ones, without a rate limit.
 /// Kubo itself pins whatever bytes it finds on its disk. Thread-safe.
@@ -21,12 +23,16 @@ final class ReplicaRepairer {
 
   private static final Logger LOG = System.getLogger(ReplicaRepairer.class.getName());
 
+  private static final int SKIPPED_MAX = 100_000;
+
   private final KuboClient daemon;
   private final KuboBlocks blocks;
   private final BlockReplacer replacer;
   private final DamageLedger ledger;
+  private final Scrubber scrubber;
 
-  ReplicaRepairer(KuboClient daemon, DamageLedger ledger) {
+  ReplicaRepairer(KuboClient daemon, DamageLedger ledger, Scrubber scrubber) {
+    this.scrubber = scrubber;
     this.daemon = daemon;
     this.blocks = daemon.blocks();
     this.replacer = new BlockReplacer(blocks);
@@ -48,70 +54,128 @@ final class ReplicaRepairer {
     if (!isNeeded(run)) {
       return true;
     }
-    try {
-      return !ledger.has(run.item.cid()) && checker(run).next().isEmpty();
-    } catch (InterruptedException e) {
-      throw cancelled(e);
+    if (ledger.has(run.item.cid())) {
+      return false;
+    }
+    Pass pass = new Pass(run);
+    boolean intact = pass.next().isEmpty();
+    if (intact) {
+      pass.conclude();
+    }
+    return intact;
+  }
+
+  /// Runs the call that pins a replica, and ensures that the replica is intact afterwards. Unless
+  /// there is damage, no block is read twice.
+  ///
+  /// @param fetch null if the daemon already has the pin
+  /// @throws ProblemException `replica_damaged`
+  void pin(Run run, @Nullable Runnable fetch) {
+    String cid = run.item.cid();
+    Pass before = null;
+    if (fetch != null) {
+      if (isNeeded(run)) {
+        // A corrupt block would make `pin/add` fail or follow a wrong link.
+        before = new Pass(run);
+        before.repair(false);
+      }
+      fetch.run();
+    }
+    if (!isNeeded(run)) {
+      return;
+    }
+    Pass pass = before != null && before.resume() ? before : new Pass(run);
+    // A garbage collection that has read a corrupt node removes the blocks below it, even after
+    // the node is repaired. Their check therefore counts only after that collection has ended.
+    while (true) {
+      if (ledger.has(cid)) {
+        daemon.awaitCollection();
+      }
+      if (!pass.repair(true)) {
+        break;
+      }
+      pass = new Pass(run);
+    }
+    pass.conclude();
+    if (ledger.markIntact(cid)) {
+      LOG.log(Level.INFO, "repaired a damaged replica: cid=" + cid);
     }
   }
 
-  /// Replaces the corrupt blocks that would make `pin/add` fail or follow a wrong link.
-  ///
-  /// @throws ProblemException `replica_damaged`
-  void beforePin(Run run) {
-    if (isNeeded(run)) {
-      repair(run, damage -> damage.kind() != Damage.Kind.MISSING);
-    }
-  }
+  /// One walk over the blocks of a replica.
+  private final class Pass {
 
-  /// Ensures that a pinned replica is intact.
-  ///
-  /// @throws ProblemException `replica_damaged`
-  void afterPin(Run run) {
-    if (isNeeded(run)) {
-      // A garbage collection that has read a corrupt node removes the blocks below it, even after
-      // the node is repaired. Their check therefore counts only after that collection has ended.
-      do {
-        if (ledger.has(run.item.cid())) {
-          daemon.awaitCollection();
-        }
-      } while (repair(run, _ -> true));
-      if (ledger.markIntact(run.item.cid())) {
-        LOG.log(Level.INFO, "repaired a damaged replica: cid=" + run.item.cid());
+    private final Run run;
+    private final boolean all;
+    private final BlockChecker checker;
+
+    /// The missing blocks that were left to the fetch, up to [#SKIPPED_MAX].
+    private final List<Cid> skipped = new ArrayList<>();
+
+    private long read;
+
+    Pass(Run run) {
+      this.run = run;
+      this.all = hashesAll(run);
+      this.checker =
+          new BlockChecker(
+              blocks,
+              run.item.cid(),
+              run.item.recursive(),
+              leaf -> all || ledger.suspects(leaf),
+              _ -> run.progress(++read));
+    }
+
+    List<Damage> next() {
+      try {
+        return checker.next();
+      } catch (InterruptedException e) {
+        throw cancelled(e);
       }
     }
-  }
 
-  private BlockChecker checker(Run run) {
-    boolean all = hashesAll(run);
-    long[] read = {0};
-    return new BlockChecker(
-        blocks,
-        run.item.cid(),
-        run.item.recursive(),
-        leaf -> all || ledger.suspects(leaf),
-        _ -> run.progress(++read[0]));
-  }
+    /// Continues with the blocks that were fetched. Returns false if a new pass is needed instead.
+    boolean resume() {
+      checker.resume(skipped);
+      return all
+          && skipped.size() < SKIPPED_MAX
+          && !ledger.has(run.item.cid())
+          && !ledger.suspectsAnyBlock();
+    }
 
-  /// Returns whether it has replaced a corrupt block that may have links.
-  private boolean repair(Run run, Predicate<Damage> selected) {
-    String cid = run.item.cid();
-    boolean relinked = false;
-    BlockChecker checker = checker(run);
-    try {
-      for (List<Damage> found = checker.next(); !found.isEmpty(); found = checker.next()) {
+    /// Returns whether it has replaced a corrupt block that may have links.
+    ///
+    /// @param missing whether a missing block is damage
+    boolean repair(boolean missing) {
+      boolean relinked = false;
+      for (List<Damage> found = next(); !found.isEmpty(); found = next()) {
         run.touch();
-        List<Damage> batch = found.stream().filter(selected).toList();
+        List<Damage> batch = new ArrayList<>();
+        for (Damage damage : found) {
+          if (missing || damage.kind() != Damage.Kind.MISSING) {
+            batch.add(damage);
+          } else if (skipped.size() < SKIPPED_MAX) {
+            skipped.add(damage.block());
+          }
+        }
         // The other peers are asked for the whole batch at once.
-        ledger.add(cid, batch);
-        for (Damage damage : batch) {
-          replace(run, checker, damage);
-          relinked |= damage.kind() == Damage.Kind.CORRUPT && damage.block().codec() != Cid.RAW;
+        scrubber.record(run.item.cid(), batch);
+        try {
+          for (Damage damage : batch) {
+            replace(run, checker, damage);
+            relinked |= damage.kind() == Damage.Kind.CORRUPT && damage.block().codec() != Cid.RAW;
+          }
+        } catch (InterruptedException e) {
+          throw cancelled(e);
         }
       }
       return relinked;
-    } catch (InterruptedException e) {
-      throw cancelled(e);
+    }
+
+    /// Records in the run what a pass that left no damage has proved.
+    void conclude() {
+      run.hashed = all;
+      run.sizeBytes = checker.bytes();
     }
   }
 

@@ -42,6 +42,15 @@ final class Run implements DiskBudget.Fetch {
   private volatile @Nullable Thread thread;
   private boolean ended;
 
+  /// Whether the run has hashed all blocks and found them intact. Used by the run's thread.
+  boolean hashed;
+
+  /// The bytes that the daemon has reported during a fetch. Used by the run's thread.
+  long fetchedBytes;
+
+  /// The size of the content, if the run has read it. Written before the run reports its result.
+  volatile @Nullable Long sizeBytes;
+
   Run(Task task) {
     this.task = task;
     this.stage = task.stage;

@@ -10,6 +10,7 @@ import dev.pinfold.agent.space.DiskBudget;
 import dev.pinfold.agent.verify.Canaries;
 import dev.pinfold.agent.verify.DamageLedger;
 import dev.pinfold.agent.verify.PinFilter;
+import dev.pinfold.agent.verify.Scrubber;
 import dev.pinfold.agent.verify.StoppedFetches;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
@@ -22,6 +23,7 @@ import dev.pinfold.model.Cid;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Executes a [Run] on the daemon and reports its result. Thread-safe.
@@ -32,7 +34,7 @@ final class Worker {
   /// An item during which the daemon goes down more often than this is assumed to be the cause.
   private static final int OUTAGES_MAX = 3;
 
-  /// A larger restore is pinned in a transfer slot.
+  /// A larger restore is pinned in a transfer slot, and a larger fetch is measured afterwards.
   private static final long LOCAL_BYTES_MAX = 16 << 20;
 
   /// The error with which the protocol reports a fetch that stopped at its limit.
@@ -67,6 +69,7 @@ final class Worker {
   private final Canaries canaries;
   private final StoppedFetches stopped;
   private final DamageLedger damage;
+  private final Scrubber scrubber;
   private final ReplicaRepairer repairer;
   private final Restorer restorer;
   private final Counter.Board counters;
@@ -85,6 +88,7 @@ final class Worker {
       Canaries canaries,
       StoppedFetches stopped,
       DamageLedger damage,
+      Scrubber scrubber,
       PinFilter filter,
       Restorer restorer,
       Counter.Board counters) {
@@ -103,7 +107,8 @@ final class Worker {
     this.canaries = canaries;
     this.stopped = stopped;
     this.damage = damage;
-    this.repairer = new ReplicaRepairer(daemon, damage);
+    this.scrubber = scrubber;
+    this.repairer = new ReplicaRepairer(daemon, damage, scrubber);
     this.restorer = restorer;
     this.counters = counters;
   }
@@ -152,7 +157,7 @@ final class Worker {
 
     return switch (run.stage) {
       case LOCAL ->
-          switch (localPins.pin(item.cid(), item.recursive(), run.fresh)) {
+          switch (pinLocally(run, run.fresh)) {
             case PINNED -> repairer.isIntact(run) ? null : restoreOr(Stage.TRANSFER, run);
             case ROOT_MISSING -> restoreOr(Stage.SEARCH, run);
             case INCOMPLETE -> restoreOr(Stage.TRANSFER, run);
@@ -167,18 +172,15 @@ final class Worker {
 
         // Content of a single block is complete now, and needs no transfer slot.
         yield table.allowsLocalPins()
-                && localPins.pin(item.cid(), item.recursive(), false) == LocalPins.Result.PINNED
+                && pinLocally(run, false) == LocalPins.Result.PINNED
                 && repairer.isIntact(run)
             ? null
             : Stage.TRANSFER;
       }
       case TRANSFER -> {
         dialer.begin(run);
-        if (!daemon.holds(item.cid(), item.recursive())) {
-          repairer.beforePin(run);
-          fetchWithinLimit(run);
-        }
-        repairer.afterPin(run);
+        boolean held = daemon.holds(item.cid(), item.recursive());
+        repairer.pin(run, held ? null : () -> fetchWithinLimit(run));
         yield null;
       }
       case UNPIN -> {
@@ -196,6 +198,12 @@ final class Worker {
         yield null;
       }
     };
+  }
+
+  private LocalPins.Result pinLocally(Run run, boolean fresh) {
+    // A check of all blocks yields the size anyway.
+    LongConsumer size = run.task.check ? null : bytes -> run.sizeBytes = bytes;
+    return localPins.pin(run.item.cid(), run.item.recursive(), fresh, size);
   }
 
   private static Stage restoreOr(Stage fetch, Run run) {
@@ -232,7 +240,9 @@ final class Worker {
     try (DiskBudget.Claim claim =
         run.item.recursive()
             ? disk.claimDag(
-                run, Cid.parse(run.item.cid()), found -> damage.add(run.item.cid(), List.of(found)))
+                run,
+                Cid.parse(run.item.cid()),
+                found -> scrubber.record(run.item.cid(), List.of(found)))
             : disk.claimBlock(run)) {
       try {
         fetch(run, claim);
@@ -262,6 +272,7 @@ final class Worker {
           run::progress,
           bytes -> {
             claim.progress(bytes);
+            run.fetchedBytes = bytes;
             checkLimit(run, bytes);
           },
           run::blocked);
@@ -345,8 +356,14 @@ final class Worker {
       counters.count(Counter.UNPINNED);
       return;
     }
-    Long size = item.bytesMax() == WorkItem.UNLIMITED ? null : measure(item);
-    report(run, new Acknowledgement(item.cid(), item.epoch(), State.PINNED, null, size));
+    Long size = run.sizeBytes;
+    boolean small = item.recursive() && run.fetchedBytes > 0 && run.fetchedBytes <= LOCAL_BYTES_MAX;
+    if (size == null && (small || item.bytesMax() != WorkItem.UNLIMITED)) {
+      size = measure(item);
+    }
+    report(
+        run,
+        new Acknowledgement(item.cid(), item.epoch(), State.PINNED, null, size, run.hashed, false));
     counters.count(Counter.PINNED);
     canaries.add(item.cid(), item.recursive());
     if (size == null) {
@@ -354,11 +371,13 @@ final class Worker {
     }
   }
 
-  /// Measures a pin before it is reported, so that the server can check the quota before the owner
-  /// sees the pin as complete. Returns null if that fails.
+  /// Measures a pin before it is reported. That saves a second report, and lets the server check
+  /// the quota before the owner sees the pin as complete. Returns null if it fails.
   private @Nullable Long measure(WorkItem item) {
     try {
-      return daemon.pinSize(item.cid(), item.recursive());
+      return item.bytesMax() == WorkItem.UNLIMITED
+          ? daemon.smallDagSizes(List.of(item.cid())).getFirst()
+          : daemon.pinSize(item.cid(), item.recursive());
     } catch (ProblemException e) {
       LOG.log(Level.DEBUG, "cannot measure a pin now; retrying later: cid=" + item.cid(), e);
       return null;

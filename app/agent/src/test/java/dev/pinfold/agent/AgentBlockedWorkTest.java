@@ -23,7 +23,8 @@ final class AgentBlockedWorkTest extends AgentFixture {
     LocalPins.Result result;
     try (KuboClient client = new KuboClient(proxy.api(), KuboTimeouts.DEFAULT)) {
       result =
-          new LocalPins(client, new PinFilter()).pin(parentOf(parentOf(absent())), true, false);
+          new LocalPins(client, new PinFilter())
+              .pin(parentOf(parentOf(absent())), true, false, null);
     }
     assertEquals(LocalPins.Result.INCOMPLETE, result);
     assertEquals(List.of(), proxy.added());
@@ -43,7 +44,7 @@ final class AgentBlockedWorkTest extends AgentFixture {
     Await.until(
         "the collection blocks pins",
         () ->
-            new LocalPins(daemon, new PinFilter()).pin(local(), false, false)
+            new LocalPins(daemon, new PinFilter()).pin(local(), false, false, null)
                 == LocalPins.Result.INCOMPLETE);
 
     Duration brief = Duration.ofSeconds(3);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.agent.protocol.Acknowledgement;
 import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.agent.verify.Canaries;
@@ -21,8 +22,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,6 +77,34 @@ final class AgentRepairTest extends AgentFixture {
     await(cid, Status.FAILED);
     String error = server.last(cid).error();
     assertTrue(error.startsWith("the replica is damaged"), error);
+  }
+
+  @Test
+  void checkedCopyIsReadOnceAndReportedOnceWithItsSize() {
+    String shared = local();
+    String fetched = absent();
+    String root = parentOf(shared, parentOf(shared, fetched));
+    List<String> reads = new CopyOnWriteArrayList<>();
+    for (String command : List.of("block/get", "dag/stat")) {
+      proxy.script(
+          command,
+          exchange -> {
+            reads.add(exchange.command() + " " + exchange.args().getFirst());
+            proxy.forward(exchange);
+          });
+    }
+    idleAgent();
+    wantChecked(root);
+    Await.until("the block is looked up", () -> reads.contains("block/get " + fetched));
+    Await.until("the fetch has started", () -> proxy.added().contains(root));
+    provide(fetched);
+    await(root, Status.PINNED);
+
+    Acknowledgement report = server.last(root);
+    assertTrue(report.hashed() && report.synced(), report.toString());
+    assertEquals(daemon.pinSize(root, true), report.sizeBytes());
+    assertEquals(1, Collections.frequency(reads, "block/get " + shared), reads.toString());
+    assertFalse(reads.contains("dag/stat " + root), reads.toString());
   }
 
   @Test

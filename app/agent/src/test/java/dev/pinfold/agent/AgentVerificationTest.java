@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.agent.protocol.Acknowledgement;
 import dev.pinfold.agent.protocol.Drift;
 import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.agent.protocol.WorkItem;
@@ -13,6 +14,7 @@ import dev.pinfold.model.Priority;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,8 +44,8 @@ final class AgentVerificationTest extends AgentFixture {
         Set.of(
             new Drift(missing.get(0), false),
             new Drift(missing.get(1), false),
-            new Drift(held.get(42), true),
-            new Drift(foreign, true)),
+            new Drift(held.get(42), true).asSynced(),
+            new Drift(foreign, true).asSynced()),
         Set.copyOf(server.drifts()));
     assertEquals(4, server.drifts().size());
     assertEquals(2, agent.figures().counts().missing());
@@ -128,7 +130,16 @@ final class AgentVerificationTest extends AgentFixture {
   }
 
   @Test
-  void pinIsReportedBeforeItIsMeasured() {
+  void smallPinIsReportedOnceWithItsSize() {
+    idleAgent();
+    String cid = want(local());
+    await(cid, Status.PINNED);
+    assertEquals(bytes(cid), server.last(cid).sizeBytes());
+    assertEquals(1, Collections.frequency(server.states(cid), Acknowledgement.State.PINNED));
+  }
+
+  @Test
+  void slowMeasurementDoesNotHoldBackTheReport() {
     proxy.script("dag/stat", _ -> new CountDownLatch(1).await());
     want(local(3));
     agent();
@@ -167,7 +178,7 @@ final class AgentVerificationTest extends AgentFixture {
     Await.until("both results are reported", () -> server.drifts().size() >= 2);
     assertEquals(
         Set.of(
-            new Drift(held, true, daemon.blocks().read(Cid.parse(held)).length),
+            Drift.checked(held, daemon.blocks().read(Cid.parse(held)).length, true).asSynced(),
             new Drift(lost.get(0), false)),
         Set.copyOf(server.drifts()));
 

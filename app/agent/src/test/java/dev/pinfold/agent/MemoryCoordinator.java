@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -222,6 +223,7 @@ final class MemoryCoordinator implements Coordinator {
                   current ? null : neighbors,
                   verify,
                   checks,
+                  Set.of(),
                   null,
                   null);
           checks = Map.of();

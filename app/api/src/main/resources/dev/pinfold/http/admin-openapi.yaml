@@ -1698,6 +1698,12 @@ paths:
                 size_bytes:
                   type: [integer, "null"]
                   description: The size of the pinned content in bytes. It may follow in a second `pinned` line.
+                hashed:
+                  type: boolean
+                  description: With `pinned`, whether all blocks have just matched their hashes.
+                synced:
+                  type: boolean
+                  description: With `pinned`, whether the replica is on disk.
       responses:
         "200":
           description: One line per input line, in order.
@@ -2073,6 +2079,15 @@ paths:
                 root_bytes:
                   type: integer
                   description: The size of the root block, after a requested check.
+                hashed:
+                  type: boolean
+                  description: Whether all blocks of a held replica have just matched their hashes.
+                synced:
+                  type: boolean
+                  description: Whether a held replica is on disk.
+                damaged:
+                  type: boolean
+                  description: Whether a replica is not held because a block is missing or corrupt.
       responses:
         "200":
           description: One line per input line, in order.
@@ -5917,6 +5932,17 @@ components:
           type: [string, "null"]
           format: date-time
           description: All blocks of this replica were found intact at or after this time.
+        hashed:
+          type: [string, "null"]
+          format: date-time
+          description: When the peer last reported that all blocks match their hashes, apart from the scrub.
+        synced:
+          type: [string, "null"]
+          format: date-time
+          description: When the peer reported that the replica is on disk. Null if its agent cannot sync the disk before a report.
+        damaged:
+          type: boolean
+          description: Whether the peer has found a damaged block, and has not repaired the replica yet.
         due:
           type: [string, "null"]
           format: date-time

@@ -77,8 +77,20 @@ public sealed interface Command {
       Observation observation,
       String error,
       long size,
-      @Nullable Allocator allocator)
+      @Nullable Allocator allocator,
+      Findings findings)
       implements Command {
+
+    public Acknowledge(
+        Cid cid,
+        String peer,
+        long epoch,
+        Observation observation,
+        String error,
+        long size,
+        @Nullable Allocator allocator) {
+      this(cid, peer, epoch, observation, error, size, allocator, Findings.NONE);
+    }
 
     public Acknowledge(
         Cid cid, String peer, long epoch, Observation observation, String error, long size) {
@@ -86,7 +98,7 @@ public sealed interface Command {
     }
 
     public Acknowledge with(Allocator chosen) {
-      return new Acknowledge(cid, peer, epoch, observation, error, size, chosen);
+      return new Acknowledge(cid, peer, epoch, observation, error, size, chosen, findings);
     }
 
     /// Returns whether this report completed a pin, as opposed to adding the size later.
@@ -117,15 +129,20 @@ public sealed interface Command {
   /// The result of a check of what a peer holds, whatever it reported before.
   ///
   /// @param allocator as for [Acknowledge]
-  record Verify(Cid cid, String peer, boolean held, @Nullable Allocator allocator)
+  record Verify(
+      Cid cid, String peer, boolean held, @Nullable Allocator allocator, Findings findings)
       implements Command {
+
+    public Verify(Cid cid, String peer, boolean held, @Nullable Allocator allocator) {
+      this(cid, peer, held, allocator, Findings.NONE);
+    }
 
     public Verify(Cid cid, String peer, boolean held) {
       this(cid, peer, held, null);
     }
 
     public Verify with(Allocator chosen) {
-      return new Verify(cid, peer, held, chosen);
+      return new Verify(cid, peer, held, chosen, findings);
     }
   }
 }

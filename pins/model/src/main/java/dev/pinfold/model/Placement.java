@@ -3,6 +3,7 @@ package dev.pinfold.model;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The assignment of a pin to one IPFS peer, and its state there.
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// elsewhere
 /// @param due the earliest time of the next attempt; null if the work is complete, or if the peer
 ///     has used up its attempts and waits for a recover, or is outside the pin's storage classes
+/// @param evidence the methods that return another state reset it
 public record Placement(
     PlacementStatus status,
     long epoch,
@@ -23,11 +25,34 @@ public record Placement(
     String error,
     Instant assigned,
     Instant observed,
-    @Nullable Instant due) {
+    @Nullable Instant due,
+    Evidence evidence) {
 
   /// How far a time may be ahead of the clock that reads it: servers that share a store have clocks
   /// of their own.
   public static final Duration AHEAD_MAX = Duration.ofSeconds(10);
+
+  public Placement {
+    // Exports omit the field.
+    evidence = Objects.requireNonNullElse(evidence, Evidence.NONE);
+  }
+
+  /// A placement without evidence.
+  public Placement(
+      PlacementStatus status,
+      long epoch,
+      int attempts,
+      String error,
+      Instant assigned,
+      Instant observed,
+      @Nullable Instant due) {
+    this(status, epoch, attempts, error, assigned, observed, due, Evidence.NONE);
+  }
+
+  /// Returns this placement with other evidence.
+  public Placement with(Evidence next) {
+    return new Placement(status, epoch, attempts, error, assigned, observed, due, next);
+  }
 
   /// A new assignment.
   public static Placement assigned(PlacementStatus status, long epoch, Instant now) {

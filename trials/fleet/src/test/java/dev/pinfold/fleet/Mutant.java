@@ -19,7 +19,7 @@ enum Mutant {
   /// The remaining replicas are not hashed before an unpin.
   UNHASHED_KEEPER(Patch.assuming("pins.rules.SurplusRule", "toHash", "isFresh", 1)),
   /// The agent reports a sync without running it.
-  NO_SYNC(Patch.skip("agent.verify.DiskSync", "await")),
+  NO_SYNC(Patch.returning("content.kubo.DiskSync", "sync", true)),
   /// The latest pins are not hashed after a reboot.
   NO_CHECK_AFTER_REBOOT(Patch.returning("pins.hosts.HostState", "needsCheck", false)),
   /// An unpin is not checked again when it is handed out.
@@ -131,7 +131,7 @@ enum Mutant {
       Patch.returning("pins.hosts.PoolReport", "hasNewErrors", false),
       Patch.skip("pins.service.Scrubs", "repeatAfterPause")),
   /// A pin is acknowledged before the pool is synced.
-  UNSYNCED_POOL(Patch.skip("agent.pool.SyncingCoordinator", "awaitSync")),
+  UNSYNCED_POOL(Patch.skip("agent.verify.SyncingCoordinator", "awaitSync")),
   /// The content backup does not hash the blocks of an export.
   UNVERIFIED_EXPORT(Patch.returning("content.blocks.BlockDecoder", "matches", true)),
   /// The agent does not turn to the content backup when a fetch stalls.

@@ -195,7 +195,7 @@ public final class ZfsDataset {
   }
 
   /// Returns when all earlier writes to the pool are on disk.
-  void sync() {
+  public void sync() {
     requireResponsive("sync");
     tool.run(ZfsCommand.zpool(name.pool(), "sync", name.pool()), Tool.PATIENCE);
   }

@@ -7,11 +7,41 @@ import org.jspecify.annotations.Nullable;
 /// @param epoch the epoch of the work item
 /// @param error the reason for [State#FAILED], or the progress for [State#PINNING]; otherwise null
 /// @param sizeBytes the size of the pinned DAG, including linked blocks; null if unknown
+/// @param hashed whether all blocks of the pinned replica have just matched their hashes
+/// @param synced whether the pinned replica is on disk
 public record Acknowledgement(
-    String cid, long epoch, State state, @Nullable String error, @Nullable Long sizeBytes) {
+    String cid,
+    long epoch,
+    State state,
+    @Nullable String error,
+    @Nullable Long sizeBytes,
+    boolean hashed,
+    boolean synced) {
+
+  public Acknowledgement(
+      String cid, long epoch, State state, @Nullable String error, @Nullable Long sizeBytes) {
+    this(cid, epoch, state, error, sizeBytes, false, false);
+  }
 
   public static Acknowledgement of(WorkItem item, State state, @Nullable String error) {
     return new Acknowledgement(item.cid(), item.epoch(), state, error, null);
+  }
+
+  public boolean isPinned() {
+    return state == State.PINNED;
+  }
+
+  public Acknowledgement asSynced() {
+    return new Acknowledgement(cid, epoch, state, error, sizeBytes, hashed, true);
+  }
+
+  public Acknowledgement asFailed(String reason) {
+    return new Acknowledgement(cid, epoch, State.FAILED, reason, null);
+  }
+
+  /// Returns this report for a late delivery. The server takes the arrival for the time of a hash.
+  public Acknowledgement delayed() {
+    return new Acknowledgement(cid, epoch, state, error, sizeBytes);
   }
 
   /// The state of the work.

@@ -7,10 +7,27 @@ import org.jspecify.annotations.Nullable;
 /// @param held true if the daemon has a pin whose placement is missing or failed; false if the
 ///     daemon lacks a pin whose placement is pinned
 /// @param rootBytes the size of the root block, after a requested check; otherwise 0
-public record Drift(String cid, boolean held, long rootBytes) {
+/// @param hashed whether all blocks of a held replica have just matched their hashes
+/// @param synced whether a held replica is on disk
+/// @param damaged whether a replica is not held because of a missing or corrupt block
+public record Drift(
+    String cid, boolean held, long rootBytes, boolean hashed, boolean synced, boolean damaged) {
 
   public Drift(String cid, boolean held) {
-    this(cid, held, 0);
+    this(cid, held, 0, false, false, false);
+  }
+
+  /// The result of a successful check.
+  public static Drift checked(String cid, long rootBytes, boolean hashed) {
+    return new Drift(cid, true, rootBytes, hashed, false, false);
+  }
+
+  public static Drift lost(String cid, boolean damaged) {
+    return new Drift(cid, false, 0, false, false, damaged);
+  }
+
+  public Drift asSynced() {
+    return new Drift(cid, held, rootBytes, hashed, true, damaged);
   }
 
   /// The action that the server took.

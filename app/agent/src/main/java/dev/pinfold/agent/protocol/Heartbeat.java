@@ -4,6 +4,7 @@ import dev.pinfold.base.SteadyClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// An agent's periodic report of its liveness and its daemon's state.
@@ -86,6 +87,7 @@ public record Heartbeat(
   /// @param neighbors the daemons to connect to; null if the list has not changed
   /// @param verify whether to verify all pins now
   /// @param checks pins to check at the daemon now, and whether each must be recursive
+  /// @param hashed the checks that need no hash of the blocks below the root
   /// @param confirmation null if the server does not support confirmations
   /// @param export an export to start, or null
   public record Answer(
@@ -95,11 +97,12 @@ public record Heartbeat(
       @Nullable Neighbors neighbors,
       boolean verify,
       Map<String, Boolean> checks,
+      Set<String> hashed,
       @Nullable ConfirmationRequest confirmation,
       @Nullable Export export) {
 
     public Answer(Duration interval, @Nullable String collection, @Nullable String restore) {
-      this(interval, collection, restore, null, false, Map.of(), null, null);
+      this(interval, collection, restore, null, false, Map.of(), Set.of(), null, null);
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes the JSON objects of `PROTOCOL.md`.
@@ -114,6 +115,7 @@ final class Wire {
         node.has("swarm") ? neighbors(node.path("swarm")) : null,
         node.path("verify").asBoolean(),
         checks,
+        Set.copyOf(texts(node.path("hashed"))),
         confirmation.isObject()
             ? new Heartbeat.ConfirmationRequest(
                 number(confirmation, "id"), number(confirmation, "time"))
@@ -180,6 +182,12 @@ final class Wire {
     if (acknowledgement.sizeBytes() != null) {
       node.put("size_bytes", acknowledgement.sizeBytes());
     }
+    if (acknowledgement.hashed()) {
+      node.put("hashed", true);
+    }
+    if (acknowledgement.synced()) {
+      node.put("synced", true);
+    }
     return node;
   }
 
@@ -228,6 +236,11 @@ final class Wire {
 
   static ObjectNode encode(Drift drift) {
     ObjectNode node = JsonLines.newObject().put("cid", drift.cid()).put("held", drift.held());
+    if (drift.held()) {
+      node.put("hashed", drift.hashed()).put("synced", drift.synced());
+    } else if (drift.damaged()) {
+      node.put("damaged", true);
+    }
     return drift.rootBytes() > 0 ? node.put("root_bytes", drift.rootBytes()) : node;
   }
 

@@ -130,6 +130,7 @@ public final class Outbox {
           waiting.putFirst(each.cid(), each);
         }
       }
+      waiting.replaceAll((_, each) -> each.hashed() ? each.delayed() : each);
       underway.clear();
       changed.signalAll();
     } finally {

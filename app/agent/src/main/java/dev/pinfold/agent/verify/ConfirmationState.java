@@ -14,7 +14,7 @@ public final class ConfirmationState {
   /// A sync that is due.
   ///
   /// @param time the server's time that the agent may report afterwards
-  /// @param dirty whether the agent may have reported a replica since the previous sync started
+  /// @param dirty whether the agent may have reported an unsynced replica since the previous sync
   record Sync(Round round, long time, boolean dirty) {}
 
   private long generation;
@@ -55,7 +55,7 @@ public final class ConfirmationState {
     dirty = true;
   }
 
-  /// Must be called before a replica is reported to the server.
+  /// Must be called before a replica that is not synced is reported to the server.
   public synchronized void markDirty() {
     dirty = true;
   }

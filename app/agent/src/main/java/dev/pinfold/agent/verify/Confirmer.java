@@ -1,6 +1,5 @@
 package dev.pinfold.agent.verify;
 
-import dev.pinfold.agent.protocol.Coordinator;
 import dev.pinfold.agent.protocol.Drift;
 import dev.pinfold.agent.protocol.Placement;
 import dev.pinfold.agent.session.AgentOptions;
@@ -10,9 +9,11 @@ import dev.pinfold.base.Backoff;
 import dev.pinfold.base.LogText;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
+import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +24,12 @@ public final class Confirmer {
 
   private static final Logger LOG = System.getLogger(Confirmer.class.getName());
 
+  /// Four times the age at which Linux writes a modified page by default.
+  private static final Duration WRITEBACK = Duration.ofMinutes(2);
+
   private final AgentOptions options;
   private final KuboClient daemon;
-  private final Coordinator coordinator;
+  private final SyncingCoordinator coordinator;
   private final ConfirmationState state;
   private final Scrubber scrubber;
   private final Outbox outbox;
@@ -36,7 +40,7 @@ public final class Confirmer {
   public Confirmer(
       AgentOptions options,
       KuboClient daemon,
-      Coordinator coordinator,
+      SyncingCoordinator coordinator,
       ConfirmationState state,
       Scrubber scrubber,
       Outbox outbox,
@@ -132,14 +136,15 @@ public final class Confirmer {
         && scrubber.inspect(cid, suspect && placement.recursive());
   }
 
-  /// Syncs the disk after each heartbeat that follows a new replica, until the thread is
-  /// interrupted.
+  /// Advances the reported sync time after each heartbeat, until the thread is interrupted. The
+  /// disk needs a sync only after a confirmation, or if a replica was reported without one.
   public void syncRepeatedly() throws InterruptedException {
-    DiskSync disk = new DiskSync(daemon.isLocal());
+
     while (true) {
       ConfirmationState.Sync sync = state.awaitSync();
-      if (sync.dirty()) {
-        disk.await();
+      if (sync.dirty() && !awaitDisk()) {
+        state.markDirty();
+        continue;
       }
       while (scrubber.isSearching()) {
         Thread.sleep(options.times().probe());
@@ -156,6 +161,23 @@ public final class Confirmer {
             "cannot reach the daemon after a sync; retrying after the next heartbeat",
             e);
       }
+    }
+  }
+
+  /// Returns whether the daemon's earlier writes are on disk.
+  private boolean awaitDisk() throws InterruptedException {
+    try {
+      if (!coordinator.sync()) {
+        Thread.sleep(WRITEBACK);
+      }
+      return true;
+    } catch (ProblemException e) {
+      if (Thread.interrupted()) {
+        throw (InterruptedException) new InterruptedException().initCause(e);
+      }
+      String line = "cannot sync the daemon's disk: " + DaemonProblem.text(e);
+      throttle.say("sync", more -> LOG.log(Level.WARNING, line + more));
+      return false;
     }
   }
 }

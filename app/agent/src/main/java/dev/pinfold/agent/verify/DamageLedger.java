@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 /// The known damage on a daemon: replicas, and the blocks that other replicas may share with them.
-/// Thread-safe.
+/// The [Scrubber] stores it at the server, and loads it after a restart. Thread-safe.
 public final class DamageLedger {
 
   /// The limits of the protocol on the lists of blocks and replicas.
@@ -39,10 +39,14 @@ public final class DamageLedger {
     stored.corrupt().forEach(block -> addBlock(Cid.parse(block), Damage.Kind.CORRUPT, true));
   }
 
-  public synchronized void add(String replica, List<Damage> found) {
+  /// Returns whether the replica or one of the blocks was not known to be damaged.
+  synchronized boolean add(String replica, List<Damage> found) {
+    boolean known = found.isEmpty() || has(replica);
+    long before = findings;
     for (Damage damage : found) {
       addBlock(damage.block(), damage.kind(), replicas.add(replica));
     }
+    return !known || findings != before;
   }
 
   /// Adds a damaged block whose replicas have yet to be searched.

@@ -122,6 +122,11 @@ public final class Scrubber {
     return ledger.has(cid);
   }
 
+  /// Returns whether a replica is damaged, or may contain a block that is.
+  boolean suspects(String cid) {
+    return ledger.has(cid) || ledger.suspectsAnyBlock();
+  }
+
   /// Returns whether replicas that count as intact may contain a block that is known to be damaged.
   boolean isSearching() {
     return ledger.needsSearch();
@@ -144,11 +149,23 @@ public final class Scrubber {
   /// @return whether the blocks that were read are intact
   public boolean inspect(String cid, boolean recursive) throws InterruptedException {
     List<Damage> found = new BlockChecker(blocks, cid, recursive, _ -> true, _ -> {}).next();
-    ledger.add(cid, found);
+    record(cid, found);
     if (found.isEmpty() && recursive) {
       ledger.markIntact(cid);
     }
     return found.isEmpty();
+  }
+
+  /// Remembers the damage of a replica, and stores it at the server before it returns, so that a
+  /// crash of the agent does not lose it. If the server is unavailable, [#runSync] stores it later.
+  public void record(String cid, List<Damage> found) {
+    if (ledger.add(cid, found)) {
+      try {
+        sync();
+      } catch (ProblemException e) {
+        LOG.log(Level.DEBUG, "cannot store the damage of a replica yet: cid=" + cid, e);
+      }
+    }
   }
 
   /// Reports replicas as missing or damaged. The known damage is stored first: a restarted agent
@@ -156,7 +173,7 @@ public final class Scrubber {
   List<Drift.Answer> reportLost(List<String> cids) {
     sync();
     return coordinator.drift(
-        options.peer(), cids.stream().map(cid -> new Drift(cid, false)).toList());
+        options.peer(), cids.stream().map(cid -> Drift.lost(cid, ledger.has(cid))).toList());
   }
 
   /// Exchanges the known damage with the server, and offers the blocks that other peers need.

@@ -17,6 +17,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,7 +37,7 @@ public final class Verifier {
   private final StoppedFetches stopped;
   private final Scrubber scrubber;
   private final Runnable onLoss;
-  private final ConfirmationState confirmation;
+
   private final RequestedChecks checks = new RequestedChecks();
   private final ServerOutageLog server;
   private final Backoff backoff;
@@ -57,7 +58,6 @@ public final class Verifier {
       StoppedFetches stopped,
       Scrubber scrubber,
       Runnable onLoss,
-      ConfirmationState confirmation,
       ServerOutageLog server,
       Backoff backoff) {
     this.options = options;
@@ -68,7 +68,7 @@ public final class Verifier {
     this.stopped = stopped;
     this.scrubber = scrubber;
     this.onLoss = onLoss;
-    this.confirmation = confirmation;
+
     this.server = server;
     this.backoff = backoff;
   }
@@ -137,7 +137,14 @@ public final class Verifier {
   ///
   /// @param cids whether each CID must be pinned recursively
   public void requestChecks(Map<String, Boolean> cids) {
-    if (!checks.offer(cids)) {
+    requestChecks(cids, Set.of());
+  }
+
+  /// Schedules checks of single pins.
+  ///
+  /// @param hashed the CIDs of which only the pin and the root block need a check
+  public void requestChecks(Map<String, Boolean> cids, Set<String> hashed) {
+    if (!checks.offer(cids, hashed)) {
       LOG.log(Level.WARNING, "too many pins are waiting for a check; verifying all pins instead");
       request();
     }
@@ -149,10 +156,10 @@ public final class Verifier {
   /// @param busy whether the agent is working on a CID, whose result is then reported anyway
   public void runChecks(Predicate<String> busy) throws InterruptedException {
     while (true) {
-      Map.Entry<String, Boolean> pin = checks.take();
+      RequestedChecks.Check check = checks.take();
       try {
-        if (!busy.test(pin.getKey())) {
-          check(pin.getKey(), pin.getValue(), busy);
+        if (!busy.test(check.cid())) {
+          check(check, busy);
         }
       } catch (RuntimeException e) {
         failed(e);
@@ -161,8 +168,12 @@ public final class Verifier {
     }
   }
 
-  private void check(String cid, boolean recursive, Predicate<String> busy)
+  private void check(RequestedChecks.Check check, Predicate<String> busy)
       throws InterruptedException {
+    String cid = check.cid();
+    boolean recursive = check.recursive();
+    // A stored hash predates the damage that is known now.
+    boolean deep = recursive && (check.deep() || scrubber.suspects(cid));
     boolean pinned = daemon.provides(cid, recursive);
     boolean hasRoot = pinned && scrubber.inspect(cid, false);
     if (pinned && !hasRoot) {
@@ -171,17 +182,13 @@ public final class Verifier {
     long rootBytes = hasRoot && recursive ? daemon.pinSize(cid, false) : 0;
     // Reading all blocks can take long enough for the pin to be removed.
     boolean intact =
-        hasRoot && (!recursive || scrubber.inspect(cid, true)) && daemon.provides(cid, recursive);
-    checks.finished(cid);
-    if (intact && daemon.isLocal()) {
-      // An upload may have just replaced a corrupt block. Without access to the disk, a sync would
-      // delay every release by minutes.
-      confirmation.markDirty();
-    }
+        hasRoot && (!deep || (scrubber.inspect(cid, true) && daemon.provides(cid, recursive)));
+    checks.finished(check);
+
     if (!intact) {
       scrubber.reportLost(List.of(cid));
     } else if (!busy.test(cid)) {
-      coordinator.drift(options.peer(), List.of(new Drift(cid, true, rootBytes)));
+      coordinator.drift(options.peer(), List.of(Drift.checked(cid, rootBytes, deep || !recursive)));
     }
   }
 

@@ -213,8 +213,8 @@ final class HttpCoordinatorTest {
     assertEquals(
         """
         {"cid":"a","held":false}
-        {"cid":"b","held":true}
-        {"cid":"c","held":true}
+        {"cid":"b","held":true,"hashed":false,"synced":false}
+        {"cid":"c","held":true,"hashed":false,"synced":false}
         """,
         server.requests.getFirst().body());
   }

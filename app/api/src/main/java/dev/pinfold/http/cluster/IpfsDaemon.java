@@ -1,5 +1,6 @@
 package dev.pinfold.http.cluster;
 
+import dev.pinfold.content.kubo.DiskSync;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.KuboContent;
 import dev.pinfold.content.kubo.KuboTimeouts;
@@ -17,11 +18,13 @@ import org.jspecify.annotations.Nullable;
 public final class IpfsDaemon implements AutoCloseable {
 
   private final KuboClient kubo;
+  private final DiskSync disk;
 
   /// @param api an HTTP URL, or `/unix/` followed by the path of a socket
   /// @param authorization the value of the `Authorization` header; null if none is needed
   public IpfsDaemon(URI api, @Nullable String authorization) {
     this.kubo = new KuboClient(api, authorization, KuboTimeouts.DEFAULT);
+    this.disk = new DiskSync(kubo, null);
   }
 
   /// Resolves a path such as `/ipns/example.org/a` to a CID.
@@ -45,6 +48,11 @@ public final class IpfsDaemon implements AutoCloseable {
     if (!kubo.holds(cid.toString(), true)) {
       content(wanted).pinLocal(cid.toString());
     }
+  }
+
+  /// Writes the daemon's new blocks to disk, if it runs on this machine.
+  void sync() {
+    disk.sync();
   }
 
   /// Removes the pin on a CID, if there is one.

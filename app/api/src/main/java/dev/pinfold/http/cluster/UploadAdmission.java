@@ -80,7 +80,7 @@ public final class UploadAdmission implements AutoCloseable {
   }
 
   /// Checks offline that the roots are complete, allowed and within the quota. Then pins them on
-  /// the daemon.
+  /// the daemon, and syncs its disk.
   ///
   /// @param everyBlock whether to check all blocks against the denylist, and not only the roots
   /// @throws ProblemException `dag_incomplete`, `cid_denied`, `quota_exceeded`
@@ -99,6 +99,7 @@ public final class UploadAdmission implements AutoCloseable {
         }
       }
       upload.pin(roots, wanted);
+      uploads.daemon().sync();
     } catch (ProblemException e) {
       Cid missing = DaemonProblem.missingBlock(e);
       if (missing == null) {

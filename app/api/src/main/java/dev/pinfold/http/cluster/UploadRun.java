@@ -131,6 +131,8 @@ final class UploadRun implements AutoCloseable {
                         storageClass.isEmpty()
                             ? PlacementNotes.namedClass(existing)
                             : storageClass));
+      } else {
+        uploads.daemon().sync();
       }
     }
   }

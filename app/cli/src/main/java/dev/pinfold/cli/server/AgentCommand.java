@@ -191,7 +191,8 @@ public final class AgentCommand implements Callable<Integer> {
       paramLabel = "DIR",
       description = {
         "Any directory on the file system that has the daemon's blocks, to",
-        "measure its free space (default: the repository of a local daemon)."
+        "measure its free space and sync it (default: the repository of a",
+        "local daemon)."
       })
   @Nullable Path ipfsDisk;
 

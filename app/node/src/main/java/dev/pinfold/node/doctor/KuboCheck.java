@@ -121,8 +121,8 @@ public final class KuboCheck {
       case OFF ->
           Finding.warning(
               SYNC,
-              "flatfs does not sync blocks, so a power failure can damage this peer's latest pins",
-              "keep replicas on hosts with independent power, or set \"sync\": true for flatfs in Datastore.Spec and restart the daemon");
+              "flatfs does not sync blocks, so new content survives a power failure only if the agent, and a server that uploads to this daemon, run on this machine",
+              "otherwise set \"sync\": true for flatfs in Datastore.Spec and restart the daemon");
       case OTHER_DATASTORE ->
           Finding.warning(
               SYNC,

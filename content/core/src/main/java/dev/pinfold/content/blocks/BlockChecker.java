@@ -52,6 +52,8 @@ public final class BlockChecker {
   private final Progress progress;
   private final SequencedSet<Cid> seen = new LinkedHashSet<>();
   private final Deque<Cid> pending = new ArrayDeque<>();
+  private long bytes;
+  private boolean exact = true;
 
   /// @param leaves selects the raw blocks to read; other blocks may have links, and are always read
   public BlockChecker(
@@ -78,11 +80,16 @@ public final class BlockChecker {
     List<Damage> found = new ArrayList<>();
     while (!pending.isEmpty() && found.size() < DAMAGED_MAX) {
       Cid block = pending.pop();
-      if ((block.codec() == Cid.RAW && !leaves.test(block)) || !seen.add(block)) {
+      if (block.codec() == Cid.RAW && !leaves.test(block)) {
+        exact = false;
+        continue;
+      }
+      if (!seen.add(block)) {
         continue;
       }
       if (seen.size() > REMEMBERED_MAX) {
         seen.removeFirst();
+        exact = false;
       }
       Damage damage = visit(block);
       if (damage != null) {
@@ -90,6 +97,20 @@ public final class BlockChecker {
       }
     }
     return found;
+  }
+
+  /// Lets [#next] continue with blocks that were missing and have been fetched since.
+  public void resume(List<Cid> fetched) {
+    for (Cid block : fetched) {
+      seen.remove(block);
+      pending.push(block);
+    }
+  }
+
+  /// Returns the total size of the intact blocks so far. Returns null if a block was skipped or may
+  /// have been counted twice.
+  public @Nullable Long bytes() {
+    return exact ? bytes : null;
   }
 
   /// Reads a block. If it is intact, queues its links and returns null.
@@ -101,6 +122,7 @@ public final class BlockChecker {
       if (damage == null && recursive && block.codec() != Cid.RAW) {
         links(block, data).forEach(pending::push);
       }
+      bytes += damage == null ? data.length : 0;
       return damage;
     } catch (ProblemException e) {
       return damage(block, e);

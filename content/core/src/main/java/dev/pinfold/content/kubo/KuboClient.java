@@ -77,6 +77,10 @@ public final class KuboClient implements AutoCloseable {
     this.blocks = new KuboBlocks(rpc, timeouts);
   }
 
+  URI api() {
+    return rpc.api();
+  }
+
   /// Returns whether the daemon runs on this host, as far as its address shows.
   public boolean isLocal() {
     return rpc.isLocal();
@@ -365,8 +369,17 @@ public final class KuboClient implements AutoCloseable {
   ///
   /// A call for several DAGs has a short timeout, so that a large one cannot delay the others.
   public List<Long> dagSizes(List<String> cids) {
+    return dagSizes(cids, cids.size() == 1 ? timeouts.pin() : timeouts.quick());
+  }
+
+  /// Like [#dagSizes(List)], but fails with `daemon_timeout` after little more than a second.
+  public List<Long> smallDagSizes(List<String> cids) {
+    return dagSizes(cids, LOCAL_TIMEOUT.plus(LOCAL_TIMEOUT_PER_CID.multipliedBy(cids.size())));
+  }
+
+  private List<Long> dagSizes(List<String> cids, Duration timeout) {
     RpcCall call = RpcCall.of("dag/stat").with("offline", "true").with("progress", "false");
-    Deadline deadline = Deadline.in(cids.size() == 1 ? timeouts.pin() : timeouts.quick());
+    Deadline deadline = Deadline.in(timeout);
     JsonNode answer;
     try {
       answer = rpc.object(call.args(cids), deadline);

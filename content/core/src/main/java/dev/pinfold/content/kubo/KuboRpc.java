@@ -50,6 +50,10 @@ final class KuboRpc implements AutoCloseable {
     this.http = new HttpEndpoint(api, timeouts.connect(), null);
   }
 
+  URI api() {
+    return api;
+  }
+
   boolean isLocal() {
     return http.isLocal();
   }

@@ -89,8 +89,9 @@ public final class PinRules {
             case Command.Recover recover -> recover(require(pin), recover, now, version);
             case Command.Verify verify -> verify(pin, verify, now, version);
           };
-      return DirectRules.complete(
-          PlacementRules.releaseSuspended(change, now, version), now, version);
+      change = PlacementRules.releaseSuspended(change, now, version);
+      return EvidenceRules.record(
+          DirectRules.complete(change, now, version), command, now, version);
     } catch (ProblemException e) {
       return Change.nothing(pin, new Outcome.Refused(e.problem()));
     }

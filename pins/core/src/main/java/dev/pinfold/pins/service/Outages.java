@@ -75,7 +75,8 @@ public record Outages(Map<String, String> reasons) {
         reason,
         stored.assigned(),
         stored.observed(),
-        stored.due());
+        stored.due(),
+        stored.evidence());
   }
 
   /// Returns the reasons of the unavailable peers that should hold a pin, without duplicates.

@@ -1,6 +1,7 @@
 package dev.pinfold.pins.state;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -13,6 +14,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.StdScalarSerializer;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Placement;
 import dev.pinfold.model.RequestId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +26,10 @@ import java.util.function.Function;
 public final class StateJson {
 
   static final JsonMapper MAPPER = mapper();
+
+  /// Imported replicas have to be confirmed again anyway, and release 1.0.0 rejects the field.
+  @JsonIgnoreProperties("evidence")
+  private interface WithoutEvidence {}
 
   private StateJson() {}
 
@@ -50,6 +56,7 @@ public final class StateJson {
     text(texts, RequestId.class, text -> RequestId.parse(text).orElseThrow());
     return JsonMapper.builder()
         .addModule(texts)
+        .addMixIn(Placement.class, WithoutEvidence.class)
         .visibility(PropertyAccessor.GETTER, Visibility.NONE)
         .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
         .visibility(PropertyAccessor.FIELD, Visibility.ANY)

@@ -3,6 +3,7 @@ package dev.pinfold.pins.documents;
 import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.documents.value.ValueWriter;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Evidence;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinMode;
@@ -192,6 +193,7 @@ final class PinDocument {
       if (!placement.error().isEmpty()) {
         out.name("error").string(placement.error());
       }
+      evidence(placement.evidence(), observed, out);
       out.end();
       if (!placement.status().isSettled()) {
         pending.add(pending(peer, placement, pin.spec().priority()));
@@ -202,6 +204,21 @@ final class PinDocument {
     }
     out.end();
     SpecFields.writeStrings("pending", pending, out);
+  }
+
+  /// The times count from `observed`, which they usually equal.
+  private static void evidence(Evidence evidence, long observed, ValueWriter out) {
+    Instant hashed = evidence.hashed();
+    if (hashed != null) {
+      out.name("hashed").integer(hashed.toEpochMilli() - observed);
+    }
+    Instant synced = evidence.synced();
+    if (synced != null) {
+      out.name("synced").integer(synced.toEpochMilli() - observed);
+    }
+    if (evidence.damaged()) {
+      out.name("damaged").integer(1);
+    }
   }
 
   /// Entry of the work queue: peer, lane, due time.
@@ -338,8 +355,14 @@ final class PinDocument {
     long due = AS_OBSERVED;
     int attempts = 0;
     String error = "";
+    Long hashed = null;
+    Long synced = null;
+    boolean damaged = false;
     for (ValueReader member = stored.children(); member.next(); ) {
       switch (member.name()) {
+        case "hashed" -> hashed = member.integer();
+        case "synced" -> synced = member.integer();
+        case "damaged" -> damaged = true;
         case "status" -> status = PlacementStatus.of((int) member.integer());
         case "epoch" -> epoch = member.integer();
         case "assigned" -> assigned = member.integer();
@@ -361,6 +384,10 @@ final class PinDocument {
         error,
         Instant.ofEpochMilli(assigned),
         Instant.ofEpochMilli(observed),
-        next);
+        next,
+        new Evidence(
+            hashed == null ? null : Instant.ofEpochMilli(observed + hashed),
+            synced == null ? null : Instant.ofEpochMilli(observed + synced),
+            damaged));
   }
 }

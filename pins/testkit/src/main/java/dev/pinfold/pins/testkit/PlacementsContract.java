@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Evidence;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
@@ -16,9 +17,11 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.Findings;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.usage.PeerBytes;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -312,6 +315,74 @@ abstract class PlacementsContract extends ContractSection {
     assertEquals(PlacementStatus.QUEUED, placement(CID, "a").status());
   }
 
+  // ---- evidence
+
+  private static Command verified(boolean held, Findings findings) {
+    return new Command.Verify(CID, "a", held, null, findings);
+  }
+
+  private Command reported(Observation observation, String error, Findings findings) {
+    long epoch = placement(CID, "a").epoch();
+    return new Command.Acknowledge(CID, "a", epoch, observation, error, 0, null, findings);
+  }
+
+  @Test
+  void timesOfHashAndSyncAreStoredUntilTheReplicaIsLost() {
+    done(keyed(ALICE, CID, ONE, ON_A));
+    done(reported(Observation.PINNED, "", new Findings(Findings.Hashed.NO, true, false)));
+    assertEquals(new Evidence(null, START, false), placement(CID, "a").evidence());
+
+    clock.advance(Duration.ofSeconds(5));
+    Findings all = new Findings(Findings.Hashed.YES, true, false);
+    done(reported(Observation.PINNED, "", all));
+    assertEquals(new Evidence(null, START, false), placement(CID, "a").evidence(), "a repetition");
+
+    done(verified(true, all));
+    done(keyed(BOB, CID, ONE, ON_A));
+    Instant checked = START.plusSeconds(5);
+    assertEquals(new Evidence(checked, checked, false), placement(CID, "a").evidence());
+    assertEquals("", placement(CID, "a").error());
+
+    done(verified(false, Findings.NONE));
+    assertEquals(Evidence.NONE, placement(CID, "a").evidence());
+  }
+
+  @Test
+  void reportWithoutFindingsCountsAsHashedOnlyForAPinnedReplica() {
+    done(keyed(ALICE, CID, ONE, ON_A));
+    done(verified(true, Findings.NONE));
+    assertEquals(Evidence.NONE, placement(CID, "a").evidence());
+    done(verified(true, Findings.NONE));
+    assertEquals(new Evidence(START, null, false), placement(CID, "a").evidence());
+  }
+
+  @Test
+  void damageIsStoredAcrossRetriesUntilTheReplicaIsPinned() {
+    done(keyed(ALICE, CID, ONE, ON_A));
+    done(told(CID, "a", Observation.PINNED));
+    done(verified(false, new Findings(Findings.Hashed.NO, false, true)));
+    assertEquals(Evidence.DAMAGED, placement(CID, "a").evidence());
+
+    done(reported(Observation.PINNING, "searching", Findings.NONE));
+    done(reported(Observation.FAILED, "timeout", Findings.NONE));
+    assertEquals("timeout", placement(CID, "a").error());
+    done(new Command.Recover(CID, null));
+    assertEquals(Evidence.DAMAGED, placement(CID, "a").evidence());
+
+    done(reported(Observation.PINNED, "", new Findings(Findings.Hashed.YES, false, false)));
+    assertEquals(new Evidence(START, null, false), placement(CID, "a").evidence());
+  }
+
+  @Test
+  void onlyAFailedRepairMarksAnUnfinishedReplicaAsDamaged() {
+    done(keyed(ALICE, CID, ONE, ON_A));
+    done(reported(Observation.FAILED, "unknown [damaged;]", Findings.NONE));
+    assertEquals("unknown [damaged;]", placement(CID, "a").error());
+    assertEquals(Evidence.NONE, placement(CID, "a").evidence());
+    done(reported(Observation.FAILED, "the replica is damaged: block b", Findings.NONE));
+    assertEquals(Evidence.DAMAGED, placement(CID, "a").evidence());
+  }
+
   // ---- drift
 
   @Test
@@ -320,7 +391,7 @@ abstract class PlacementsContract extends ContractSection {
     done(told(CID, "a", Observation.PINNED));
     long old = placement(CID, "a").epoch();
     Pin pinned = pin(CID);
-    done(new Command.Verify(CID, "a", true));
+    done(verified(true, new Findings(Findings.Hashed.NO, true, false)));
     assertEquals(pinned, pin(CID));
     clock.advance(Duration.ofSeconds(1));
     done(new Command.Verify(CID, "a", false));

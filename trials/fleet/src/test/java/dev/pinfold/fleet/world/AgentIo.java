@@ -20,13 +20,15 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Replaces the sockets of agents and servers, and the agent's access to the disk.
 public final class AgentIo {
   public static final List<Patch> PATCHES =
       List.of(
           Patch.delegate("content.http.HttpEndpoint", "send", AgentIo.class, "base"),
-          Patch.delegate("agent.verify.DiskSync", "flush", AgentIo.class),
+          Patch.delegate("content.kubo.DiskSync", "flush", AgentIo.class),
+          Patch.skip("content.kubo.DiskSync", "findBlocks"),
           Patch.delegate("agent.space.FileSystems", "read", AgentIo.class),
           Patch.delegate("agent.pool.ZfsDataset", "measure", AgentIo.class),
           Patch.delegate("agent.pool.ZfsDataset", "space", AgentIo.class),
@@ -82,8 +84,9 @@ public final class AgentIo {
     return new FileSystems.Usage(disk.size, disk.freeBytes(), 0, 0);
   }
 
-  public static void flush() {
+  public static @Nullable String flush(@Nullable Path directory) {
     ((AgentProcess) SimulatedProcess.current()).syncDisk();
+    return null;
   }
 
   public static PoolState measure() {

@@ -23,6 +23,7 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.Findings;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.clock.ConfirmedClock;
@@ -336,7 +337,19 @@ public final class AgentResource {
         members.number("epoch", 0, 0, Long.MAX_VALUE),
         state,
         error.length() > ERROR_CHARS_MAX ? error.substring(0, ERROR_CHARS_MAX) : error,
-        Math.max(0, members.number("size_bytes", 0, -1, Long.MAX_VALUE)));
+        Math.max(0, members.number("size_bytes", 0, -1, Long.MAX_VALUE)),
+        null,
+        findings(line));
+  }
+
+  private static Findings findings(JsonObject line) {
+    Members members = Members.of(line);
+    Findings.Hashed hashed =
+        members.bool("hashed", false) ? Findings.Hashed.YES : Findings.Hashed.NO;
+    return new Findings(
+        line.optional("hashed") == null ? Findings.Hashed.UNSTATED : hashed,
+        members.bool("synced", false),
+        members.bool("damaged", false));
   }
 
   private static Cid cid(Members members) {
@@ -492,7 +505,8 @@ public final class AgentResource {
               if (rootBytes > 0) {
                 roots.put(cid, rootBytes);
               }
-              return new Command.Verify(cid, peer, members.bool("held", false));
+              return new Command.Verify(
+                  cid, peer, members.bool("held", false), null, findings(line));
             });
     List<Outcome> outcomes = work.verify(found);
     roots.forEach((cid, bytes) -> work.rootMeasured(peer, cid, bytes));

@@ -257,6 +257,9 @@ public final class PinJson {
         .text("assigned", Rfc3339.format(placement.assigned()))
         .text("observed", Rfc3339.format(placement.observed()))
         .text("verified", timeOrNull(verified))
+        .text("hashed", timeOrNull(placement.evidence().hashed()))
+        .text("synced", timeOrNull(placement.evidence().synced()))
+        .bool("damaged", placement.evidence().damaged())
         .text("due", due == null ? null : Rfc3339.format(due))
         .endObject();
   }

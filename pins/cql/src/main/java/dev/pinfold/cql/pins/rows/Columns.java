@@ -391,7 +391,7 @@ public final class Columns {
         out.writeByte(placement.status().number());
         out.writeLong(placement.epoch());
         out.writeInt(placement.attempts());
-        write(placement.error(), out);
+        write(EvidenceNote.write(placement), out);
         out.writeLong(placement.assigned().toEpochMilli());
         out.writeLong(placement.observed().toEpochMilli());
         Instant due = placement.due();

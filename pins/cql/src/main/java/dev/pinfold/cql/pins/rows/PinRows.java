@@ -299,7 +299,7 @@ public final class PinRows {
             .setByte("status", (byte) placement.status().number())
             .setLong("epoch", placement.epoch())
             .setInt("attempts", placement.attempts())
-            .setString("error", placement.error())
+            .setString("error", EvidenceNote.write(placement))
             .setLong("assigned", placement.assigned().toEpochMilli())
             .setLong("observed", placement.observed().toEpochMilli());
     Instant due = placement.due();
@@ -386,13 +386,14 @@ public final class PinRows {
   }
 
   private static Placement of(UdtValue udt) {
-    return new Placement(
-        PlacementStatus.of(udt.getByte("status")),
-        udt.getLong("epoch"),
-        udt.getInt("attempts"),
-        Objects.requireNonNullElse(udt.getString("error"), ""),
-        Instant.ofEpochMilli(udt.getLong("assigned")),
-        Instant.ofEpochMilli(udt.getLong("observed")),
-        udt.isNull("due") ? null : Instant.ofEpochMilli(udt.getLong("due")));
+    return EvidenceNote.read(
+        new Placement(
+            PlacementStatus.of(udt.getByte("status")),
+            udt.getLong("epoch"),
+            udt.getInt("attempts"),
+            Objects.requireNonNullElse(udt.getString("error"), ""),
+            Instant.ofEpochMilli(udt.getLong("assigned")),
+            Instant.ofEpochMilli(udt.getLong("observed")),
+            udt.isNull("due") ? null : Instant.ofEpochMilli(udt.getLong("due"))));
   }
 }

@@ -1,5 +1,6 @@
-package dev.pinfold.agent.pool;
+package dev.pinfold.agent.verify;
 
+import dev.pinfold.agent.pool.ZfsDataset;
 import dev.pinfold.agent.protocol.Acknowledgement;
 import dev.pinfold.agent.protocol.BackupSegment;
 import dev.pinfold.agent.protocol.Coordinator;
@@ -14,6 +15,8 @@ import dev.pinfold.base.LogText;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.DiskSync;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -24,42 +27,78 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Syncs the pool before each batch that reports a replica, so that a reported replica survives a
-/// power failure. Kubo syncs a pin, but not its blocks. Thread-safe.
+/// Syncs the daemon's disk before each batch that reports a replica, so that a reported replica
+/// survives a power failure. If the disk is out of reach, the reports omit `synced`, and the
+/// [Confirmer] waits for the writeback of the daemon's operating system. Thread-safe.
 public final class SyncingCoordinator implements Coordinator {
 
   private static final Logger LOG = System.getLogger(SyncingCoordinator.class.getName());
 
   private final Coordinator server;
-  private final ZfsDataset dataset;
+  private final DiskSync disk;
+  private final @Nullable ZfsDataset dataset;
+  private final ConfirmationState confirmation;
   private final Duration backoff;
   private final Seldom throttle = new Seldom();
 
-  public SyncingCoordinator(Coordinator server, ZfsDataset dataset, Duration backoff) {
+  /// @param dataset if not null, its pool is synced instead of `disk`
+  public SyncingCoordinator(
+      Coordinator server,
+      DiskSync disk,
+      @Nullable ZfsDataset dataset,
+      ConfirmationState confirmation,
+      Duration backoff) {
     this.server = server;
+    this.disk = disk;
     this.dataset = dataset;
+    this.confirmation = confirmation;
     this.backoff = backoff;
   }
 
   @Override
   public List<Acknowledgement.Answer> acknowledge(String peer, List<Acknowledgement> batch) {
-    if (batch.stream().anyMatch(each -> each.state() == Acknowledgement.State.PINNED)) {
-      awaitSync();
+    return server.acknowledge(
+        peer, batch.stream().anyMatch(Acknowledgement::isPinned) ? afterSync(batch) : batch);
+  }
+
+  /// Reports the new replicas as failed if the disk could not write them.
+  private List<Acknowledgement> afterSync(List<Acknowledgement> batch) {
+    try {
+      if (sync()) {
+        return batch.stream().map(each -> each.isPinned() ? each.asSynced() : each).toList();
+      }
+      confirmation.markDirty();
+      return batch;
+    } catch (ProblemException e) {
+      if (!DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED)) {
+        throw e;
+      }
+      String reason = DaemonProblem.text(e);
+      throttle.say(
+          "sync", more -> LOG.log(Level.WARNING, "cannot sync new replicas: " + reason + more));
+      return batch.stream().map(each -> each.isPinned() ? each.asFailed(reason) : each).toList();
     }
-    return server.acknowledge(peer, batch);
   }
 
   @Override
   public List<Drift.Answer> drift(String peer, List<Drift> batch) {
-    if (batch.stream().anyMatch(Drift::held)) {
-      awaitSync();
-    }
-    return server.drift(peer, batch);
+    boolean synced = batch.stream().anyMatch(Drift::held) && sync();
+    return server.drift(
+        peer, batch.stream().map(each -> synced && each.held() ? each.asSynced() : each).toList());
   }
 
-  private void awaitSync() {
+  /// See [DiskSync#sync]. A ZFS pool that cannot write is awaited, and the heartbeats report it.
+  boolean sync() {
+    if (dataset == null) {
+      return disk.sync();
+    }
+    awaitSync(dataset);
+    return true;
+  }
+
+  private void awaitSync(ZfsDataset pool) {
     try {
-      while (!trySync()) {
+      while (!trySync(pool)) {
         Thread.sleep(backoff);
       }
     } catch (InterruptedException e) {
@@ -69,9 +108,9 @@ public final class SyncingCoordinator implements Coordinator {
     }
   }
 
-  private boolean trySync() {
+  private boolean trySync(ZfsDataset pool) {
     try {
-      dataset.sync();
+      pool.sync();
       return true;
     } catch (ProblemException | UncheckedIOException e) {
       String line =

@@ -1,0 +1,19 @@
+package dev.pinfold.pins;
+
+/// The statements about a replica's blocks that accompany a peer's report.
+///
+/// @param synced whether the agent synced the disk before it sent the report
+/// @param damaged whether the agent knows of a damaged block
+public record Findings(Hashed hashed, boolean synced, boolean damaged) {
+
+  public static final Findings NONE = new Findings(Hashed.UNSTATED, false, false);
+
+  /// Whether the agent hashed all blocks for the report.
+  public enum Hashed {
+    YES,
+    NO,
+    /// Agents of release 1.0.0 do not say. They verify a replica that is already pinned only by
+    /// hashing it.
+    UNSTATED
+  }
+}

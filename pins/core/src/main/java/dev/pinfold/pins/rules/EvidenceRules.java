@@ -1,0 +1,88 @@
+package dev.pinfold.pins.rules;
+
+import dev.pinfold.model.Evidence;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Findings;
+import dev.pinfold.pins.Outcome;
+import java.time.Instant;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Maintains the [Evidence] of placements, after the other rules have computed a change.
+///
+/// Only a pinned placement has the times of a hash and a sync. Damage stays across retries, new
+/// epochs and a scheduled unpin, until the peer reports the replica as pinned.
+final class EvidenceRules {
+
+  private EvidenceRules() {}
+
+  /// Returns the change with the evidence that follows from a command.
+  static Change record(Change change, Command command, Instant now, long version) {
+    Pin before = change.before();
+    Pin after = change.after();
+    if (before == null || after == null || !(change.outcome() instanceof Outcome.Done)) {
+      return change;
+    }
+    SortedMap<String, Placement> placements = null;
+    for (var entry : after.placements().entrySet()) {
+      String peer = entry.getKey();
+      Evidence next = next(peer, before.placements().get(peer), entry.getValue(), command, now);
+      if (!next.equals(entry.getValue().evidence())) {
+        placements = placements == null ? new TreeMap<>(after.placements()) : placements;
+        placements.put(peer, entry.getValue().with(next));
+      }
+    }
+    return placements == null
+        ? change
+        : change.with(
+            after.with(placements, after.status(), now, version),
+            change.put(),
+            change.removed(),
+            change.events());
+  }
+
+  private static Evidence next(
+      String peer, @Nullable Placement before, Placement after, Command command, Instant now) {
+    Evidence old = before == null ? Evidence.NONE : before.evidence();
+    if (after.status() != PlacementStatus.PINNED) {
+      boolean found = after.status().intent() == PinIntent.HELD && reportsDamage(command, peer);
+      return found || old.damaged() ? Evidence.DAMAGED : Evidence.NONE;
+    }
+    boolean wasPinned = before != null && before.status() == PlacementStatus.PINNED;
+    Findings findings =
+        switch (command) {
+          // A repeated acknowledgement describes the same work as the first one.
+          case Command.Acknowledge report when report.peer().equals(peer) && !wasPinned ->
+              report.findings();
+          case Command.Verify report when report.peer().equals(peer) -> report.findings();
+          default -> null;
+        };
+    if (findings == null) {
+      return wasPinned ? old : Evidence.NONE;
+    }
+    boolean hashed =
+        findings.hashed() == Findings.Hashed.YES
+            || (wasPinned && findings.hashed() == Findings.Hashed.UNSTATED);
+    // The blocks that were just hashed may have been written again since an earlier sync.
+    return wasPinned && !hashed
+        ? old
+        : new Evidence(hashed ? now : null, findings.synced() ? now : null, false);
+  }
+
+  private static boolean reportsDamage(Command command, String peer) {
+    return switch (command) {
+      case Command.Acknowledge report ->
+          report.peer().equals(peer)
+              && report.observation() == Command.Observation.FAILED
+              && PlacementRules.isDamage(report.error());
+      case Command.Verify report ->
+          report.peer().equals(peer) && !report.held() && report.findings().damaged();
+      default -> false;
+    };
+  }
+}
