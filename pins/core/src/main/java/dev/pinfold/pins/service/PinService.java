@@ -48,9 +48,11 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -300,7 +302,8 @@ public final class PinService {
   /// requests.
   ///
   /// @return a result for each root, in order
-  /// @throws ProblemException the first rejection, after the new requests have been removed again
+  /// @throws ProblemException the first rejection, after all writes have been undone. A request
+  ///     that has become recursive stays recursive
   public List<Outcome.Done> wantAll(Owner owner, List<Measured> roots) {
     owner.checkMayWrite();
     Instant now = clock.instant();
@@ -317,30 +320,38 @@ public final class PinService {
             .toList();
     submissions.forEach(writer::check);
     List<Withdrawal> created = new ArrayList<>();
+    List<Submission> reversals = new ArrayList<>();
     try {
-      return byteQuotas.admitAll(owner, roots, () -> writeAll(owner, submissions, created)).stream()
+      return byteQuotas.admitAll(owner, roots, () -> writeAll(owner, submissions, created, reversals)).stream()
           .map(this::retryRejected)
           .map(outcome -> retainUpdated(owner, outcome).orThrow())
           .toList();
     } catch (ProblemException e) {
       releaseExactly(owner, created);
+      writer.write(reversals);
       throw e;
     }
   }
 
-  /// Writes the new requests before it changes existing ones, because only the former can be
-  /// undone.
+  /// Writes the new requests before it changes existing ones, because the former are undone
+  /// without a trace.
   ///
   /// @param created receives the requests that may have been created
+  /// @param reversals receives the commands that undo the changes of existing requests
   private List<Outcome> writeAll(
-      Owner owner, List<Submission> submissions, List<Withdrawal> created) {
+      Owner owner, List<Submission> submissions, List<Withdrawal> created, List<Submission> reversals) {
     List<Integer> adding = new ArrayList<>();
     List<Integer> changing = new ArrayList<>();
     List<Withdrawal> undo = new ArrayList<>();
     Set<Cid> keyed = new HashSet<>();
+    Map<RequestId, PinRequest> earlier = new HashMap<>();
     for (int i = 0; i < submissions.size(); i++) {
       Command.Want want = (Command.Want) submissions.get(i).command();
-      if ((want.keyed() && !keyed.add(want.cid())) || changes(owner, want)) {
+      PinRequest existing = want.keyed() ? keyedRequest(owner, want.cid()) : null;
+      if (existing != null) {
+        earlier.put(existing.id(), existing);
+      }
+      if ((want.keyed() && !keyed.add(want.cid())) || existing != null) {
         changing.add(i);
       } else {
         adding.add(i);
@@ -356,14 +367,34 @@ public final class PinService {
       created.addAll(undo);
       Outcome[] outcomes = new Outcome[submissions.size()];
       for (List<Integer> positions : List.of(adding, changing)) {
-        Iterator<Outcome> written =
-            writer.write(positions.stream().map(submissions::get).toList()).iterator();
-        positions.forEach(i -> outcomes[i] = written.next().orThrow());
+        List<Outcome> written = writer.write(positions.stream().map(submissions::get).toList());
+        for (Outcome outcome : written) {
+          if (outcome instanceof Outcome.Done(_, PinRequest changed, _)
+              && changed != null
+              && earlier.get(changed.id()) instanceof PinRequest before) {
+            reversals.add(reversal(before, changed));
+          }
+        }
+        Iterator<Outcome> results = written.iterator();
+        positions.forEach(i -> outcomes[i] = results.next().orThrow());
       }
       return List.of(outcomes);
     } finally {
       quotas.release(owner.number(), max, granted);
     }
+  }
+
+  /// Returns the command that restores the options of a request, unless it has changed again.
+  private Submission reversal(PinRequest before, PinRequest changed) {
+    return Submission.of(
+        new Command.Want(
+            before.cid(),
+            before.id(),
+            true,
+            before.spec().toBuilder().mode(changed.spec().mode()).build(),
+            before.created(),
+            Allocators.importing(peers.allocator(), List.of(), false),
+            changed.version()));
   }
 
   /// Retains the source of an update. If that fails, so does the update, and the client keeps the
@@ -553,6 +584,12 @@ public final class PinService {
   }
 
   /// The request that speaks for the owner on a pin: the keyed one, or the first.
+  private @Nullable PinRequest keyedRequest(Owner owner, Cid cid) {
+    Pin pin = store.pin(cid);
+    PinRequest own = pin == null ? null : own(owner, pin);
+    return own != null && own.keyed() ? own : null;
+  }
+
   private @Nullable PinRequest own(Owner owner, Pin pin) {
     RequestRef own = null;
     for (RequestRef ref : pin.requests()) {

@@ -605,6 +605,23 @@ abstract class UsageContract extends ContractSection {
   }
 
   @Test
+  void wantAll_secondChangeIsRejected_restoresTheFirstRequest() {
+    PinSpec named = ONE.toBuilder().name("before").build();
+    PinRequest before =
+        Objects.requireNonNull(services.pins().wantAll(alice, List.of(measured(A, named, 60), measured(B, ONE, 40))).getFirst().request());
+
+    assertThrows(
+        ProblemException.class,
+        () ->
+            services
+                .pins()
+                .wantAll(alice, List.of(measured(A, ONE, 60), measured(B, Samples.some(9, 9), 40))));
+
+    PinRequest after = Objects.requireNonNull(store.request(before.id()));
+    assertEquals(List.of(before.spec(), before.created()), List.of(after.spec(), after.created()));
+  }
+
+  @Test
   void want_afterAReplacementFailedOnTheQuota_retriesItAndReleasesTheOldRoot() {
     limit(alice, 100);
     RequestId old = wanted(alice, A);
