@@ -322,7 +322,9 @@ public final class PinService {
     List<Withdrawal> created = new ArrayList<>();
     List<Submission> reversals = new ArrayList<>();
     try {
-      return byteQuotas.admitAll(owner, roots, () -> writeAll(owner, submissions, created, reversals)).stream()
+      return byteQuotas
+          .admitAll(owner, roots, () -> writeAll(owner, submissions, created, reversals))
+          .stream()
           .map(this::retryRejected)
           .map(outcome -> retainUpdated(owner, outcome).orThrow())
           .toList();
@@ -339,7 +341,10 @@ public final class PinService {
   /// @param created receives the requests that may have been created
   /// @param reversals receives the commands that undo the changes of existing requests
   private List<Outcome> writeAll(
-      Owner owner, List<Submission> submissions, List<Withdrawal> created, List<Submission> reversals) {
+      Owner owner,
+      List<Submission> submissions,
+      List<Withdrawal> created,
+      List<Submission> reversals) {
     List<Integer> adding = new ArrayList<>();
     List<Integer> changing = new ArrayList<>();
     List<Withdrawal> undo = new ArrayList<>();

@@ -608,14 +608,20 @@ abstract class UsageContract extends ContractSection {
   void wantAll_secondChangeIsRejected_restoresTheFirstRequest() {
     PinSpec named = ONE.toBuilder().name("before").build();
     PinRequest before =
-        Objects.requireNonNull(services.pins().wantAll(alice, List.of(measured(A, named, 60), measured(B, ONE, 40))).getFirst().request());
+        Objects.requireNonNull(
+            services
+                .pins()
+                .wantAll(alice, List.of(measured(A, named, 60), measured(B, ONE, 40)))
+                .getFirst()
+                .request());
 
     assertThrows(
         ProblemException.class,
         () ->
             services
                 .pins()
-                .wantAll(alice, List.of(measured(A, ONE, 60), measured(B, Samples.some(9, 9), 40))));
+                .wantAll(
+                    alice, List.of(measured(A, ONE, 60), measured(B, Samples.some(9, 9), 40))));
 
     PinRequest after = Objects.requireNonNull(store.request(before.id()));
     assertEquals(List.of(before.spec(), before.created()), List.of(after.spec(), after.created()));

@@ -77,6 +77,7 @@ public final class Generator {
           "fill-disk $p 0|150|400; wait $time; heal $p",
           "slow-disk $p 1|5|20",
           "daemon-gc $p",
+          "pin|upload $owner $c $factor; wait 0.01|0.2|1|5; clear-origin; power-off all; start all",
           // Networks and pauses.
           "partition|drop-responses|isolate|freeze $p; wait $time; heal $p",
           // Wrong reports. Only one host lies, because Pinfold trusts a majority.

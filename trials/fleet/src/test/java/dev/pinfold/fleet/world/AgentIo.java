@@ -41,6 +41,9 @@ public final class AgentIo {
   /// A process that sends HTTP requests.
   interface Caller {
     void send(URI base, Request request, Pipe pipe) throws IOException;
+
+    /// Syncs the disk of the process's daemon.
+    void syncDisk();
   }
 
   private AgentIo() {}
@@ -85,7 +88,7 @@ public final class AgentIo {
   }
 
   public static @Nullable String flush(@Nullable Path directory) {
-    ((AgentProcess) SimulatedProcess.current()).syncDisk();
+    ((Caller) SimulatedProcess.current()).syncDisk();
     return null;
   }
 

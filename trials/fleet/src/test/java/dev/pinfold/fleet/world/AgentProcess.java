@@ -18,6 +18,8 @@ import dev.pinfold.fleet.runtime.Pipe;
 import dev.pinfold.fleet.runtime.SimulatedProcess;
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -111,7 +113,8 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
         });
   }
 
-  void syncDisk() {
+  @Override
+  public void syncDisk() {
     world.scheduler.delay();
     host.daemon.disk.sync();
   }
@@ -203,13 +206,20 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
     return body;
   }
 
+  private void checkDurable(Block root) {
+    Pin pin = world.servers.store.pin(root.cid());
+    if (host.kind != Host.Kind.REMOTE && pin != null) {
+      world.safety.checkDurable(host.daemon, pin.mode() == PinMode.DIRECT ? root.alone() : root);
+    }
+  }
+
   private void observeReport(JsonNode report) {
     Block root = Contents.of(Cid.parse(report.path("cid").asText()));
     if (report.has("size_bytes")) {
       world.quotaStops.sizeReported(name(), root, report.path("epoch").asLong());
     }
     if (report.path("state").asText().equals("pinned")) {
-      host.pool.checkDurable(root);
+      checkDurable(root);
     }
     if (report.path("state").asText().equals("pinned") && !report.has("size_bytes")) {
       unmeasured.add(root);

@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The owners' own record of the requests that Pinfold has accepted, and of the statuses that they
 /// saw.
@@ -213,12 +212,9 @@ final class Clients {
     List<RequestId> results = world.servers.call(call);
     changing = List.of();
     accepted.addAll(own);
-    for (int i = 0; (results != null || roots.size() > 1) && i < roots.size(); i++) {
+    for (int i = 0; results != null && i < roots.size(); i++) {
       Block root = roots.get(i);
-      RequestId id = results == null ? changedDespiteRejection(own, root, spec) : results.get(i);
-      if (id == null) {
-        continue;
-      }
+      RequestId id = results.get(i);
       accepted.removeIf(request -> request.id.equals(id));
       List<Accepted> replaced =
           own.stream()
@@ -232,27 +228,6 @@ final class Clients {
       accepted.add(new Accepted(owner, id, root, spec, world.scheduler.now(), replaced));
     }
     return results == null ? List.of() : results;
-  }
-
-  /// Returns the existing request to which a rejected upload of several roots has given its
-  /// factors.
-  private @Nullable RequestId changedDespiteRejection(
-      List<Accepted> own, Block root, PinSpec spec) {
-    for (Accepted old : own) {
-      PinRequest stored = world.servers.store.request(old.id);
-      if (old.root.cid().equals(root.cid())
-          && stored != null
-          && !hasSameFactors(old.spec, spec)
-          && hasSameFactors(stored.spec(), spec)) {
-        return old.id;
-      }
-    }
-    return null;
-  }
-
-  private static boolean hasSameFactors(PinSpec one, PinSpec other) {
-    return one.replicationMin() == other.replicationMin()
-        && one.replicationMax() == other.replicationMax();
   }
 
   /// Under a quota, a direct request that becomes recursive retains its block, as a replacement

@@ -2,6 +2,7 @@ package dev.pinfold.fleet.world;
 
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
+import dev.pinfold.fleet.kubo.Daemon;
 import dev.pinfold.fleet.kubo.Repository;
 import dev.pinfold.fleet.kubo.RpcHandler;
 import dev.pinfold.fleet.runtime.Scheduler;
@@ -371,6 +372,19 @@ final class Safety {
     if (wanted && (disk.isIntact(block) || !world.swarm.provides(block))) {
       throw new Violation(
           "blocks", host + " removes block " + block + ", which is intact or has no replacement");
+    }
+  }
+
+  /// Checks content that an agent or a server acknowledges on a daemon whose disk it can sync.
+  void checkDurable(Daemon daemon, Block root) {
+    Repository disk = daemon.disk;
+    if (disk.hasCopy(root)
+        && root.dag().stream()
+            .anyMatch(block -> disk.file(block).durableAt() > world.scheduler.now())) {
+      // The product would catch an exception on its own thread.
+      world.scheduler.fail(
+          new Violation(
+              "durable", root + " is acknowledged on " + daemon + ": " + disk.describe(root)));
     }
   }
 

@@ -88,6 +88,12 @@ final class Servers {
     public void send(URI base, Request request, Pipe pipe) throws IOException {
       world.uploader.send(request, pipe);
     }
+
+    @Override
+    public void syncDisk() {
+      scheduler.delay();
+      world.uploader.daemon().disk.sync();
+    }
   }
 
   /// The wall clock of the servers and the store, which may be wrong.

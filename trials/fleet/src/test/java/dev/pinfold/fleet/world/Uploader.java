@@ -51,7 +51,8 @@ final class Uploader {
         services.byteQuotas(),
         services.peers(),
         services.registry(),
-        new IpfsDaemon(URI.create("http://kubo.invalid"), null),
+        // No socket is opened. The address tells the server that it can sync the daemon's disk.
+        new IpfsDaemon(URI.create("http://127.0.0.1"), null),
         new Spool(Path.of("target", "unused-spool"), 0),
         services.clock());
   }
@@ -60,7 +61,7 @@ final class Uploader {
     return world.hosts.get("p" + world.settings.uploadHost());
   }
 
-  private Daemon daemon() {
+  Daemon daemon() {
     return host() == null ? separate : host().daemon;
   }
 
@@ -97,6 +98,9 @@ final class Uploader {
               }
             });
     accepted.addAll(ids);
+    if (!ids.isEmpty()) {
+      roots.forEach(root -> world.safety.checkDurable(daemon, root));
+    }
   }
 
   /// Returns whether an upload may have left a temporary pin on a host.

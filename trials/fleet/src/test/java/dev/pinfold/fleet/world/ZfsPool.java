@@ -2,15 +2,12 @@ package dev.pinfold.fleet.world;
 
 import dev.pinfold.agent.pool.ZfsDataset;
 import dev.pinfold.agent.protocol.PoolState;
-import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
 import dev.pinfold.fleet.kubo.Repository;
 import dev.pinfold.fleet.runtime.Scheduler;
-import dev.pinfold.fleet.scenario.Violation;
 import dev.pinfold.volumes.tool.FailureType;
 
-/// The ZFS pool of a host, with the invariant `durable`. Faults affect only hosts of the kind
-/// `zfs`.
+/// The ZFS pool of a host. Faults affect only hosts of the kind `zfs`.
 final class ZfsPool {
 
   private final World world;
@@ -94,19 +91,6 @@ final class ZfsPool {
     world.scheduler.delay();
     while (hanging) {
       world.scheduler.sleep(5 * Scheduler.SECOND);
-    }
-  }
-
-  /// Checks a replica that the agent acknowledges.
-  void checkDurable(Block root) {
-    Repository disk = host.daemon.disk;
-    if (exists()
-        && disk.hasCopy(root)
-        && root.dag().stream()
-            .anyMatch(block -> disk.file(block).durableAt() > world.scheduler.now())) {
-      // The agent would catch an exception on its own thread.
-      world.scheduler.fail(
-          new Violation("durable", host + " acknowledges " + root + ": " + disk.describe(root)));
     }
   }
 }
