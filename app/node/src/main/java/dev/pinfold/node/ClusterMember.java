@@ -157,6 +157,7 @@ final class ClusterMember implements Deployment, Tenant {
                 options ->
                     ShardNode.start(
                         options, this::shardSeeds, port, () -> Parts.bootstrap(config, replica)),
+                () -> replica.peek(services -> services.confirmedClock().now()),
                 last);
     this.membership =
         new MemberPort(member, alerts, replicated, documents == null ? null : documents.node());

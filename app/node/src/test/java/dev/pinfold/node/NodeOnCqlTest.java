@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.ExportWriter;
+import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cql.pins.CqlPinStore;
@@ -35,6 +38,7 @@ import dev.pinfold.systems.Poll;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,6 +59,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /// A node whose pins are on a real Cassandra.
 class NodeOnCqlTest {
@@ -138,6 +143,25 @@ class NodeOnCqlTest {
         assertThrows(ProblemException.class, () -> TestNode.start(config).close());
     assertEquals("store_keyspace_missing", missing.problem().code());
     assertTrue(missing.problem().message().contains("pinfold cql apply"));
+  }
+
+  @Test
+  @Tag("backups")
+  void emptyKeyspaceIsNotServedNextToTheBackupOfALostOne(@TempDir Path backup) throws IOException {
+    try (Archive archive = new Archive(new DirectoryTarget(backup), null);
+        ExportWriter.Turn turn =
+            new ExportWriter(archive, "lost", Duration.ofMinutes(1), Clock.systemUTC())
+                .takeTurn("cql-lost")) {
+      turn.write(1, 1, sink -> sink.accept(new byte[1]));
+    }
+    NodeConfig config =
+        config("node_lost", Map.of("cql.development", "true", "backup.to", backup.toString()));
+    // The first attempt must leave the keyspace empty.
+    for (int attempt = 0; attempt < 2; attempt++) {
+      ProblemException refused =
+          assertThrows(ProblemException.class, () -> TestNode.start(config).close());
+      assertEquals("backup_of_another_database", refused.problem().code());
+    }
   }
 
   @Test

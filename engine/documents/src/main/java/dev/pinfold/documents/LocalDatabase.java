@@ -9,7 +9,7 @@ import dev.pinfold.documents.transaction.CollectionState;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.documents.transaction.Expiry;
-import java.time.Clock;
+import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,9 @@ final class LocalDatabase extends Database {
     this.durability = durability;
     // On a shard, prepared transactions must have their locks again first.
     this.expiry =
-        engine.follows() || engine.isShard() ? null : new Expiry(engine, Clock.systemUTC());
+        engine.follows() || engine.isShard()
+            ? null
+            : new Expiry(engine, engine.options().expiryClock().withZone(ZoneOffset.UTC));
   }
 
   @Override

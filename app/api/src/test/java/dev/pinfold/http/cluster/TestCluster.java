@@ -3,6 +3,7 @@ package dev.pinfold.http.cluster;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.pinfold.base.Sha256;
+import dev.pinfold.base.SteadyClock;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.transaction.Durability;
@@ -43,8 +44,9 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,7 +58,31 @@ public final class TestCluster implements AutoCloseable {
 
   private final AtomicReference<Instant> now =
       new AtomicReference<>(Instant.parse("2026-01-01T00:00:00Z"));
-  public final Clock clock = ((InstantSource) now::get).withZone(ZoneOffset.UTC);
+  public final Clock clock = new PassingClock();
+
+  /// A clock whose advance is the passing of time, and not a jump.
+  private final class PassingClock extends Clock implements SteadyClock.Monotonic {
+    @Override
+    public Instant instant() {
+      return Objects.requireNonNull(now.get());
+    }
+
+    @Override
+    public long nanoTime() {
+      return ChronoUnit.NANOS.between(Instant.EPOCH, instant());
+    }
+
+    @Override
+    public ZoneId getZone() {
+      return ZoneOffset.UTC;
+    }
+
+    @Override
+    public Clock withZone(ZoneId zone) {
+      return this;
+    }
+  }
+
   public final @Nullable IpfsDaemon daemon;
   public final Owners owners;
   private final @Nullable Uploads uploads;

@@ -5,6 +5,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
+import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.ShardsConfig;
@@ -19,6 +20,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,14 +37,20 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
   /// Opens the configured documents. Returns null if the server has none.
   /// @param port the port of a shard node, which the caller starts afterwards
   /// @param initial is called if this server bootstraps a shard cluster
+  /// @param confirmedTime supplies the time for TTL indexes, or null while the clock is unconfirmed
   public static @Nullable DocumentStore open(
-      NodeConfig config, @Nullable ClusterPort port, Supplier<Bootstrap> initial, Closing closing) {
+      NodeConfig config,
+      @Nullable ClusterPort port,
+      Supplier<Bootstrap> initial,
+      Supplier<@Nullable Instant> confirmedTime,
+      Closing closing) {
     ShardsConfig shards = config.shards();
     if (shards != null) {
       return ofShards(
           config,
           shards,
           options -> ShardNode.start(options, options.steering()::founders, port, initial),
+          confirmedTime,
           closing);
     }
     if (!config.mongodb().enabled()) {
@@ -51,7 +60,9 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
     BackupConfig backup = config.backup();
     Database database =
         Database.open(
-            localDirectory(config), config.database(), backup == null ? 0 : backup.journalBytes());
+            localDirectory(config),
+            expiringBy(confirmedTime, config.database()),
+            backup == null ? 0 : backup.journalBytes());
     closing.add("documents", database::close);
     return new DocumentStore(database, null);
   }
@@ -61,6 +72,7 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
       NodeConfig config,
       ShardsConfig shards,
       Function<NodeOptions, ShardNode> start,
+      Supplier<@Nullable Instant> confirmedTime,
       Closing closing) {
     if (Database.isIn(localDirectory(config))) {
       LOG.warn(
@@ -68,9 +80,28 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
               + " the shards",
           localDirectory(config));
     }
-    ShardNode node = start.apply(nodeOptions(config, shards));
+    NodeOptions given = nodeOptions(config, shards);
+    ShardNode node =
+        start.apply(
+            new NodeOptions(
+                given.self(),
+                given.listenHost(),
+                given.tls(),
+                given.directory(),
+                given.volumes(),
+                expiringBy(confirmedTime, given.engine()),
+                given.tuning(),
+                given.steering()));
     closing.add("shards", node::close);
     return new DocumentStore(node.cluster().database(), node);
+  }
+
+  private static DatabaseOptions expiringBy(
+      Supplier<@Nullable Instant> confirmedTime, DatabaseOptions options) {
+    return options.with(
+        options
+            .engine()
+            .withExpiryClock(() -> Objects.requireNonNullElse(confirmedTime.get(), Instant.EPOCH)));
   }
 
   /// Returns the directory of the local database.

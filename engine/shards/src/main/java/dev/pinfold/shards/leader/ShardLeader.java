@@ -5,6 +5,7 @@ import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.query.HashTags;
+import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.documents.transaction.Expiry;
 import dev.pinfold.documents.transaction.IndexRepair;
 import dev.pinfold.documents.value.Path;
@@ -18,8 +19,8 @@ import dev.pinfold.shards.plan.Load;
 import dev.pinfold.shards.wire.Caller;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -125,7 +126,10 @@ public final class ShardLeader implements Leader {
             context.tasks.run(
                 "prepared", () -> Session.recover(context, id, () -> unlocked.remove(id))));
     if (context.tasks.await(unlocked::isEmpty, Duration.ofDays(30))) {
-      expiry = new Expiry(context.shard.engine(), Clock.systemUTC(), context::mayExpire);
+      Engine engine = context.shard.engine();
+      expiry =
+          new Expiry(
+              engine, engine.options().expiryClock().withZone(ZoneOffset.UTC), context::mayExpire);
       context.close(null);
       context.tasks.wake();
     }
