@@ -374,9 +374,9 @@ public final class PinService {
       for (List<Integer> positions : List.of(adding, changing)) {
         List<Outcome> written = writer.write(positions.stream().map(submissions::get).toList());
         for (Outcome outcome : written) {
-          if (outcome instanceof Outcome.Done(_, PinRequest changed, _)
-              && changed != null
-              && earlier.get(changed.id()) instanceof PinRequest before) {
+          PinRequest changed = outcome instanceof Outcome.Done done ? done.request() : null;
+          PinRequest before = changed == null ? null : earlier.get(changed.id());
+          if (changed != null && before != null) {
             reversals.add(reversal(before, changed));
           }
         }
