@@ -120,6 +120,10 @@ public final class ErrorCodes {
   public static final String FILE_NOT_WRITTEN = "file_not_written";
   public static final String FOREIGN_PAGE = "foreign_page";
   public static final String FORMAT_NEWER = "format_newer";
+
+  /// Garbage collection is paused, or the peer's agent is too old to check its pins first.
+  public static final String GC_REFUSED = "gc_refused";
+
   public static final String HEAD_TOO_LONG = "head_too_long";
   public static final String HEALTH_DISABLED = "health_disabled";
   public static final String HEALTH_NOT_READY = "health_not_ready";

@@ -175,7 +175,9 @@ public final class Agent implements AutoCloseable {
     this.disk = new DiskBudget(options, daemon, watch, dataset);
     this.pool =
         dataset == null ? null : new PoolMonitor(dataset, watch, times.probe(), heartbeats::hurry);
-    this.collector = new GarbageCollector(daemon, table, disk, this::daemonChanged);
+    CollectionCheck check =
+        new CollectionCheck(options.peer(), coordinator, table, outbox, this::verifyAll);
+    this.collector = new GarbageCollector(daemon, table, disk, check, this::daemonChanged);
     this.fetcher =
         new WorkFetcher(
             options, coordinator, table, outbox, heartbeats, backoff(random), server, counters);
@@ -289,6 +291,10 @@ public final class Agent implements AutoCloseable {
   /// @throws dev.pinfold.base.ProblemException if a call to the daemon or the server fails
   public void verify() {
     verify(Verification::run);
+  }
+
+  private void verifyAll(Verification.Observer observer) {
+    verify(verification -> verification.run(observer));
   }
 
   private void verify(Function<Verification, Verification.Result> comparison) {

@@ -4,6 +4,7 @@ import dev.pinfold.agent.protocol.GarbageCollection;
 import dev.pinfold.agent.protocol.GarbageCollection.State;
 import dev.pinfold.agent.space.DiskBudget;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.GuardedCollection;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
 import java.lang.System.Logger;
@@ -11,6 +12,9 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
@@ -22,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Kubo blocks all pins and unpins during a collection, which can take hours.
 ///
-/// A scheduled collection first waits for the running transfers, and starts no new one. It never
-/// interrupts a transfer, whose blocks it would delete.
+/// A collection waits for the running transfers, and starts only after a complete
+/// [CollectionCheck]. It is cancelled at any step if the server withdraws its request.
 final class GarbageCollector {
 
   private static final Logger LOG = System.getLogger(GarbageCollector.class.getName());
@@ -38,21 +42,30 @@ final class GarbageCollector {
   private static final Duration TRANSFERS_WAIT = Duration.ofMinutes(3);
 
   private static final Duration ANSWER_WAIT = Duration.ofSeconds(30);
+  private static final String WITHDRAWN = "cancelled, because the server withdrew its request";
 
   private final KuboClient daemon;
   private final WorkTable table;
   private final DiskBudget disk;
+  private final CollectionCheck check;
   private final Semaphore answers = new Semaphore(0);
   private final Runnable onChange;
   private final SynchronousQueue<String> asked = new SynchronousQueue<>();
   private final AtomicLong removed = new AtomicLong();
 
   private final AtomicReference<@Nullable GarbageCollection> last = new AtomicReference<>();
+  private final AtomicReference<@Nullable Thread> cancellable = new AtomicReference<>();
   private volatile @Nullable String requested;
   private volatile boolean collecting;
 
   /// @param onChange runs when a collection starts or finishes, and sends a heartbeat
-  GarbageCollector(KuboClient daemon, WorkTable table, DiskBudget disk, Runnable onChange) {
+  GarbageCollector(
+      KuboClient daemon,
+      WorkTable table,
+      DiskBudget disk,
+      CollectionCheck check,
+      Runnable onChange) {
+    this.check = check;
     this.table = table;
     this.disk = disk;
     this.daemon = daemon;
@@ -68,6 +81,9 @@ final class GarbageCollector {
     requested = id;
     answers.drainPermits();
     answers.release();
+    if (id == null) {
+      cancel();
+    }
     GarbageCollection known = last.get();
     if (id != null && (known == null || !known.id().equals(id))) {
       asked.offer(id);
@@ -91,64 +107,107 @@ final class GarbageCollector {
     return collecting;
   }
 
+  private void cancel() {
+    Thread thread = cancellable.getAndSet(null);
+    if (thread != null) {
+      thread.interrupt();
+    }
+  }
+
   /// Runs requested collections until the thread is interrupted.
   void run() throws InterruptedException {
     while (true) {
       String id = asked.take();
       removed.set(0);
-      try {
-        String obstacle = id.startsWith(SCHEDULED) ? prepare(id) : null;
-        if (obstacle == null) {
-          collect(id);
-        } else {
-          tell(new GarbageCollection(id, State.FAILED, 0, List.of(), obstacle));
-        }
-      } finally {
-        table.resumeTransfers();
+      tell(new GarbageCollection(id, State.RUNNING, 0, List.of(), null));
+      List<String> freed = new ArrayList<>();
+      GuardedCollection collection = new GuardedCollection(daemon);
+      String error = runCancellably(() -> collect(id, collection, freed));
+      removeGuards(collection);
+      if (error == null) {
+        LOG.log(Level.INFO, "garbage collection finished: removed=" + removed);
+      } else {
+        LOG.log(Level.WARNING, "garbage collection failed: removed=" + removed + ": " + error);
       }
+      State state = error == null ? State.DONE : State.FAILED;
+      tell(new GarbageCollection(id, state, removed.get(), freed, error));
+      table.resumeTransfers();
     }
   }
 
-  /// Waits until a scheduled collection can start. Returns null, or the reason why it cannot.
-  private @Nullable String prepare(String id) throws InterruptedException {
-    tell(new GarbageCollection(id, State.RUNNING, 0, List.of(), null));
-    if (!table.pauseTransfers(TRANSFERS_WAIT)) {
+  /// Runs the steps of a collection in a thread that [#cancel] can interrupt. Returns null, or the
+  /// reason why they failed.
+  private @Nullable String runCancellably(Callable<@Nullable String> steps)
+      throws InterruptedException {
+    FutureTask<@Nullable String> result = new FutureTask<>(steps);
+    cancellable.set(Thread.ofVirtual().name("pinfold-agent-collection").start(result));
+    try {
+      String error = result.get();
+      return error != null && cancellable.get() == null ? WITHDRAWN : error;
+    } catch (ExecutionException e) {
+      if (cancellable.get() == null) {
+        return WITHDRAWN;
+      }
+      if (e.getCause() instanceof ProblemException problem) {
+        return DaemonProblem.text(problem);
+      }
+      LOG.log(Level.ERROR, "internal error in a garbage collection", e);
+      return String.valueOf(e.getCause());
+    } finally {
+      cancel();
+    }
+  }
+
+  /// Returns null, or the reason why the collection did not start.
+  private @Nullable String collect(String id, GuardedCollection collection, List<String> freed)
+      throws InterruptedException {
+    if (!table.pauseTransfers(
+        id.startsWith(SCHEDULED) ? TRANSFERS_WAIT : daemon.timeouts().collect())) {
       return "postponed, because a transfer is still running";
     }
-    // The server may have withdrawn its request. The first response can be older than the wait.
+    collecting = true;
+    onChange.run();
+    LOG.log(Level.INFO, "garbage collection started; pins and unpins wait until it finishes");
+    try {
+      check.run(collection);
+    } catch (ProblemException e) {
+      return "not started, because the check of the pins failed: " + DaemonProblem.text(e);
+    }
+    if (!isConfirmed(id)) {
+      return "postponed, because the server did not confirm its request";
+    }
+    collection.collect(
+        cid -> {
+          if (removed.incrementAndGet() <= FREED_MAX) {
+            freed.add(cid);
+          }
+        });
+    disk.remeasure();
+    return null;
+  }
+
+  /// Returns whether the server still requests a collection. The first response can be older than
+  /// the check.
+  private boolean isConfirmed(String id) throws InterruptedException {
     for (int i = 0; i < 2; i++) {
       answers.drainPermits();
       onChange.run();
       if (!answers.tryAcquire(ANSWER_WAIT.toNanos(), TimeUnit.NANOSECONDS)
           || !id.equals(requested)) {
-        return "postponed, because the server did not confirm its request";
+        return false;
       }
     }
-    return null;
+    return true;
   }
 
-  private void collect(String id) throws InterruptedException {
-    collecting = true;
-    List<String> freed = new ArrayList<>();
-    tell(new GarbageCollection(id, State.RUNNING, 0, freed, null));
-    LOG.log(Level.INFO, "garbage collection started; pins and unpins wait until it finishes");
+  private static void removeGuards(GuardedCollection collection) {
     try {
-      daemon.repoGc(
-          cid -> {
-            if (removed.incrementAndGet() <= FREED_MAX) {
-              freed.add(cid);
-            }
-          });
-      disk.remeasure();
-      LOG.log(Level.INFO, "garbage collection finished: removed=" + removed);
-      tell(new GarbageCollection(id, State.DONE, removed.get(), freed, null));
+      collection.close();
     } catch (ProblemException e) {
-      if (Thread.interrupted()) {
-        throw (InterruptedException) new InterruptedException().initCause(e);
-      }
-      String error = DaemonProblem.text(e);
-      LOG.log(Level.WARNING, "garbage collection failed: removed=" + removed + ": " + error);
-      tell(new GarbageCollection(id, State.FAILED, removed.get(), freed, error));
+      LOG.log(
+          Level.WARNING,
+          "cannot remove the temporary pins of a garbage collection; the next one removes them: "
+              + DaemonProblem.text(e));
     }
   }
 

@@ -362,12 +362,12 @@ final class WorkTable {
     return runs.isEmpty();
   }
 
-  /// Starts no further transfer, and waits for the running ones. Returns false on timeout.
+  /// Starts no further pin or unpin, and waits for the running ones. Returns false on timeout.
   synchronized boolean pauseTransfers(Duration timeout) throws InterruptedException {
     Deadline deadline = Deadline.in(timeout);
     // A local pin would fetch the blocks that a collection removes after their check.
     return pause(List.of(transfers, restores), deadline)
-        && pause(List.of(transfers, restores, local), deadline);
+        && pause(List.of(transfers, restores, local, unpins), deadline);
   }
 
   private synchronized boolean pause(List<Lane> selected, Deadline deadline)

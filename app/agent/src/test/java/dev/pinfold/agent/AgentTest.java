@@ -271,7 +271,8 @@ final class AgentTest extends AgentFixture {
         });
     server.collect("gc-1");
     agent();
-    Await.until("it runs", () -> is(GarbageCollection.State.RUNNING, "gc-1", 0));
+    Await.until(
+        "it runs", () -> collections.get() == 1 && is(GarbageCollection.State.RUNNING, "gc-1", 0));
     // An identity CID contains its block, so the collection cannot remove it.
     String inline = want("bafkqaaly");
     assertEquals(List.of(), proxy.added());

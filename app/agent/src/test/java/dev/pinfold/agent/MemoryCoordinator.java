@@ -5,9 +5,11 @@ import dev.pinfold.agent.protocol.Acknowledgement.State;
 import dev.pinfold.agent.protocol.Coordinator;
 import dev.pinfold.agent.protocol.Digests;
 import dev.pinfold.agent.protocol.Drift;
+import dev.pinfold.agent.protocol.Export;
 import dev.pinfold.agent.protocol.Heartbeat;
 import dev.pinfold.agent.protocol.Placement;
 import dev.pinfold.agent.protocol.Placement.Status;
+import dev.pinfold.agent.protocol.ProtectedPins;
 import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -78,6 +80,11 @@ final class MemoryCoordinator implements Coordinator {
 
   /// Runs before a response with work is returned, and can delay it.
   volatile Runnable beforeWorkArrives = () -> {};
+
+  /// The pins that a collection must keep. Each page has one of them.
+  final List<Export.Root> protectedPins = new CopyOnWriteArrayList<>();
+
+  volatile Runnable beforeProtectedPins = () -> {};
 
   private static Status queued(WorkItem item) {
     return item.action() == WorkItem.Action.PIN ? Status.QUEUED : Status.UNPIN_QUEUED;
@@ -395,6 +402,17 @@ final class MemoryCoordinator implements Coordinator {
   @Override
   public List<Drift.Answer> drift(String peer, List<Drift> drift) {
     return call(() -> drift.stream().map(this::settle).toList());
+  }
+
+  @Override
+  public ProtectedPins protectedPins(String peer, @Nullable String after) {
+    beforeProtectedPins.run();
+    int index = after == null ? 0 : Integer.parseInt(after);
+    return call(
+        () ->
+            index < protectedPins.size()
+                ? new ProtectedPins(List.of(protectedPins.get(index)), String.valueOf(index + 1))
+                : new ProtectedPins(List.of(), null));
   }
 
   private Drift.Answer settle(Drift drift) {

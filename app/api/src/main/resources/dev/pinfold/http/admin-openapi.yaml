@@ -1547,7 +1547,8 @@ paths:
                     properties:
                       watermark_percent: {type: integer, description: 0 if scheduled collection is off.}
                       running: {type: [string, "null"], description: The peer that is collecting.}
-                      suspended: {type: [string, "null"], description: The reason why no collection starts.}
+                      suspended: {type: [string, "null"], description: The reason why no scheduled collection starts.}
+                      paused_since: {type: [string, "null"], format: date-time}
                   peers:
                     type: array
                     items:
@@ -1573,6 +1574,7 @@ paths:
       operationId: collectGarbage
       tags: [peers]
       summary: Start a garbage collection on one peer
+      description: Fails with `gc_refused` while collection is paused, or if the peer's agent does not check its pins first.
       responses:
         "202":
           description: The collection was requested, or was already pending.
@@ -1582,6 +1584,70 @@ paths:
                 type: object
                 properties:
                   id: {type: string}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/gc/pause:
+    post:
+      operationId: pauseGarbageCollection
+      tags: [peers]
+      summary: Cancel and refuse garbage collections on all peers
+      responses:
+        "200":
+          description: The new state.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  paused_since: {type: [string, "null"], format: date-time}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/gc/resume:
+    post:
+      operationId: resumeGarbageCollection
+      tags: [peers]
+      summary: Allow garbage collections again
+      responses:
+        "200":
+          description: The new state.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  paused_since: {type: [string, "null"], format: date-time}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/peers/{peer}/protected:
+    parameters:
+      - $ref: "#/components/parameters/peer"
+    get:
+      operationId: protectedPins
+      tags: [peers]
+      summary: List the pins whose local blocks a garbage collection must keep
+      description: These are the unavailable and unfinished pins. A page may be empty without being the last, and a pin may repeat.
+      parameters:
+        - name: after
+          in: query
+          description: The value of `next` in the previous page.
+          schema: {type: string}
+      responses:
+        "200":
+          description: A page of up to 1,000 pins.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [pins, next]
+                properties:
+                  pins:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        cid: {type: string}
+                        mode: {type: string, enum: [recursive, direct]}
+                  next: {type: [string, "null"]}
         default:
           $ref: "#/components/responses/Problem"
   /v1/peers/{peer}/scrub:
@@ -5589,6 +5655,9 @@ components:
           maxLength: 255
           description: An ID that changes each time the agent starts.
         agent_version: {type: string, maxLength: 128}
+        checks_deletions:
+          type: boolean
+          description: Whether the agent checks its daemon before it deletes blocks. Otherwise it is given no garbage collection.
         clock:
           type: object
           required: [time, steady_ms]

@@ -143,6 +143,7 @@ class PeerTokensTest {
             "admin GET /v1/peers/{peer}/backup/{cid}",
             "admin GET /v1/peers/{peer}/digests",
             "admin GET /v1/peers/{peer}/placements",
+            "admin GET /v1/peers/{peer}/protected",
             "admin GET /v1/peers/{peer}/scrub",
             "admin GET /v1/peers/{peer}/work",
             "admin POST /v1/peers/{peer}/acks",

@@ -188,6 +188,7 @@ class RouteRulesTest {
         admin POST /v1/upload-urls/{secret} STREAMED 0 0
         admin POST /v1/uploads STREAMED 0 0
         admin POST /v1/uploads/{secret} STREAMED 0 0
+        admin PUT /v1/clock WHOLE 4096 0
         admin PUT /v1/cluster/members/{name} WHOLE 4096 0
         admin PUT /v1/owners/{owner}/pins/{cid} WHOLE 262144 0
         admin PUT /v1/peers/{peer} WHOLE 262144 0
@@ -269,6 +270,8 @@ class RouteRulesTest {
         admin POST /v1/feeds/{name}/pause
         admin POST /v1/feeds/{name}/rebuild
         admin POST /v1/feeds/{name}/resume
+        admin POST /v1/gc/pause
+        admin POST /v1/gc/resume
         admin POST /v1/jobs/{id}/stop
         admin POST /v1/owners/{owner}/bulk/status
         admin POST /v1/peers/{peer}/acks
@@ -277,6 +280,7 @@ class RouteRulesTest {
         admin POST /v1/peers/{peer}/scrub
         admin POST /v1/session
         admin POST /v1/tracked-names/{id}/refresh
+        admin PUT /v1/clock
         admin PUT /v1/cluster/members/{name}
         admin PUT /v1/peers/{peer}
         admin PUT /v1/peers/{peer}/gateway

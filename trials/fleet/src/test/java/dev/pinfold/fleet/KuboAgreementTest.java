@@ -82,6 +82,10 @@ class KuboAgreementTest {
         CallResult expected = onModel(call);
         RealDaemon real = call.hashOnRead() ? hashing : plain;
         provider.setFiles(call.provided());
+        real.track(call.files().keySet());
+        if (command(call).equals("block/put")) {
+          real.track(Set.of(Block.hash(RpcHandler.part(call.body()), 32)));
+        }
         real.setPins(call.pins());
         real.setFiles(contents(call.files()));
         String response =

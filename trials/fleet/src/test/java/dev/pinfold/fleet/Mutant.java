@@ -123,7 +123,7 @@ enum Mutant {
   /// A drain accepts no replica on another peer.
   ENDLESS_DRAIN(Patch.returning("pins.rules.SurplusRule", "suffice", false)),
   /// Collections are scheduled while unpins are held.
-  COLLECTION_AFTER_RESTORE(Patch.skip("pins.space.CollectionScheduler", "suspension")),
+  COLLECTION_AFTER_RESTORE(Patch.skip("pins.space.CollectionScheduler", "holdsUnpins")),
   /// The last replicas stay on a degraded pool.
   DEGRADED_POOL_KEPT(Patch.skip("pins.allocation.Selection", "addOneUndegraded")),
   /// A checksum error starts no scrub.

@@ -94,6 +94,11 @@ final class RealDaemon implements Closeable {
     }
   }
 
+  /// Includes further blocks in the files that are set and compared.
+  void track(Set<Multihash> hashes) {
+    known.addAll(hashes);
+  }
+
   /// Replaces the block files. Null data becomes a link to a directory, which even root cannot
   /// read.
   void setFiles(Map<Multihash, byte[]> files) throws IOException {

@@ -50,6 +50,11 @@ public interface Coordinator {
   /// difference, in order.
   List<Drift.Answer> drift(String peer, List<Drift> drift);
 
+  /// Returns a page of the pins whose local blocks a garbage collection must keep.
+  ///
+  /// @param after the cursor from the previous page, or null for the first page
+  ProtectedPins protectedPins(String peer, @Nullable String after);
+
   /// Sends the body of an [Export], and returns the reason for each rejected CID. Only a
   /// coordinator that hands out exports has to implement this.
   default Map<String, String> export(String peer, String id, InputStream body) {

@@ -218,6 +218,16 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   }
 
   @Override
+  public ProtectedPins protectedPins(String peer, @Nullable String after) {
+    String query =
+        after == null ? "" : "?after=" + URLEncoder.encode(after, StandardCharsets.UTF_8);
+    return send(
+        request("GET", peer, "/protected" + query),
+        timeout,
+        body -> Wire.protectedPins(JsonLines.object(body, HEARTBEAT_BYTES_MAX)));
+  }
+
+  @Override
   public @Nullable ScrubState scrub(String peer, @Nullable ScrubState report) {
     Request request =
         report == null

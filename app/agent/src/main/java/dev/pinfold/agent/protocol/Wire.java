@@ -28,7 +28,8 @@ final class Wire {
         JsonLines.newObject()
             .put("name", heartbeat.name())
             .put("session", heartbeat.session())
-            .put("agent_version", heartbeat.agentVersion());
+            .put("agent_version", heartbeat.agentVersion())
+            .put("checks_deletions", true);
     ObjectNode tags = node.putObject("tags");
     heartbeat.tags().forEach(tags::put);
     Heartbeat.Daemon daemon = heartbeat.daemon();
@@ -124,11 +125,22 @@ final class Wire {
   }
 
   private static Export export(JsonNode export) throws JsonLines.BadAnswerException {
+    return new Export(text(export, "id"), roots(export.path("pins")));
+  }
+
+  static ProtectedPins protectedPins(JsonNode page) throws JsonLines.BadAnswerException {
+    if (!page.path("pins").isArray()) {
+      throw new JsonLines.BadAnswerException("the field \"pins\" is missing");
+    }
+    return new ProtectedPins(roots(page.path("pins")), optionalText(page, "next"));
+  }
+
+  private static List<Export.Root> roots(JsonNode array) throws JsonLines.BadAnswerException {
     List<Export.Root> pins = new ArrayList<>();
-    for (JsonNode pin : export.path("pins")) {
+    for (JsonNode pin : array) {
       pins.add(new Export.Root(text(pin, "cid"), recursive(pin)));
     }
-    return new Export(text(export, "id"), pins);
+    return pins;
   }
 
   private static Heartbeat.Neighbors neighbors(JsonNode swarm) throws JsonLines.BadAnswerException {

@@ -104,6 +104,14 @@ final class PinSet {
     return find(cid) >= 0;
   }
 
+  /// Whether a CID is in the set.
+  ///
+  /// @param whole whether only a recursive entry matches
+  boolean contains(String cid, boolean whole) {
+    int at = find(cid);
+    return at >= 0 && (!whole || (tables[table()][at + 1] & WHOLE) != 0);
+  }
+
   /// Whether a CID is in the set and not marked.
   boolean unmarked(String cid) {
     int at = find(cid);

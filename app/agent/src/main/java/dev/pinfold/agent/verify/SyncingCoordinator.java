@@ -8,6 +8,7 @@ import dev.pinfold.agent.protocol.Digests;
 import dev.pinfold.agent.protocol.Drift;
 import dev.pinfold.agent.protocol.Heartbeat;
 import dev.pinfold.agent.protocol.Placement;
+import dev.pinfold.agent.protocol.ProtectedPins;
 import dev.pinfold.agent.protocol.ScrubState;
 import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.base.ErrorCodes;
@@ -148,6 +149,11 @@ public final class SyncingCoordinator implements Coordinator {
   @Override
   public @Nullable Digests digests(String peer) {
     return server.digests(peer);
+  }
+
+  @Override
+  public ProtectedPins protectedPins(String peer, @Nullable String after) {
+    return server.protectedPins(peer, after);
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.pinfold.agent.protocol.Placement;
 import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.GuardNode;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.KuboClient.PinKind;
@@ -51,6 +52,16 @@ public final class Verification {
   public record Result(
       long held, long placements, long missing, long extra, long adopted, int passes) {}
 
+  /// Receives the details of a comparison. An exception ends the verification.
+  public interface Observer {
+    Observer NONE = new Observer() {};
+
+    /// Receives each placement, even if the agent is working on it.
+    ///
+    /// @param listed whether the daemon's list has the pin in the required mode
+    default void placed(Placement placement, boolean listed) {}
+  }
+
   private static final Logger LOG = System.getLogger(Verification.class.getName());
   private static final int SLICES_MAX = 1 << 10;
 
@@ -79,6 +90,7 @@ public final class Verification {
   /// Whether the daemon has ended a pin list with an error.
   private boolean truncated;
 
+  private Observer observer = Observer.NONE;
   private long held;
   private long placements;
   private long missing;
@@ -120,6 +132,12 @@ public final class Verification {
       buckets.andNot(verified.unchanged(now));
     }
     return buckets.isEmpty() ? new Result(0, 0, 0, 0, 0, 0) : run();
+  }
+
+  /// Compares all pins, and passes the details to an observer.
+  public Result run(Observer details) {
+    observer = details;
+    return run();
   }
 
   /// Compares all pins.
@@ -226,6 +244,7 @@ public final class Verification {
       for (Placement placement : page.placements()) {
         if (isCompared(placement.cid()) && pins.covers(placement.cid())) {
           compare(placement, pins, report);
+          observer.placed(placement, pins.contains(placement.cid(), placement.recursive()));
         }
       }
       after = page.next();
@@ -277,7 +296,9 @@ public final class Verification {
     list(
         PinKind.RECURSIVE,
         pin -> {
-          if (pins.unmarked(pin.cid()) && !busy.test(pin.cid())) {
+          if (pins.unmarked(pin.cid())
+              && !busy.test(pin.cid())
+              && GuardNode.label(pin.cid()) == null) {
             report.add(new Drift(pin.cid(), true));
           }
         });

@@ -145,6 +145,9 @@ public final class AdminApi {
           .add("GET /v1/peers/{peer}/backup/{cid}", PEER_PIN, RETRY, a -> a.backup::read)
           .add("GET /v1/capacity", READ, RETRY, a -> a.capacity::get)
           .add("POST /v1/peers/{peer}/gc", ADMINISTER, ONCE, NONE, a -> a.capacity::collect)
+          .add("GET /v1/peers/{peer}/protected", PEER_PIN, RETRY, a -> a.capacity::protectedPins)
+          .add("POST /v1/gc/pause", ADMINISTER, RETRY, NONE, a -> a.capacity::pause)
+          .add("POST /v1/gc/resume", ADMINISTER, RETRY, NONE, a -> a.capacity::resume)
           .add("GET /v1/peers/{peer}/scrub", PEER_READ, RETRY, a -> a.scrubs::get)
           .add("PUT /v1/peers/{peer}/scrub", PEER_PIN, RETRY, kib(256), a -> a.scrubs::report)
           .add("POST /v1/peers/{peer}/scrub", ADMINISTER, RETRY, NONE, a -> a.scrubs::request)
@@ -295,7 +298,7 @@ public final class AdminApi {
             clock,
             services.confirmedClock());
     this.backup = new AgentBackupResource(services.work(), services.peers());
-    this.capacity = new CapacityResource(services);
+    this.capacity = new CapacityResource(services, audit);
     this.repair = new RepairResource(services, audit);
     this.rebalance = new RebalanceResource(services.sweeps().reconciler().rebalancer(), audit);
     this.scrubs = new ScrubResource(services.peers());

@@ -38,7 +38,6 @@ import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinsetEntry;
 import dev.pinfold.pins.ReadCache;
-import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
@@ -164,7 +163,7 @@ public final class ClusterApi {
       Sweeps sweeps,
       ServerIdentity identity,
       @Nullable Uploads uploads,
-      GarbageCollections collections,
+      Collecting collecting,
       Handler token,
       @Nullable URI console,
       Clock clock) {
@@ -178,7 +177,6 @@ public final class ClusterApi {
     this.clock = clock;
     this.recovery = new PinRecovery(service, peers);
     this.daemon = uploads == null ? null : uploads.daemon();
-    Collecting collecting = new Collecting(peers, collections, identity, daemon);
     this.local = new LocalPeer(peers, identity.localPeer(), daemon);
     this.clusterPeers = new ClusterPeers(peers, sweeps, identity, local, collecting);
     this.metrics = new PeerMetrics(peers, store, clock);

@@ -4,12 +4,18 @@ import dev.pinfold.base.Backoff;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.GuardedCollection;
 import dev.pinfold.http.error.Failure;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.GarbageCollections.Outcome;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
+import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.space.ProtectedPins;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs garbage collection on all IPFS daemons of the cluster in parallel, and reports each result
 /// as it arrives.
-/// Agents run it for their peers. The server's own daemon is called directly unless an agent
-/// manages it, because that agent must know that pins and unpins are blocked meanwhile.
+/// Agents run it for their peers. The server's own daemon is called directly unless it belongs to
+/// a peer, whose agent has to check the placements first.
 /// Thread-safe.
 public final class Collecting {
 
@@ -29,17 +35,15 @@ public final class Collecting {
 
   private final Peers peers;
   private final GarbageCollections collections;
+  private final ProtectedPins protectedPins;
   private final ServerIdentity identity;
   private final @Nullable IpfsDaemon daemon;
 
   /// @param daemon the server's own daemon, or null
-  public Collecting(
-      Peers peers,
-      GarbageCollections collections,
-      ServerIdentity identity,
-      @Nullable IpfsDaemon daemon) {
-    this.peers = peers;
-    this.collections = collections;
+  public Collecting(Services services, ServerIdentity identity, @Nullable IpfsDaemon daemon) {
+    this.peers = services.peers();
+    this.collections = services.collections();
+    this.protectedPins = new ProtectedPins(services.store(), services.health());
     this.identity = identity;
     this.daemon = daemon;
   }
@@ -74,8 +78,46 @@ public final class Collecting {
   }
 
   private Freed here(IpfsDaemon known) {
-    List<String> freed = known.collectGarbage();
+    collections.requireResumed();
+    if (isPeer(known.id())) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              ErrorCodes.GC_REFUSED,
+              "only its agent can check this daemon's pins; run \"pinfold peer gc\" for its peer"));
+    }
+    List<String> freed = new ArrayList<>();
+    // Another collection would remove the guards of this one.
+    known.collectionLock().lock();
+    try (GuardedCollection collection = new GuardedCollection(known.kubo())) {
+      protect(collection);
+      collections.requireResumed();
+      collection.collect(freed::add);
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    } finally {
+      known.collectionLock().unlock();
+    }
     return new Freed(identity.id(), identity.name(), new Outcome(freed.size(), freed, ""));
+  }
+
+  private void protect(GuardedCollection collection) throws InterruptedException {
+    String after = null;
+    do {
+      ProtectedPins.Page page = protectedPins.page(null, after);
+      for (Pin pin : page.pins()) {
+        collection.protect(pin.cid().toString(), pin.mode() == PinMode.RECURSIVE);
+      }
+      after = page.next();
+    } while (after != null);
+    collection.prepare();
+  }
+
+  private static ProblemException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new ProblemException(
+        Problem.of(Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The request was interrupted."),
+        cause);
   }
 
   /// Collects garbage on all daemons and waits for them. Started collections continue if the caller
@@ -88,7 +130,7 @@ public final class Collecting {
       listener.ended(here());
       return;
     }
-    collect(beginHere(all), all, listener);
+    collect(beginHere(), all, listener);
   }
 
   /// Collects garbage on one peer and waits for it.
@@ -99,28 +141,31 @@ public final class Collecting {
   private void collect(@Nullable CompletableFuture<Freed> own, List<Peer> all, Listener listener) {
     Map<Peer, String> asked = new HashMap<>();
     for (Peer peer : all) {
-      if (peers.isAlive(peer)) {
-        asked.put(peer, collections.ask(peer.id()));
-      } else {
+      if (!peers.isAlive(peer)) {
         listener.ended(failed(peer.id(), peer.name(), ClusterPeers.silent(peer)));
+        continue;
+      }
+      try {
+        asked.put(peer, collections.ask(peer.id()));
+      } catch (ProblemException e) {
+        if (!e.problem().code().equals(ErrorCodes.GC_REFUSED)) {
+          throw e;
+        }
+        listener.ended(failed(peer.id(), peer.name(), e.problem().message()));
       }
     }
     try {
       await(own, asked, listener);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The request was interrupted."),
-          e);
+      throw interrupted(e);
     }
   }
 
-  /// Starts collecting on the server's own daemon. Returns null if it has no daemon or an agent
-  /// manages it.
-  private @Nullable CompletableFuture<Freed> beginHere(List<Peer> all) {
+  /// Starts collecting on the server's own daemon. Returns null if it has no daemon, or if that
+  /// belongs to a peer.
+  private @Nullable CompletableFuture<Freed> beginHere() {
     IpfsDaemon known = daemon;
-    if (known == null || isBesideAnAgent(known, all)) {
+    if (known == null || isBesideAnAgent(known)) {
       return null;
     }
     return CompletableFuture.supplyAsync(() -> hereOrFailed(known), Thread::startVirtualThread);
@@ -134,14 +179,17 @@ public final class Collecting {
     }
   }
 
-  private boolean isBesideAnAgent(IpfsDaemon known, List<Peer> all) {
+  private boolean isBesideAnAgent(IpfsDaemon known) {
     try {
-      String id = known.id();
-      return all.stream().anyMatch(peer -> peers.isAlive(peer) && peer.ipfsId().equals(id));
+      return isPeer(known.id());
     } catch (ProblemException _) {
       // The collection itself will then fail and report the reason.
       return false;
     }
+  }
+
+  private boolean isPeer(String daemonId) {
+    return peers.all().stream().anyMatch(peer -> peer.ipfsId().equals(daemonId));
   }
 
   private static String reason(Problem problem) {

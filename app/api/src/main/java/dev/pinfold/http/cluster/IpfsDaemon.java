@@ -7,8 +7,8 @@ import dev.pinfold.content.kubo.KuboTimeouts;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.model.Cid;
 import java.net.URI;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class IpfsDaemon implements AutoCloseable {
 
   private final KuboClient kubo;
+  private final Lock collectionLock = new ReentrantLock();
   private final DiskSync disk;
 
   /// @param api an HTTP URL, or `/unix/` followed by the path of a socket
@@ -60,11 +61,14 @@ public final class IpfsDaemon implements AutoCloseable {
     kubo.pinRm(cid.toString());
   }
 
-  /// Collects garbage and returns the CIDs of the removed blocks.
-  List<String> collectGarbage() {
-    List<String> freed = new ArrayList<>();
-    kubo.repoGc(freed::add);
-    return freed;
+  /// Returns the client for the daemon's other commands.
+  KuboClient kubo() {
+    return kubo;
+  }
+
+  /// Returns the lock that this server holds during a garbage collection of the daemon.
+  Lock collectionLock() {
+    return collectionLock;
   }
 
   /// Returns the daemon's peer ID.

@@ -27,6 +27,10 @@ class AgentProtocolTest {
 
   private static final String CID = TestServer.cid("content");
 
+  /// A heartbeat without its closing brace.
+  private static final String CHECKING =
+      "{\"session\":\"s1\",\"checks_deletions\":true,\"confirmation\":{},\"ipfs\":{\"up\":true}";
+
   @TempDir Path directory;
   private TestServer server;
 
@@ -119,14 +123,24 @@ class AgentProtocolTest {
   }
 
   @Test
-  void asksForGarbageToBeCollected() {
-    server.beat("p1", "s1");
+  void agentWithoutTheCheckIsGivenNoCollection() {
+    server.put("/v1/peers/p1", CHECKING + "}");
     String id = server.collections.ask("p1");
-    assertEquals(id, server.beat("p1", "s1").json().path("gc").asText());
-    String told =
-        "{\"session\":\"s1\",\"confirmation\":{},\"ipfs\":{\"up\":true},\"gc\":{\"id\":\""
-            + id
-            + "\",";
+
+    assertFalse(server.beat("p1", "older").json().has("gc"));
+    assertTrue(server.collections.outcome("p1", id).error().contains("upgrade the agent"));
+    assertEquals("gc_refused", server.post("/v1/peers/p1/gc", "").code());
+
+    server.put("/v1/peers/p1", CHECKING + "}");
+    assertEquals(202, server.post("/v1/peers/p1/gc", "").status());
+  }
+
+  @Test
+  void asksForGarbageToBeCollected() {
+    server.put("/v1/peers/p1", CHECKING + "}");
+    String id = server.collections.ask("p1");
+    assertEquals(id, server.put("/v1/peers/p1", CHECKING + "}").json().path("gc").asText());
+    String told = CHECKING + ",\"gc\":{\"id\":\"" + id + "\",";
     Answer running = server.put("/v1/peers/p1", told + "\"state\":\"running\",\"removed\":1}}");
     assertEquals(id, running.json().path("gc").asText());
     Answer failed =

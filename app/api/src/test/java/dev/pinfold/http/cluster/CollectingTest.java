@@ -12,6 +12,7 @@ import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.GarbageCollections.Outcome;
 import dev.pinfold.pins.service.GarbageCollections.Told;
+import dev.pinfold.pins.space.CollectionGate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -53,6 +54,7 @@ class CollectingTest extends KuboFixture {
   /// @param outcome null for one that does not know how to
   private void agent(String peer, @Nullable Outcome outcome) {
     cluster.live(peer, "ipfs of " + peer);
+    cluster.collections.register(peer, "session", outcome != null);
     agents.add(
         Thread.startVirtualThread(
             () -> {
@@ -121,7 +123,7 @@ class CollectingTest extends KuboFixture {
     breakRepository();
     JsonObject peers = collect("");
     assertTrue(error(peers, "silent").contains("has not been heard of"));
-    assertTrue(error(peers, "old").contains("does not support garbage collection"));
+    assertTrue(error(peers, "old").contains("upgrade the agent"));
     assertTrue(error(peers, "id").contains("could not"), () -> error(peers, "id"));
   }
 
@@ -142,6 +144,45 @@ class CollectingTest extends KuboFixture {
     assertEquals(503, cluster.ask("POST", "/ipfs/gc?local=true").status());
   }
 
+  @Test
+  void daemonOfAPeerWithoutALiveAgentIsNotCollected() throws IOException {
+    String garbage = garbage();
+    cluster.live("p1", kubo.id());
+    cluster.pass(Duration.ofHours(1));
+
+    assertEquals(Set.of("p1"), collect("").members().keySet());
+    assertEquals(Set.of("p1"), collect("?local=true").members().keySet());
+    assertTrue(kubo.hasBlock(garbage));
+  }
+
+  @Test
+  void serversOwnDaemonKeepsTheBlocksOfUnfinishedPins() throws IOException {
+    String garbage = garbage();
+    String wanted = kubo.add("wanted".getBytes(StandardCharsets.UTF_8));
+    agent("p1", FREED);
+    assertEquals(200, cluster.ask("POST", "/pins/" + wanted).status());
+
+    assertEquals(Set.of("id"), collect("?local=true").members().keySet());
+
+    assertTrue(kubo.hasBlock(wanted));
+    assertFalse(kubo.hasBlock(garbage));
+  }
+
+  @Test
+  void pauseEndsPendingRequestsAndRefusesNewOnes() throws IOException {
+    String garbage = garbage();
+    String running = cluster.collections.ask("p0");
+    agent("p1", FREED);
+    new CollectionGate(cluster.registry).pause(cluster.clock.instant());
+
+    assertNull(cluster.collections.heartbeat("p0", new Told(running, null)));
+    assertEquals(Outcome.failed(CollectionGate.PAUSED), cluster.collections.outcome("p0", running));
+    JsonObject peers = collect("");
+    assertEquals(CollectionGate.PAUSED, error(peers, "p1"));
+    assertEquals(CollectionGate.PAUSED, error(peers, "id"));
+    assertTrue(kubo.hasBlock(garbage));
+  }
+
   // ---- several servers, and time
 
   @Test
@@ -156,6 +197,15 @@ class CollectingTest extends KuboFixture {
     assertEquals(id, other.heartbeat("p1", new Told(id, null)));
     assertNull(other.heartbeat("p1", new Told(id, FREED)));
     assertEquals(FREED, cluster.collections.outcome("p1", id));
+  }
+
+  @Test
+  void serverWithAnOutdatedCacheDoesNotCancelARunningCollection() {
+    GarbageCollections other = new GarbageCollections(cluster.registry, cluster.clock);
+    assertNull(other.heartbeat("p1", null));
+    String id = cluster.collections.ask("p1");
+
+    assertEquals(id, other.heartbeat("p1", new Told(id, null)));
   }
 
   @Test

@@ -118,7 +118,7 @@ public final class TestCluster implements AutoCloseable {
             random);
     peers = services.peers();
     service = services.pins();
-    collections = new GarbageCollections(registry, clock);
+    collections = services.collections();
     owners = new Owners(registry, clock, random);
     spool = new Spool(directory.resolve("uploads"), 8 << 20);
     daemon = ipfs == null ? null : new IpfsDaemon(ipfs, null);
@@ -132,7 +132,7 @@ public final class TestCluster implements AutoCloseable {
             new Sweeps(service, peers, registry),
             new ServerIdentity("id", "name", List.of()),
             uploads,
-            collections,
+            new Collecting(services, new ServerIdentity("id", "name", List.of()), daemon),
             new TokenHandler(null),
             null,
             clock);

@@ -51,10 +51,7 @@ final class TestProxy implements AutoCloseable {
             cluster.peers,
             new UploadHandler(cluster.uploads(), cluster.clock),
             new Collecting(
-                cluster.peers,
-                cluster.collections,
-                new ServerIdentity("id", "name", List.of()),
-                cluster.daemon),
+                cluster.services, new ServerIdentity("id", "name", List.of()), cluster.daemon),
             daemon,
             (_, path) -> TestCluster.cid(path),
             authorizing);

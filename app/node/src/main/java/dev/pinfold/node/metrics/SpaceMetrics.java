@@ -75,7 +75,7 @@ public record SpaceMetrics(Peers peers, FleetSpace fleet) implements MultiCollec
         collections.running() == null ? 0 : 1);
     scrape.gauge(
         "pinfold_gc_suspended",
-        "1 while scheduled garbage collection is suspended to protect unpinned blocks, otherwise 0.",
+        "1 while scheduled garbage collection is paused or suspended, otherwise 0.",
         collections.watermark() > 0 && collections.suspension() != null ? 1 : 0);
   }
 

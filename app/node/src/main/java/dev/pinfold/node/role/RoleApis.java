@@ -108,7 +108,7 @@ public record RoleApis(Apis policies, Map<String, Api> byName, @Nullable AdminAp
                       services.sweeps(),
                       identity,
                       uploads,
-                      services.collections(),
+                      new Collecting(services, identity, uploads == null ? null : uploads.daemon()),
                       apis::issueToken,
                       config.admin().console(),
                       services.clock())));
@@ -170,8 +170,7 @@ public record RoleApis(Apis policies, Map<String, Api> byName, @Nullable AdminAp
                       services.owners(),
                       services.peers(),
                       new UploadHandler(uploads, services.confirmedClock().forDeadlines()),
-                      new Collecting(
-                          services.peers(), services.collections(), identity, uploads.daemon()),
+                      new Collecting(services, identity, uploads.daemon()),
                       daemon,
                       uploads.daemon()::resolve,
                       authorizes)));

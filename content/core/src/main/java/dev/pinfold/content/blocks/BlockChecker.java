@@ -28,6 +28,9 @@ public final class BlockChecker {
   /// Called after each block.
   public interface Progress {
     void read(long bytes) throws InterruptedException;
+
+    /// Receives each block that matches its hash.
+    default void intact(Cid block) {}
   }
 
   /// A block that the daemon cannot return intact.
@@ -115,6 +118,14 @@ public final class BlockChecker {
 
   /// Reads a block. If it is intact, queues its links and returns null.
   public @Nullable Damage visit(Cid block) throws InterruptedException {
+    Damage damage = readAndQueueLinks(block);
+    if (damage == null) {
+      progress.intact(block);
+    }
+    return damage;
+  }
+
+  private @Nullable Damage readAndQueueLinks(Cid block) throws InterruptedException {
     try {
       byte[] data = blocks.read(block);
       progress.read(data.length);

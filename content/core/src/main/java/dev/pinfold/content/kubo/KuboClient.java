@@ -340,7 +340,8 @@ public final class KuboClient implements AutoCloseable {
   /// Removes all unpinned blocks and streams their CIDs. If some blocks cannot be removed, the call
   /// removes the rest and then fails.
   public void repoGc(Consumer<String> removed) {
-    RpcCall call = RpcCall.of("repo/gc").with("stream-errors", "true");
+    // A repeated call could reach a restarted daemon, whose pins nobody has checked.
+    RpcCall call = RpcCall.once("repo/gc").with("stream-errors", "true");
     List<String> errors = new ArrayList<>(1);
     try {
       rpc.lines(

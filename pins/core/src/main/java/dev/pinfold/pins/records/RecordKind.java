@@ -63,6 +63,7 @@ public enum RecordKind {
       "server",
       Transfer.EXPORTED,
       "AccessCounts",
+      "CollectionGate",
       "ConfirmedClock",
       "GarbageCollections",
       "Identity",

@@ -4,8 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.space.CollectionGate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -47,9 +51,6 @@ public final class GarbageCollections {
   private static final String FREED = "gc-freed ";
   private static final int PAGE = 500;
 
-  /// The number of heartbeats in which an agent may ignore a request, for example during startup.
-  private static final int IGNORED_MAX = 3;
-
   private static final JsonMapper JSON = new JsonMapper();
 
   /// The result of a collection.
@@ -86,14 +87,15 @@ public final class GarbageCollections {
   }
 
   private final Registry registry;
+  private final CollectionGate gate;
   private final Clock clock;
   private final Consumer<String> requestHeartbeat;
 
   /// The cached registry records, by peer and id. Written under the lock.
   private final ConcurrentSkipListMap<String, Asked> known = new ConcurrentSkipListMap<>();
 
-  /// For each peer, the number of heartbeats that ignored the request.
-  private final Map<String, Integer> ignored = new ConcurrentHashMap<>();
+  /// For each peer, the session whose ability to check this server has recorded.
+  private final Map<String, String> sessions = new ConcurrentHashMap<>();
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ended = lock.newCondition();
@@ -111,6 +113,7 @@ public final class GarbageCollections {
   GarbageCollections(Registry registry, Clock clock, Consumer<String> requestHeartbeat) {
     this.requestHeartbeat = requestHeartbeat;
     this.registry = registry;
+    this.gate = new CollectionGate(registry);
     this.clock = clock;
   }
 
@@ -119,7 +122,9 @@ public final class GarbageCollections {
   /// Requests a garbage collection from a peer, unless one is already pending.
   ///
   /// @return the collection's id, for [#outcome]
+  /// @throws ProblemException `gc_refused` if collection is paused, or the agent lacks the check
   public String ask(String peer) {
+    refuse(gate.refusal(peer));
     look();
     lock.lock();
     try {
@@ -137,6 +142,19 @@ public final class GarbageCollections {
       return id;
     } finally {
       lock.unlock();
+    }
+  }
+
+  /// Checks that a daemon without an agent may collect.
+  ///
+  /// @throws ProblemException `gc_refused` if collection is paused
+  public void requireResumed() {
+    refuse(gate.pausedSince() == null ? null : CollectionGate.PAUSED);
+  }
+
+  private static void refuse(@Nullable String reason) {
+    if (reason != null) {
+      throw new ProblemException(Problem.of(Problem.Kind.CONFLICT, ErrorCodes.GC_REFUSED, reason));
     }
   }
 
@@ -185,30 +203,46 @@ public final class GarbageCollections {
 
   // ---- agents
 
-  /// Records the report in an agent's heartbeat.
+  /// Records whether an agent checks its daemon before it deletes blocks. A peer whose agent does
+  /// not is given no collection.
+  public void register(String peer, String session, boolean checks) {
+    String reported = session + " " + checks;
+    // Another server may have recorded another agent of this peer since.
+    if (!checks || !reported.equals(sessions.get(peer))) {
+      gate.report(peer, checks);
+      sessions.put(peer, reported);
+    }
+  }
+
+  /// Records the report in an agent's heartbeat. A request that may not run any longer fails.
   ///
   /// @return the id of the collection that the peer should run, or null
   public @Nullable String heartbeat(String peer, @Nullable Told told) {
     look();
-    Asked open = open(peer);
-    if (open == null) {
-      return null;
-    }
+    Asked reported = told == null ? null : find(peer, told);
     Outcome outcome = told == null ? null : told.outcome();
-    if (told != null && told.id().equals(open.id())) {
-      ignored.remove(peer);
-      if (outcome != null) {
-        end(open, outcome);
-      }
-      return outcome == null ? open.id() : null;
+    if (reported != null && reported.outcome() == null && outcome != null) {
+      end(reported, outcome);
     }
-    boolean busy = told != null && outcome == null;
-    if (!busy && ignored.merge(peer, 1, Integer::sum) > IGNORED_MAX) {
-      ignored.remove(peer);
-      end(open, Outcome.failed("the peer's agent does not support garbage collection; upgrade it"));
+    boolean running = reported != null && reported.outcome() == null && outcome == null;
+    Asked open = running ? reported : open(peer);
+    String refusal = open == null ? null : gate.refusal(peer);
+    if (open != null && refusal != null) {
+      end(open, Outcome.failed(refusal));
       return null;
     }
-    return open.id();
+    return open == null ? null : open.id();
+  }
+
+  /// A response without the id cancels a running collection, so the cache is not enough for one.
+  private @Nullable Asked find(String peer, Told told) {
+    String key = peer + " " + told.id();
+    Asked asked = known.get(key);
+    if (asked != null || told.outcome() != null) {
+      return asked;
+    }
+    byte[] record = RecordKind.SERVER.get(registry, ASKED + key);
+    return record == null ? null : decode(key, record);
   }
 
   private void end(Asked asked, Outcome outcome) {

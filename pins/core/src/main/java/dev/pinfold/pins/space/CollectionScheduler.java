@@ -7,13 +7,13 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.allocation.AwaitedPeers;
 import dev.pinfold.pins.health.HealthMonitor;
-import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +40,16 @@ public final class CollectionScheduler {
 
   /// A collection blocks pins, so a peer rests for this multiple of its duration.
   private static final int REST_FACTOR = 10;
+
+  /// Replaces [#DAY] on a peer that has refused content. Its baseline may include blocks that the
+  /// last collection had to protect.
+  private static final Duration INTERVAL_AFTER_REFUSAL = Duration.ofHours(1);
+
+  /// The start of the key under which a server announces that it has refused content for a peer.
+  private static final String REFUSED = "refused ";
+
+  /// An announcement is valid for this long, and is repeated each minute.
+  private static final Duration REFUSED_FOR = Duration.ofMinutes(3);
 
   private static final Set<PlacementStatus> LEAVING =
       Set.of(PlacementStatus.UNPIN_QUEUED, PlacementStatus.UNPINNING);
@@ -82,7 +92,8 @@ public final class CollectionScheduler {
   private final PinStore store;
   private final Registry registry;
   private final FleetSpace.Fleet fleet;
-  private final HealthMonitor health;
+  private final ProtectedPins protectedPins;
+  private final CollectionGate gate;
   private final Clock clock;
   private volatile int watermark;
   private volatile Start start = new Start("", 0);
@@ -96,7 +107,8 @@ public final class CollectionScheduler {
     this.store = store;
     this.registry = registry;
     this.fleet = fleet;
-    this.health = health;
+    this.protectedPins = new ProtectedPins(store, health);
+    this.gate = new CollectionGate(registry);
     this.clock = clock;
   }
 
@@ -109,24 +121,25 @@ public final class CollectionScheduler {
     return watermark;
   }
 
-  /// Returns why unpinned blocks may still be needed, or null if they can be collected.
+  /// Returns why no scheduled collection starts on any peer, or null.
   public @Nullable String suspension() {
-    if (fleet.holdsUnpins().getAsBoolean()) {
+    if (gate.pausedSince() != null) {
+      return CollectionGate.PAUSED;
+    }
+    if (holdsUnpins()) {
       return "unpins are held after a restore";
     }
-    if (!health.isEnabled()) {
-      return fleet.peers().get().stream().allMatch(fleet.available())
-          ? null
-          : "a peer is down, and this server does not count unavailable pins";
-    }
-    HealthMonitor.Counts counts = health.counts();
-    if (counts.of(PinHealth.UNAVAILABLE) > 0) {
-      return "some pins are unavailable, and unpinned blocks may be their last copy; recover or remove"
-          + " the pins in \"pinfold pin ls --health unavailable\", or give up those blocks with \"pinfold peer gc\"";
-    }
-    return counts.pins().isEmpty() || counts.failure() != null || !health.hasCountedPeers()
-        ? "the server is still counting unavailable pins"
-        : null;
+    return protectedPins.isCounted() ? null : "the server is still counting unavailable pins";
+  }
+
+  private boolean holdsUnpins() {
+    return fleet.holdsUnpins().getAsBoolean();
+  }
+
+  /// Returns why no scheduled collection starts on a peer, or null.
+  @Nullable String suspension(String peer) {
+    String refusal = gate.refusal(peer);
+    return refusal == null ? suspension() : refusal;
   }
 
   /// Processes a heartbeat, and returns the id of the collection that the peer should run, or null.
@@ -154,10 +167,10 @@ public final class CollectionScheduler {
       finish(lease, "the agent did not report the end of the collection");
       return null;
     }
-    if (watermark == 0 || suspension() != null) {
+    if (watermark == 0 || holdsUnpins() || gate.refusal(peer) != null) {
       return null;
     }
-    if (lease == null && wanted && mayStart && isDue(peer)) {
+    if (lease == null && wanted && mayStart && protectedPins.isCounted() && isDue(peer)) {
       Lease next = new Lease(peer, clock.instant(), clock.instant());
       long bytes = protectedBytes(peer);
       lease = replace(null, next);
@@ -172,11 +185,34 @@ public final class CollectionScheduler {
   /// or would have room for a waiting replica without its garbage.
   public boolean needsSpace(String peer, int percent) {
     PeerSpace space = fleet.spaces().apply(peer);
-    if (space.usedPercent() >= percent || space.hasRejected()) {
+    if (space.usedPercent() >= percent || hasRefused(peer)) {
       return true;
     }
     long awaited = AwaitedPeers.awaitedBytes(registry, peer);
     return !space.fits(awaited) && awaited - space.room() <= garbageBytes(peer);
+  }
+
+  private boolean hasRefused(String peer) {
+    return fleet.spaces().apply(peer).hasRejected() || isAnnounced(peer, REFUSED_FOR);
+  }
+
+  private boolean isAnnounced(String peer, Duration within) {
+    byte[] record = RecordKind.FLEET_SPACE.get(registry, REFUSED + peer);
+    return record != null && age(time(RecordJson.read(record), "at")).compareTo(within) < 0;
+  }
+
+  /// Announces this server's refusals to the servers that receive the peers' heartbeats.
+  void announceRefusals(List<String> peers) {
+    for (String peer : peers) {
+      if (watermark > 0
+          && fleet.spaces().apply(peer).hasRejected()
+          && !isAnnounced(peer, RENEW_AFTER)) {
+        RecordKind.FLEET_SPACE.put(
+            registry,
+            REFUSED + peer,
+            RecordJson.write(JsonNodeFactory.instance.objectNode().put("at", clock.millis())));
+      }
+    }
   }
 
   private boolean isDue(String peer) {
@@ -193,7 +229,7 @@ public final class CollectionScheduler {
     Duration age = age(last.at());
     return age.compareTo(last.rest()) >= 0
         && (!last.error().isEmpty()
-            || age.compareTo(DAY) >= 0
+            || age.compareTo(hasRefused(peer) ? INTERVAL_AFTER_REFUSAL : DAY) >= 0
             || (growth > threshold && growth - leavingBytes(peer) > threshold));
   }
 
@@ -221,6 +257,7 @@ public final class CollectionScheduler {
 
   private void finish(Lease lease, String error) {
     String peer = lease.peer();
+    RecordKind.FLEET_SPACE.remove(registry, REFUSED + peer);
     if (fleet.peers().get().contains(peer)) {
       long rest =
           Math.clamp(

@@ -97,6 +97,7 @@ public final class FleetSpace {
       }
       checked = now;
     }
+    collections.announceRefusals(peers);
     waiting.check(peers);
     waiting.step();
     return recounts.step();

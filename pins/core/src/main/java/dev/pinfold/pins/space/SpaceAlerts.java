@@ -63,7 +63,7 @@ public final class SpaceAlerts {
     if (collections.watermark() == 0) {
       return "is off; set gc.watermark, or run \"pinfold peer gc " + peer + "\"";
     }
-    String suspension = collections.suspension();
+    String suspension = collections.suspension(peer);
     if (suspension != null) {
       return "is suspended: " + suspension;
     }

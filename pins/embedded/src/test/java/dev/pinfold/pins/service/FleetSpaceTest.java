@@ -17,14 +17,18 @@ import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.space.CollectionGate;
 import dev.pinfold.pins.space.CollectionScheduler;
 import dev.pinfold.pins.space.FleetSpace;
+import dev.pinfold.pins.space.ProtectedPins;
 import dev.pinfold.pins.space.SpaceAlerts;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -370,17 +374,88 @@ class FleetSpaceTest {
   }
 
   @Test
-  void collectionIsWithdrawnWhenAPinBecomesUnavailable() {
-    used("a", 900);
+  void unavailablePinIsProtectedAndStopsNoCollection() {
     used("b", 0);
     want(1);
     report("b", "", 100);
-    assertNotNull(offered("a"));
+    used("a", 900);
+    assertEquals(Set.of(), protectedOn("a"));
     stage.daemonDown("b");
-    assertNull(stage.work.space().collections().heartbeat("a", "", null, true));
+    assertNotNull(offered("a"));
+    assertEquals(Set.of(CID), protectedOn("a"));
+  }
+
+  private Set<Cid> protectedOn(String peer) {
+    settle();
+    ProtectedPins list = new ProtectedPins(stage.store, stage.service.wiring().health());
+    Set<Cid> cids = new HashSet<>();
+    String after = null;
+    do {
+      ProtectedPins.Page page = list.page(peer, after);
+      page.pins().forEach(pin -> cids.add(pin.cid()));
+      after = page.next();
+    } while (after != null);
+    return cids;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void unfinishedPinsAreProtectedExceptWhereTheyDoNotFit(boolean countHealth) {
+    if (!countHealth) {
+      stage.service.wiring().health().disable();
+    }
+    used("a", 0);
+    used("b", 0);
+    Cid retried = Stage.cid(2);
+    Cid waiting = Stage.cid(3);
+    Cid oversized = Stage.cid(4);
+    List.of(CID, retried, waiting, oversized).forEach(cid -> want(cid, 2));
+    report(CID, "a", "", 100);
+    report(CID, "b", "", 100);
+    report(retried, "a", "no progress", 0);
+    report(waiting, "a", "not enough disk space: the content needs more", 0);
+    report(oversized, "a", TOO_LARGE, 0);
+    report(oversized, "b", TOO_LARGE, 0);
+    used("a", 1_000);
+    used("c", 0);
+
+    assertEquals(Set.of(retried), protectedOn("a"));
+    assertEquals(Set.of(retried, waiting), protectedOn("b"));
+    assertEquals(Set.of(retried, waiting), protectedOn("c"));
+  }
+
+  @Test
+  void pauseWithdrawsACollectionAndSurvivesARestart() {
+    used("a", 900);
+    String id = Objects.requireNonNull(offered("a"));
+    new CollectionGate(stage.registry).pause(stage.clock.instant());
+    assertNull(scheduler().heartbeat("a", id, null, true));
+    stage = stage.reopen();
     assertNull(offered("a"));
-    assertTrue(alerts().contains("peer_garbage"));
-    assertTrue(stage.work.space().alerts().toString().contains("pin ls --health unavailable"));
+    assertTrue(stage.work.space().alerts().toString().contains("peer gc --resume"));
+    new CollectionGate(stage.registry).resume();
+    assertNotNull(offered("a"));
+  }
+
+  @Test
+  void agentWithoutTheCheckGetsNoCollectionAndAnAlertSaysSo() {
+    used("a", 900);
+    new CollectionGate(stage.registry).report("a", false);
+    assertNull(offered("a"));
+    assertTrue(stage.work.space().alerts().toString().contains("upgrade the agent"));
+    used("b", 900);
+    assertNotNull(offered("b"));
+  }
+
+  @Test
+  void refusalOnAnotherServerStartsACollectionBelowTheWatermark() {
+    used("a", 500);
+    assertNull(offered("a"));
+    stage.peers.space("a").reject(stage.clock.instant());
+    settle();
+    stage = stage.reopen();
+    assertFalse(space("a").hasRejected());
+    assertNotNull(offered("a"));
   }
 
   @Test

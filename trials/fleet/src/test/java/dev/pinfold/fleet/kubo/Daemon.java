@@ -8,6 +8,7 @@ import dev.pinfold.fleet.runtime.WaitQueue;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -258,6 +259,26 @@ public final class Daemon {
     }
   }
 
+  /// Pins a guard whose link is a raw block, or a node with links to raw blocks.
+  void pinCollectionGuard(Cid guard, Cid link) throws InterruptedException {
+    pinLock.readLock().lockInterruptibly();
+    try {
+      List<Multihash> kept = new ArrayList<>(List.of(link.multihash()));
+      byte[] node = get(link);
+      // A link is 0x12, its length, 0x0A, the length of the CID, and the CID.
+      for (int at = 0;
+          link.codec() != Cid.RAW && at < node.length && node[at] == 0x12;
+          at += 2 + node[at + 1]) {
+        Cid block = Cid.of(Arrays.copyOfRange(node, at + 4, at + 4 + node[at + 3]));
+        get(block);
+        kept.add(block.multihash());
+      }
+      disk.collectionGuards.put(guard, kept);
+    } finally {
+      pinLock.readLock().unlock();
+    }
+  }
+
   /// Removes the unpinned blocks. Removes nothing if the links of a pinned block cannot be read.
   void collect(Consumer<Multihash> removing) throws InterruptedException {
     pinLock.writeLock().lockInterruptibly();
@@ -265,6 +286,7 @@ public final class Daemon {
       Set<Multihash> garbage = new LinkedHashSet<>(disk.files.keySet());
       disk.pins.forEach(root -> mark(root, garbage));
       disk.guards.values().forEach(block -> mark(block, garbage));
+      disk.collectionGuards.values().forEach(kept -> kept.forEach(garbage::remove));
       for (Multihash hash : garbage) {
         pause();
         disk.requireWritableBlocks();

@@ -29,6 +29,9 @@ public final class Repository {
   /// The pinned inline nodes, each with the one block that it keeps.
   public final Map<Cid, Block> guards = new LinkedHashMap<>();
 
+  /// The pinned inline nodes of collections, each with the hashes of the blocks that it keeps.
+  public final Map<Cid, List<Multihash>> collectionGuards = new LinkedHashMap<>();
+
   public final Map<Multihash, BlockFile> files = new LinkedHashMap<>();
 
   /// The size of the file system.

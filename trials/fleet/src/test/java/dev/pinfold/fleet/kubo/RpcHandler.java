@@ -153,6 +153,10 @@ public final class RpcHandler {
   }
 
   private void runOnGuard(String command) throws InterruptedException {
+    if (new String(cid().multihash().digest(), ISO_8859_1).endsWith("pinfold gc")) {
+      runOnCollectionGuard(command);
+      return;
+    }
     Block block = Contents.of(inlineLink()).alone();
     switch (command) {
       case "refs" -> daemon.read(block.cid());
@@ -173,6 +177,21 @@ public final class RpcHandler {
       default ->
           throw new UnsupportedOperationException("the model of Kubo has no inline " + command);
     }
+  }
+
+  private void runOnCollectionGuard(String command) throws InterruptedException {
+    if (command.equals("pin/add")) {
+      daemon.pinCollectionGuard(cid(), inlineLink());
+    } else if (command.equals("pin/rm")) {
+      daemon.awaitCollection();
+    }
+    if (!daemon.disk.collectionGuards.containsKey(cid())) {
+      throw new KuboError("path '" + cid() + "' is not pinned");
+    }
+    if (command.equals("pin/rm")) {
+      daemon.disk.collectionGuards.remove(cid());
+    }
+    json("{'Pins':['" + cid() + "']}");
   }
 
   private Cid inlineLink() {
@@ -287,10 +306,9 @@ public final class RpcHandler {
     if (arguments.isEmpty()) {
       daemon.pause();
       if (type.equals("recursive")) {
-        daemon
-            .disk
-            .guards
-            .keySet()
+        Stream.concat(
+                daemon.disk.guards.keySet().stream(),
+                daemon.disk.collectionGuards.keySet().stream())
             .forEach(guard -> json("{'Cid':'" + guard + "','Type':'recursive'}"));
       }
       pins.forEach(root -> json("{'Cid':'" + root.cid() + "','Type':'" + type + "'}"));
@@ -339,7 +357,8 @@ public final class RpcHandler {
     }
   }
 
-  private static byte[] part(byte[] multipart) {
+  /// Returns the content of the only part of a multipart body.
+  public static byte[] part(byte[] multipart) {
     String text = new String(multipart, ISO_8859_1);
     return Arrays.copyOfRange(multipart, text.indexOf("\r\n\r\n") + 4, text.lastIndexOf("\r\n--"));
   }

@@ -124,6 +124,7 @@ public final class AgentResource {
     BackupTransfers backup = work.backup();
     BackupTransfers.Export export =
         backup == null ? null : backup.heartbeat(peer, AgentBackupResource.report(body));
+    collections.register(peer, heartbeat.host().session(), body.bool("checks_deletions", false));
     String collection = collection(peer, heartbeat.collection());
     Heartbeat.Swarm swarm = heartbeat.swarm();
     PinChecks.Pending checks = work.takeChecks(peer);

@@ -1,19 +1,25 @@
 package dev.pinfold.http.admin.peers;
 
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.model.Pin;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.hosts.PeerSpace;
+import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.space.CollectionGate;
 import dev.pinfold.pins.space.CollectionScheduler;
 import dev.pinfold.pins.space.FleetSpace;
+import dev.pinfold.pins.space.ProtectedPins;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
-/// Serves the peers' disk space, and starts the garbage collection of one peer.
-public record CapacityResource(Services services) {
+/// Serves the peers' disk space, and controls garbage collection.
+public record CapacityResource(Services services, Audit audit) {
   public void get(Exchange exchange) {
     Parameters.of(exchange);
     exchange.json(Json.document(this::printFleet));
@@ -37,6 +43,7 @@ public record CapacityResource(Services services) {
         .number("watermark_percent", collections.watermark())
         .text("running", collections.running())
         .text("suspended", collections.watermark() == 0 ? null : collections.suspension())
+        .text("paused_since", pausedSince())
         .endObject()
         .beginArray("peers");
     for (Peer peer : services.peers().all()) {
@@ -69,6 +76,53 @@ public record CapacityResource(Services services) {
         .number("reserve_bytes", disk == null ? 0 : disk.reserveBytes())
         .bool("file_system_measured", disk != null && disk.fileSystem())
         .endObject();
+  }
+
+  private CollectionGate gate() {
+    return new CollectionGate(services.registry());
+  }
+
+  private @Nullable String pausedSince() {
+    Instant since = gate().pausedSince();
+    return since == null ? null : Rfc3339.format(since);
+  }
+
+  public void pause(Exchange exchange) {
+    Parameters.of(exchange);
+    gate().pause(services.clock().instant());
+    services.peers().all().forEach(peer -> services.work().requestHeartbeat(peer.id()));
+    changed(exchange, "garbage collection paused");
+  }
+
+  public void resume(Exchange exchange) {
+    Parameters.of(exchange);
+    gate().resume();
+    changed(exchange, "garbage collection resumed");
+  }
+
+  private void changed(Exchange exchange, String details) {
+    audit.note(exchange, AuditEvent.Kind.CLUSTER_CHANGED, null, details);
+    exchange.json(
+        Json.document(json -> json.beginObject().text("paused_since", pausedSince()).endObject()));
+  }
+
+  public void protectedPins(Exchange exchange) {
+    String after = Parameters.of(exchange, "after").text("after");
+    ProtectedPins.Page page =
+        new ProtectedPins(services.store(), services.health())
+            .page(PeersResource.known(exchange, services.peers()), after);
+    exchange.json(
+        Json.document(
+            json -> {
+              json.beginObject().beginArray("pins");
+              for (Pin pin : page.pins()) {
+                json.beginObject()
+                    .text("cid", pin.cid().toString())
+                    .text("mode", pin.mode().word())
+                    .endObject();
+              }
+              json.endArray().text("next", page.next()).endObject();
+            }));
   }
 
   public void collect(Exchange exchange) {

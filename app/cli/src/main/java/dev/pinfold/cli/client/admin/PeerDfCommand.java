@@ -97,6 +97,9 @@ final class PeerDfCommand implements Callable<Integer> {
   }
 
   private static String collection(JsonNode gc) {
+    if (gc.hasNonNull("paused_since")) {
+      return "paused; resume it with \"pinfold peer gc --resume\"";
+    }
     if (gc.path("watermark_percent").asInt() == 0) {
       return "off; set gc.watermark to schedule it";
     }

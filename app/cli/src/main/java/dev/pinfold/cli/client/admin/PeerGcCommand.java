@@ -10,31 +10,52 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `pinfold peer gc`.
 @Command(
     name = "gc",
     description = {
-      "Starts a garbage collection on one peer.",
-      "It deletes all unpinned blocks, even while scheduled collection is suspended."
+      "Starts a garbage collection on one peer, or pauses collection on all peers.",
+      "A collection deletes all unpinned blocks, except those of unavailable and unfinished pins."
     },
-    footer = {"", "Example:", "  pinfold peer gc rack-7"})
+    footer = {"", "Examples:", "  pinfold peer gc rack-7", "  pinfold peer gc --pause"})
 final class PeerGcCommand implements Callable<Integer> {
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ServerOptions server = new ServerOptions();
 
-  @Parameters(paramLabel = "PEER", description = PeerCommand.PEER)
+  @Parameters(paramLabel = "PEER", arity = "0..1", description = PeerCommand.PEER)
   String peer = "";
+
+  @Option(
+      names = "--pause",
+      description =
+          "Cancel all collections, and refuse scheduled and requested ones until --resume.")
+  boolean pause;
+
+  @Option(names = "--resume", description = "End the pause.")
+  boolean resume;
 
   @Override
   public Integer call() {
+    if ((peer.isEmpty() ? 0 : 1) + (pause ? 1 : 0) + (resume ? 1 : 0) != 1) {
+      throw common.usage("specify exactly one of PEER, --pause and --resume");
+    }
     ApiClient admin = server.admin();
-    String id = PeerNames.of(admin).id(peer);
-    JsonNode started =
-        Objects.requireNonNull(
-            admin.ask("POST", "/v1/peers/" + ApiClient.segment(id) + "/gc", null));
-    common.output().thing(started, id, "requested a garbage collection on " + id);
+    if (peer.isEmpty()) {
+      String state = pause ? "paused" : "resumed";
+      JsonNode result = post(admin, pause ? "/v1/gc/pause" : "/v1/gc/resume");
+      common.output().thing(result, state, state + " garbage collection on all peers");
+    } else {
+      String id = PeerNames.of(admin).id(peer);
+      JsonNode started = post(admin, "/v1/peers/" + ApiClient.segment(id) + "/gc");
+      common.output().thing(started, id, "requested a garbage collection on " + id);
+    }
     return ExitCode.DONE.number();
+  }
+
+  private static JsonNode post(ApiClient admin, String path) {
+    return Objects.requireNonNull(admin.ask("POST", path, null));
   }
 }

@@ -1,0 +1,200 @@
+package dev.pinfold.agent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.agent.protocol.Drift;
+import dev.pinfold.agent.protocol.Export;
+import dev.pinfold.agent.protocol.GarbageCollection;
+import dev.pinfold.agent.protocol.Heartbeat;
+import dev.pinfold.agent.protocol.Placement.Status;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.GuardedCollection;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The check before a garbage collection, judged by the blocks that the daemon has afterwards.
+final class AgentCollectionTest extends AgentFixture {
+
+  /// Returns the error of a collection, or null.
+  private @Nullable String collect(String id) {
+    server.collect(id);
+    return awaitEnd(id);
+  }
+
+  private @Nullable String awaitEnd(String id) {
+    Await.until(
+        "the collection has ended",
+        () -> {
+          Heartbeat heartbeat = server.heartbeat();
+          GarbageCollection gc = heartbeat == null ? null : heartbeat.collection();
+          return gc != null && gc.id().equals(id) && gc.state() != GarbageCollection.State.RUNNING;
+        });
+    return server.heartbeat().collection().error();
+  }
+
+  private List<String> stored(String... cids) {
+    return List.of(cids).stream().filter(daemon.blocks()::has).toList();
+  }
+
+  private void protect(String cid, boolean recursive) {
+    server.protectedPins.add(new Export.Root(cid, recursive));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"gc-1", "auto-1"})
+  void lostPinIsPinnedAgainBeforeTheCollection(String id) throws IOException {
+    idleAgent();
+    String leaf = local();
+    String root = parentOf(leaf);
+    String garbage = local();
+    server.believe(root, Status.PINNED);
+    AtomicBoolean pinnedBefore = new AtomicBoolean();
+    proxy.script(
+        "repo/gc",
+        exchange -> {
+          pinnedBefore.set(kubo.isPinned(root));
+          proxy.forward(exchange);
+        });
+
+    assertNull(collect(id));
+
+    assertTrue(pinnedBefore.get());
+    assertEquals(List.of(root, leaf), stored(root, leaf, garbage));
+    assertTrue(server.drifts().contains(new Drift(root, false)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void partialDagOfAProtectedPinStays(boolean diskFull) {
+    idleAgent();
+    String leaf = local();
+    String inner = parentOf(absent(), leaf);
+    String root = parentOf(absent(), inner);
+    String belowDirect = local();
+    String direct = parentOf(belowDirect);
+    protect(absent(), true);
+    protect(root, true);
+    protect(direct, false);
+    if (diskFull) {
+      proxy.script("block/put", exchange -> exchange.refuse("write: no space left on device"));
+    }
+
+    assertNull(collect("gc-1"));
+
+    assertEquals(
+        List.of(root, inner, leaf, direct), stored(root, inner, leaf, direct, belowDirect));
+    assertEquals(Set.of(), pins());
+
+    server.protectedPins.clear();
+    assertNull(collect("gc-2"));
+    assertEquals(List.of(), stored(root, inner, leaf, direct));
+  }
+
+  @Test
+  void partialDagOfAnUnfinishedPlacementStays() {
+    idleAgent();
+    String leaf = local();
+    String queued = parentOf(absent(), leaf);
+    String released = local();
+    server.believe(queued, Status.QUEUED);
+    server.believe(released, Status.UNPIN_QUEUED);
+
+    assertNull(collect("gc-1"));
+
+    assertEquals(List.of(queued, leaf), stored(queued, leaf, released));
+  }
+
+  @Test
+  void unreadableBlockOfAProtectedPinPreventsTheCollection() {
+    idleAgent();
+    String root = parentOf(local());
+    String garbage = local();
+    protect(root, true);
+    proxy.script("block/get", exchange -> exchange.refuse("too many open files"));
+
+    assertTrue(String.valueOf(collect("gc-1")).contains("too many open files"));
+    assertEquals(List.of(root, garbage), stored(root, garbage));
+    await(want(local()), Status.PINNED);
+  }
+
+  @Test
+  void serverWithoutTheListPreventsTheCollection() {
+    idleAgent();
+    String garbage = local();
+    server.beforeProtectedPins =
+        () -> {
+          throw new ProblemException(Problem.of(Problem.Kind.NOT_FOUND, "server_failed", "404"));
+        };
+
+    assertTrue(String.valueOf(collect("gc-1")).contains("upgrade all servers"));
+    assertEquals(List.of(garbage), stored(garbage));
+  }
+
+  @Test
+  void lossOfPinsDuringTheCheckPreventsTheCollection() {
+    idleAgent();
+    String cid = pinned(local(1)).getFirst();
+    protect(cid, true);
+    protect(parentOf(absent()), true);
+    proxy.script(
+        "block/put",
+        exchange -> {
+          daemon.pinRm(cid);
+          proxy.forward(exchange);
+        });
+
+    assertTrue(String.valueOf(collect("gc-1")).contains("lost the pin of " + cid));
+    assertEquals(List.of(cid), stored(cid));
+    assertEquals(Set.of(), pins());
+  }
+
+  @Test
+  void withdrawalCancelsARunningCollection() throws InterruptedException {
+    idleAgent();
+    protect(parentOf(absent()), true);
+    CountDownLatch called = new CountDownLatch(1);
+    AtomicBoolean disconnected = new AtomicBoolean();
+    proxy.script(
+        "repo/gc",
+        exchange -> {
+          called.countDown();
+          exchange.awaitClient();
+          disconnected.set(true);
+        });
+    server.collect("gc-1");
+    Await.until("the daemon collects", () -> called.getCount() == 0);
+    assertFalse(pins().isEmpty());
+
+    server.collect(null);
+
+    assertTrue(String.valueOf(awaitEnd("gc-1")).contains("withdrew"));
+    Await.until("the call is cancelled", disconnected::get);
+    assertEquals(Set.of(), pins());
+  }
+
+  @Test
+  void guardsOfACrashedCollectionAreRemoved() throws InterruptedException {
+    String root = parentOf(absent());
+    GuardedCollection crashed = new GuardedCollection(daemon);
+    crashed.protect(root, true);
+    crashed.prepare();
+    assertEquals(1, pins().size());
+    idleAgent();
+
+    assertNull(collect("gc-1"));
+
+    assertEquals(Set.of(), pins());
+    assertEquals(List.of(), stored(root));
+  }
+}

@@ -1,0 +1,216 @@
+package dev.pinfold.content.blocks;
+
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Sha256;
+import dev.pinfold.content.kubo.DaemonProblem;
+import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.KuboClient.PinKind;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Multihash;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// One garbage collection of a daemon, which spares wanted content that has no pin.
+///
+/// Kubo cannot pin an incomplete DAG. The local blocks of such content are therefore listed in
+/// [guards][GuardNode], which stay pinned until [#close]. The next collection removes the guards
+/// that a crash has left.
+///
+/// If a method fails, the caller must not [collect][#collect]. Not thread-safe.
+public final class GuardedCollection implements AutoCloseable {
+  /// The label of the guards of a collection.
+  public static final String LABEL = "gc";
+
+  /// A guard with this many links has about 330 kB.
+  private static final int LINKS_MAX = 8_192;
+
+  private static final int WITNESSES_MAX = 16;
+
+  /// A root that is named again after this many others is read again.
+  private static final int REMEMBERED_MAX = 100_000;
+
+  private record Root(String cid, boolean recursive) {}
+
+  private final KuboClient daemon;
+  private final Set<Root> protectedRoots = new HashSet<>();
+
+  /// The blocks that no guard lists yet.
+  private final Set<Cid> unguarded = new LinkedHashSet<>();
+
+  private final Set<String> guards = new LinkedHashSet<>();
+
+  /// Pins whose loss shows that the daemon has lost or replaced its pin database since the check.
+  private final Map<String, Boolean> witnesses = new LinkedHashMap<>();
+
+  public GuardedCollection(KuboClient daemon) {
+    this.daemon = daemon;
+  }
+
+  /// Records that the caller relies on a pin of the daemon.
+  public void expectPin(String cid, boolean recursive) {
+    if (witnesses.size() < WITNESSES_MAX) {
+      witnesses.put(cid, recursive);
+    }
+  }
+
+  /// Pins content that should be pinned. If it is incomplete, [protects][#protect] it instead.
+  public void pinAgain(String cid, boolean recursive) throws InterruptedException {
+    if (!daemon.provides(cid, recursive) && isComplete(cid, recursive)) {
+      daemon.pinAdd(cid, recursive, _ -> {});
+    }
+    protect(cid, recursive);
+  }
+
+  private boolean isComplete(String cid, boolean recursive) {
+    try {
+      daemon.pinSize(cid, recursive);
+      return true;
+    } catch (ProblemException e) {
+      if (DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /// Protects a root and, if `recursive`, the local blocks that can be reached from it.
+  ///
+  /// @throws ProblemException if the daemon cannot read one of these blocks, which may be intact
+  public void protect(String cid, boolean recursive) throws InterruptedException {
+    Root root = new Root(cid, recursive);
+    if (protectedRoots.contains(root) || isAbsent(cid)) {
+      return;
+    }
+    if (daemon.provides(cid, recursive)) {
+      expectPin(cid, recursive);
+      return;
+    }
+    BlockChecker walk = new BlockChecker(daemon.blocks(), cid, recursive, _ -> true, new Keeper());
+    for (List<BlockChecker.Damage> found = walk.next(); !found.isEmpty(); found = walk.next()) {
+      for (BlockChecker.Damage damage : found) {
+        if (mayBeIntact(damage)) {
+          throw failure("cannot protect the blocks of " + cid + ": " + damage);
+        }
+      }
+    }
+    if (protectedRoots.size() < REMEMBERED_MAX) {
+      protectedRoots.add(root);
+    }
+  }
+
+  private boolean isAbsent(String cid) {
+    BlockChecker.Damage damage = BlockChecker.check(daemon.blocks(), Cid.parse(cid));
+    return damage != null && damage.kind() == BlockChecker.Damage.Kind.MISSING;
+  }
+
+  /// A block that fails `Datastore.HashOnRead` is corrupt, and one on the daemon's own denylist is
+  /// not wanted.
+  private static boolean mayBeIntact(BlockChecker.Damage damage) {
+    return damage.kind() == BlockChecker.Damage.Kind.UNREADABLE
+        && !damage.detail().contains("has different hash")
+        && !damage.detail().contains("is blocked");
+  }
+
+  private final class Keeper implements BlockChecker.Progress {
+    @Override
+    public void read(long bytes) {}
+
+    @Override
+    public void intact(Cid block) {
+      if (block.multihash().code() != Multihash.IDENTITY
+          && unguarded.add(GuardNode.blockOnly(block))
+          && unguarded.size() == LINKS_MAX) {
+        pinGuards();
+      }
+    }
+  }
+
+  private void pinGuards() {
+    if (unguarded.isEmpty()) {
+      return;
+    }
+    List<Cid> blocks = List.copyOf(unguarded);
+    unguarded.clear();
+    byte[] node = GuardNode.encode(blocks, LABEL);
+    Multihash hash = Multihash.of(Multihash.SHA2_256, Sha256.of(node));
+    try {
+      daemon.blocks().put(hash, node);
+    } catch (ProblemException e) {
+      if (!DaemonProblem.isDiskFull(e)) {
+        throw e;
+      }
+      // A pin needs much less space than a block, and a full disk needs the collection most.
+      blocks.forEach(this::pinGuard);
+      return;
+    }
+    pinGuard(Cid.v1(Cid.DAG_PB, hash));
+  }
+
+  private void pinGuard(Cid link) {
+    String guard = GuardNode.inline(List.of(link), LABEL);
+    if (guard == null) {
+      throw failure("cannot protect block " + link + " on a full disk: its hash is too long");
+    }
+    if (guards.add(guard) && !daemon.holds(guard, true)) {
+      daemon.pinAdd(guard, true, _ -> {});
+    }
+  }
+
+  /// Pins the remaining guards, and removes those of earlier collections. This can take long.
+  public void prepare() {
+    pinGuards();
+    List<String> leftovers = new ArrayList<>();
+    daemon.pinLs(
+        PinKind.RECURSIVE,
+        pin -> {
+          if (LABEL.equals(GuardNode.label(pin.cid())) && !guards.contains(pin.cid())) {
+            leftovers.add(pin.cid());
+          }
+        });
+    leftovers.forEach(daemon::pinRm);
+  }
+
+  /// Removes the unpinned blocks, unless the daemon has lost pins since the check. Call [#prepare]
+  /// first.
+  public void collect(Consumer<String> removed) {
+    if (!unguarded.isEmpty()) {
+      throw new IllegalStateException("the collection is not prepared");
+    }
+    guards.forEach(guard -> requirePin(guard, true));
+    witnesses.forEach(this::requirePin);
+    daemon.repoGc(removed);
+  }
+
+  private void requirePin(String cid, boolean recursive) {
+    try {
+      if (!daemon.holds(cid, recursive)) {
+        throw failure("the daemon lost the pin of " + cid + " during the check");
+      }
+    } catch (ProblemException e) {
+      // Kubo answers no query on a CID that its own denylist blocks.
+      if (!DaemonProblem.isBlocked(e)) {
+        throw e;
+      }
+    }
+  }
+
+  private static ProblemException failure(String message) {
+    return new ProblemException(
+        Problem.of(Problem.Kind.UNAVAILABLE, ErrorCodes.DAEMON_FAILED, message));
+  }
+
+  /// Removes the guards.
+  @Override
+  public void close() {
+    guards.forEach(daemon::pinRm);
+    guards.clear();
+  }
+}
