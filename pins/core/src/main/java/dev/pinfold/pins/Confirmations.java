@@ -1,12 +1,10 @@
 package dev.pinfold.pins;
 
 import dev.pinfold.model.Placement;
-import dev.pinfold.model.PlacementStatus;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// A snapshot of the replicas that the live peers have confirmed since their last outage.
 ///
@@ -59,34 +57,24 @@ public final class Confirmations {
     return host != null && host.confirmed();
   }
 
-  /// Returns whether a placement is a replica that was confirmed after its host's last outage.
-  public boolean isConfirmed(String peer, @Nullable Placement placement) {
-    Host host = hosts.get(peer);
-    if (host == null || placement == null || placement.status() != PlacementStatus.PINNED) {
-      return false;
-    }
-    return host.confirmed();
-  }
-
   /// Returns whether a live peer has reported a replica after `decided` and since its last outage.
   /// The report that led to the decision does not count, because its blocks may not have been
   /// hashed.
-  public boolean isFresh(String peer, Placement placement, Instant decided, Instant now) {
+  public boolean isFresh(String peer, Instant observed, Instant decided, Instant now) {
     Host host = hosts.get(peer);
     return host != null
-        && placement.observed().isAfter(decided)
-        && !isAhead(placement.observed(), now)
-        && !placement.observed().isBefore(host.since());
+        && observed.isAfter(decided)
+        && !isAhead(observed, now)
+        && !observed.isBefore(host.since());
   }
 
   /// Returns whether a live peer has written a replica to disk, and was still up after `decided`.
-  public boolean isDurable(String peer, Placement placement, Instant decided, Instant now) {
+  public boolean isDurable(String peer, Instant observed, Instant decided, Instant now) {
     Host host = hosts.get(peer);
     return host != null
         && !isAhead(host.synced(), now)
         && host.synced().isAfter(decided)
-        && host.synced()
-            .isAfter(isAhead(placement.observed(), now) ? host.since() : placement.observed());
+        && host.synced().isAfter(isAhead(observed, now) ? host.since() : observed);
   }
 
   /// Returns whether a time was recorded by a clock that was later set back. That starts a new

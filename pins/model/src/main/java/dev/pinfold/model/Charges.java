@@ -13,7 +13,16 @@ import org.jspecify.annotations.Nullable;
 /// counters therefore stay valid, and the commands that upgrade a pin correct them.
 public final class Charges {
 
+  private static final Multihash EMPTY_BLOCK =
+      Cid.parse("bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku").multihash();
+
   private Charges() {}
+
+  /// Returns false for empty content, which never gets a size, because 0 means unknown.
+  public static boolean isMeasurable(Cid cid) {
+    Multihash hash = cid.multihash();
+    return !hash.equals(EMPTY_BLOCK) && hash.digestLength() > 0;
+  }
 
   /// Returns the bytes of each owner that has a request or a retention on a pin.
   public static Map<Integer, Long> of(Pin pin) {

@@ -16,11 +16,12 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.assessment.Standing;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.reconcile.PendingUploads;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.OverQuota;
-import dev.pinfold.pins.rules.SurplusRule;
 import dev.pinfold.pins.service.ByteQuotas;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
@@ -433,7 +434,8 @@ public final class Uploads implements AutoCloseable {
       return !livePeers(pin, PlacementStatus.PINNED).isEmpty()
           && livePeers(pin, PlacementStatus.QUEUED, PlacementStatus.PINNING).isEmpty()
           && (isAllocatedHere(pin)
-              || SurplusRule.hasSafeMinimum(pin, peers.confirmations(), clock.instant()));
+              || Assessment.of(pin, peers.confirmations(), clock.instant())
+                  .hasMinimum(Standing.SAFE));
     }
 
     private List<Peer> livePeers(Pin pin, PlacementStatus... statuses) {

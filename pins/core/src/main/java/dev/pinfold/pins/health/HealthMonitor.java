@@ -9,6 +9,8 @@ import dev.pinfold.model.PinDigests;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.assessment.Replicas;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -120,7 +122,8 @@ public final class HealthMonitor implements AutoCloseable {
 
   /// Judges one pin by the current state of the peers. This needs no previous step.
   public PinHealth of(Pin pin) {
-    return Replicas.read(pin, store).health(counted.get()::contains, topology.get());
+    return HealthRule.of(
+        StorageHistory.replicasOf(pin, store), counted.get()::contains, topology.get());
   }
 
   /// Returns the counts as of the last step, without blocking.
@@ -234,8 +237,7 @@ public final class HealthMonitor implements AutoCloseable {
     return new Page(
         pins.stream()
             .filter(
-                pin ->
-                    Replicas.of(pin, List.of()).health(peers::contains, topology.get()) == health)
+                pin -> HealthRule.of(Replicas.of(pin), peers::contains, topology.get()) == health)
             .map(Pin::cid)
             .toList(),
         pins.isEmpty() ? null : pins.getLast().cid());
@@ -266,26 +268,26 @@ public final class HealthMonitor implements AutoCloseable {
     return row != null && row.health() == PinHealth.UNAVAILABLE;
   }
 
-  /// Counts the pins that a peer holds and that have no other replica that counts. The result is a
+  /// Counts the pins of which a peer has all or part, and that have no other replica that counts.
+  /// The result is a
   /// lower bound if the peer has more than 100,000 pins and they are not cached.
   public PinStore.Tally lastReplicas(String peer) {
     Set<String> peers = counted.get();
+    Topology fleet = topology.get();
+    Predicate<Replicas> last =
+        replicas -> Assessment.of(replicas, peers::contains, fleet).dependsOn(peer::equals);
     long count = 0;
     Cid after = null;
     for (int i = 0; i < PEER_PAGES_MAX; i++) {
       PinStore.PinPage page = store.placed(peer, PinDigests.allBuckets(), after, PAGE);
-      count +=
-          page.pins().stream()
-              .filter(pin -> Replicas.of(pin, List.of()).dependsOn(peer, peers))
-              .count();
+      count += page.pins().stream().map(Replicas::of).filter(last).count();
       if (page.next() == null) {
         return new PinStore.Tally(count, true);
       }
       TableUpdater running = updater;
       if (running != null && running.hasAllPins() && counts.current()) {
         HealthTable table = running.table();
-        return new PinStore.Tally(
-            table.countMatches(replicas -> replicas.dependsOn(peer, peers)), true);
+        return new PinStore.Tally(table.countMatches(last), true);
       }
       after = Cid.parse(page.next());
     }

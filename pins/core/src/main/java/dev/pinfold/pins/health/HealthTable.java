@@ -3,6 +3,9 @@ package dev.pinfold.pins.health;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Requirement;
 import dev.pinfold.model.Tier;
+import dev.pinfold.pins.assessment.Replica;
+import dev.pinfold.pins.assessment.ReplicaState;
+import dev.pinfold.pins.assessment.Replicas;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// health, so a listing reads only leaves with a match.
 ///
 /// ```
-/// row = length:2 health:1 cidLength:1 cid since:8 stage:1 min:2 max:2 holders fetchers policy
+/// row = length:2 health:1 cidLength:1 cid since:8 stage:1 wanted:1 min:2 max:2 replicas policy
 /// policy = count:2 (classNumber:2 min:2 max:2 tierNumber:2)... preferring:1
-/// holders, fetchers = count:2 peerNumber:2...
+/// replicas = count:2 (peerNumber:2 state:1 partial:1)...
 /// ```
 ///
 /// Thread-safe. After a failed write the table must be discarded.
@@ -37,6 +40,7 @@ final class HealthTable implements AutoCloseable {
   private static final int CID_OFFSET = 4;
   private static final PinHealth[] HEALTHS = PinHealth.values();
   private static final Replicas.Stage[] STAGES = Replicas.Stage.values();
+  private static final ReplicaState[] STATES = ReplicaState.values();
 
   /// @param since the Unix time in milliseconds at which the table got this health
   record Row(Cid cid, Replicas replicas, PinHealth health, long since) {}
@@ -248,10 +252,10 @@ final class HealthTable implements AutoCloseable {
     Replicas replicas =
         new Replicas(
             STAGES[buffer.get()],
+            buffer.get() != 0,
             buffer.getChar(),
             buffer.getChar(),
-            decodePeers(),
-            decodePeers(),
+            decodeReplicas(),
             decodeRequirements(),
             buffer.get() != 0);
     return new Row(Cid.of(keyAt(at)), replicas, healthAt(at), since);
@@ -270,21 +274,19 @@ final class HealthTable implements AutoCloseable {
     return Arrays.asList(all);
   }
 
-  private List<String> decodePeers() {
-    String[] ids = new String[buffer.getChar()];
-    Arrays.setAll(ids, _ -> peers.get(buffer.getChar()));
-    return Arrays.asList(ids);
+  private List<Replica> decodeReplicas() {
+    Replica[] all = new Replica[buffer.getChar()];
+    Arrays.setAll(
+        all,
+        _ -> new Replica(peers.get(buffer.getChar()), STATES[buffer.get()], buffer.get() != 0));
+    return Arrays.asList(all);
   }
 
   private byte[] encode(Row row) {
     byte[] key = row.cid().bytes();
     Replicas replicas = row.replicas();
-    int numbers =
-        5
-            + 4 * replicas.requirements().size()
-            + replicas.holders().size()
-            + replicas.fetchers().size();
-    byte[] encoded = new byte[CID_OFFSET + key.length + Long.BYTES + 2 + Character.BYTES * numbers];
+    int numbers = 4 + 4 * replicas.requirements().size() + 2 * replicas.all().size();
+    byte[] encoded = new byte[CID_OFFSET + key.length + Long.BYTES + 3 + Character.BYTES * numbers];
     ByteBuffer out =
         ByteBuffer.wrap(encoded)
             .putChar((char) encoded.length)
@@ -293,11 +295,14 @@ final class HealthTable implements AutoCloseable {
             .put(key)
             .putLong(row.since())
             .put((byte) replicas.stage().ordinal())
+            .put((byte) (replicas.isWanted() ? 1 : 0))
             .putChar((char) Math.min(replicas.min(), Character.MAX_VALUE))
             .putChar((char) Math.min(replicas.max(), Character.MAX_VALUE));
-    for (List<String> ids : List.of(replicas.holders(), replicas.fetchers())) {
-      out.putChar((char) ids.size());
-      ids.forEach(id -> out.putChar((char) (int) peerNumbers.computeIfAbsent(id, this::addPeer)));
+    out.putChar((char) replicas.all().size());
+    for (Replica each : replicas.all()) {
+      out.putChar((char) (int) peerNumbers.computeIfAbsent(each.peer(), this::addPeer))
+          .put((byte) each.state().ordinal())
+          .put((byte) (each.partial() ? 1 : 0));
     }
     out.putChar((char) replicas.requirements().size());
     for (Requirement each : replicas.requirements()) {

@@ -2,7 +2,7 @@ package dev.pinfold.pins.health;
 
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Topology;
-import java.util.List;
+import dev.pinfold.pins.assessment.Replicas;
 import java.util.Locale;
 import java.util.function.Predicate;
 
@@ -33,6 +33,11 @@ public enum PinHealth {
   ///
   /// @param counted selects the peers whose replicas count
   public static PinHealth of(Pin pin, Predicate<String> counted) {
-    return Replicas.of(pin, List.of()).health(counted, Topology.NONE);
+    return of(Replicas.of(pin), counted, Topology.NONE);
+  }
+
+  /// Judges decoded replicas in a fleet with these counted peers.
+  public static PinHealth of(Replicas replicas, Predicate<String> counted, Topology topology) {
+    return HealthRule.of(replicas, counted, topology);
   }
 }

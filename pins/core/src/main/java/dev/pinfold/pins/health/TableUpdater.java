@@ -7,6 +7,7 @@ import dev.pinfold.model.PinDigests;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.assessment.Replicas;
 import dev.pinfold.pins.health.HealthTable.Row;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -237,17 +238,20 @@ final class TableUpdater {
   }
 
   private void put(Pin pin) {
-    Replicas replicas = Replicas.read(pin, store);
+    Replicas replicas = StorageHistory.replicasOf(pin, store).withoutTimes();
     table.update(pin.cid(), before -> judge(pin.cid(), replicas, before));
   }
 
   private @Nullable Row judge(Cid cid, Replicas replicas, @Nullable Row before) {
-    PinHealth health = replicas.health(counted::contains, topology);
+    PinHealth health = HealthRule.of(replicas, counted::contains, topology);
     // A row is needed if the return of a peer could change the health.
     if (!keepsHealthy
         && health == PinHealth.HEALTHY
-        && replicas.health(_ -> true, topology) == health) {
-      crowded = crowded || replicas.sharesDomain(topology) || replicas.isOffTier(topology);
+        && HealthRule.of(replicas, _ -> true, topology) == health) {
+      crowded =
+          crowded
+              || HealthRule.sharesDomain(replicas, topology)
+              || HealthRule.isOffTier(replicas, topology);
       return null;
     }
     return new Row(

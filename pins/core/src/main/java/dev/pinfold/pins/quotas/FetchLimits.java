@@ -1,6 +1,7 @@
 package dev.pinfold.pins.quotas;
 
 import dev.pinfold.base.access.Actor;
+import dev.pinfold.model.Charges;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
@@ -300,7 +301,7 @@ public final class FetchLimits {
     private boolean expectsSize(Pin pin, String peer) {
       Placement placement = Objects.requireNonNull(pin.placements().get(peer));
       return !check.undecided(pin).isEmpty()
-          && SizeRules.isMeasurable(pin.cid())
+          && Charges.isMeasurable(pin.cid())
           && !(SizeRules.awaitsSize(placement) && isOlder(placement, MEASURE_TIMEOUT));
     }
   }

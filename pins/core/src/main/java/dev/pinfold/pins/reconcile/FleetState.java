@@ -1,9 +1,10 @@
 package dev.pinfold.pins.reconcile;
 
 import dev.pinfold.model.Pin;
-import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.allocation.Candidates;
+import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.assessment.Standing;
 import dev.pinfold.pins.hosts.HostState;
 import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.hosts.PeerModes;
@@ -112,12 +113,13 @@ public final class FleetState {
     return setting(peer).base() == PeerMode.DRAINING;
   }
 
+  Assessment assess(Pin pin) {
+    return Assessment.of(pin, confirmations(), now);
+  }
+
   /// Returns the live peers with a pinned placement.
   List<String> sources(Pin pin) {
-    return pin.placements().entrySet().stream()
-        .filter(each -> each.getValue().status() == PlacementStatus.PINNED && isLive(each.getKey()))
-        .map(Map.Entry::getKey)
-        .toList();
+    return assess(pin).peers(Standing.LIVE);
   }
 
   /// Returns a hash of everything that can remove an [Obstacle]. It is the same on every server.

@@ -1,19 +1,18 @@
 package dev.pinfold.pins.reconcile;
 
-import dev.pinfold.model.Charges;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinDigests;
-import dev.pinfold.model.PinMode;
-import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.assessment.Replica;
+import dev.pinfold.pins.assessment.Replicas;
 import dev.pinfold.pins.health.PinHealth;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One page of the pins that would lack replicas without some peers. It reads only their pins.
@@ -32,7 +31,11 @@ public record OutageImpact(List<Cid> unavailable, long underReplicated, @Nullabl
   /// @param token the previous page's token for the same peers, or null
   /// @throws IllegalArgumentException if the token names another peer
   public static OutageImpact of(
-      PinStore store, List<String> peers, Set<String> counted, @Nullable String token) {
+      PinStore store,
+      List<String> peers,
+      Set<String> counted,
+      Topology topology,
+      @Nullable String token) {
     String[] position = (token == null ? peers.getFirst() : token).split("/", 2);
     int index = peers.indexOf(position[0]);
     if (index < 0) {
@@ -49,16 +52,15 @@ public record OutageImpact(List<Cid> unavailable, long underReplicated, @Nullabl
           store.placed(
               peer, PinDigests.allBuckets(), after == null ? null : Cid.parse(after), PAGE);
       for (Pin pin : page.pins()) {
-        if (hasOnlyDirectPins(pin)) {
-          if (isFirst(peer, peers, pin, _ -> true)) {
-            unavailable.add(pin.cid());
-          }
-        } else if (isFirst(peer, peers, pin, status -> status == PlacementStatus.PINNED)) {
-          switch (PinHealth.of(pin, remaining::contains)) {
-            case UNAVAILABLE -> unavailable.add(pin.cid());
-            case UNDER_REPLICATED -> underReplicated++;
-            default -> {}
-          }
+        Replicas replicas = Replicas.of(pin);
+        if (!isFirst(peer, peers, replicas)) {
+          continue;
+        }
+        if (Assessment.of(replicas, counted::contains, topology).dependsOn(peers::contains)) {
+          unavailable.add(pin.cid());
+        } else if (PinHealth.of(replicas, remaining::contains, topology)
+            == PinHealth.UNDER_REPLICATED) {
+          underReplicated++;
         }
       }
       after = page.next();
@@ -70,18 +72,11 @@ public record OutageImpact(List<Cid> unavailable, long underReplicated, @Nullabl
         unavailable, underReplicated, peers.get(index) + (after == null ? "" : "/" + after));
   }
 
-  /// Returns whether a recursive request has queued all replicas of a stored direct pin again. Any
-  /// of its peers may then be the only one that has the block.
-  private static boolean hasOnlyDirectPins(Pin pin) {
-    return pin.size() == 0 && Charges.expected(pin, PinMode.DIRECT) > 0 && !Planner.hasHolder(pin);
-  }
-
   /// A pin on several of the peers counts once.
-  private static boolean isFirst(
-      String peer, List<String> peers, Pin pin, Predicate<PlacementStatus> holds) {
-    return pin.placements().entrySet().stream()
-        .filter(each -> holds.test(each.getValue().status()))
-        .map(Map.Entry::getKey)
+  private static boolean isFirst(String peer, List<String> peers, Replicas replicas) {
+    return replicas.all().stream()
+        .filter(each -> each.isPinned() || each.partial())
+        .map(Replica::peer)
         .filter(peers::contains)
         .limit(1)
         .anyMatch(peer::equals);

@@ -5,9 +5,9 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.assessment.Standing;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.OverQuota;
-import dev.pinfold.pins.rules.SurplusRule;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +38,7 @@ public record PendingUploads(PinStore store, Registry registry) {
   /// Returns the first page of uploads that lack their minimum of safe replicas, or null if there
   /// are none.
   @Nullable Obstacle find(String peer, FleetState state) {
-    List<Cid> roots =
-        roots(
-            peer,
-            state,
-            pin -> !SurplusRule.hasSafeMinimum(pin, state.confirmations(), state.now()));
+    List<Cid> roots = roots(peer, state, pin -> !state.assess(pin).hasMinimum(Standing.SAFE));
     return roots.isEmpty()
         ? null
         : new Obstacle(Obstacle.Reason.UPLOAD, roots.size(), roots.getFirst().toString());

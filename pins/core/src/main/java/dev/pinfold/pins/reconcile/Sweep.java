@@ -9,6 +9,8 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.assessment.Standing;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.Throttle;
 import dev.pinfold.pins.requests.StoreFailures;
@@ -196,9 +198,7 @@ final class Sweep {
         .filter(pin -> Planner.concerns(id, pin))
         .collect(
             Collectors.groupingBy(
-                pin -> Urgency.of(pin, state.sources(pin).size()),
-                TreeMap::new,
-                Collectors.toList()))
+                pin -> Urgency.of(state.assess(pin)), TreeMap::new, Collectors.toList()))
         .values()
         .forEach(waiting::addAll);
     record.pass.visited += page.pins().size();
@@ -215,10 +215,11 @@ final class Sweep {
         id.reason() == SweepId.Reason.REMOVED && state.find(id.target()) == null
             ? id.target()
             : null;
-    int live = state.sources(pin).size();
-    int urgency = Urgency.of(pin, live);
+    Assessment assessment = state.assess(pin);
+    int urgency = Urgency.of(assessment);
+    boolean last = urgency == Urgency.LAST_REPLICA || assessment.peers(Standing.LIVE).size() == 1;
     boolean urgent = urgency <= record.level && urgency < Urgency.MOVE;
-    boolean suspended = removed == null && live != 1 && isSuspended(pin, state);
+    boolean suspended = removed == null && !last && isSuspended(pin, state);
     Predicate<String> busy = _ -> suspended;
     if (!suspended && Planner.isLimited(pin)) {
       transfers.adopt(state);
@@ -298,7 +299,7 @@ final class Sweep {
   /// Records what a pin still lacks after the allocator has done all that it can.
   private void conclude(Pin pin, FleetState state) {
     if (isDraining(state)) {
-      DrainRule.Dependency dependency = DrainRule.judge(pin, id.target(), state, context.store());
+      DrainRule.Dependency dependency = DrainRule.judge(pin, id.target(), state);
       if (dependency == null) {
         return;
       }
@@ -315,9 +316,7 @@ final class Sweep {
       }
     } else if (id.reason() == SweepId.Reason.LOST
         && state.isLost(id.target())
-        && !pin.isReleased()
-        && pin.allocations().stream().filter(peer -> !state.isLost(peer)).count()
-            < pin.replicationMin()) {
+        && !state.assess(pin).hasAssignedMinimum(peer -> !state.isLost(peer))) {
       note(Obstacle.of(Obstacle.Reason.NO_TARGET, pin, ""));
     }
   }

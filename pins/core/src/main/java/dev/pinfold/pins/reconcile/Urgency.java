@@ -1,9 +1,11 @@
 package dev.pinfold.pins.reconcile;
 
-import dev.pinfold.model.Pin;
+import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.assessment.ClassReplicas;
+import dev.pinfold.pins.assessment.Standing;
 
 /// The order of the reconciler's work, lowest number first. The numbers are stored. Below [#MOVE],
-/// the urgency of a repair is the pin's number of live replicas.
+/// the urgency of a repair is the number of live replicas in the pin's weakest class.
 final class Urgency {
 
   static final int LAST_REPLICA = 1;
@@ -19,10 +21,16 @@ final class Urgency {
 
   private Urgency() {}
 
-  static int of(Pin pin, int liveReplicas) {
-    if (liveReplicas == 0) {
+  static int of(Assessment assessment) {
+    if (assessment.peers(Standing.LIVE).isEmpty()) {
       return SEARCH;
     }
-    return liveReplicas >= pin.replicationMax() ? MOVE : Math.min(liveReplicas, MOVE - 1);
+    int urgency = MOVE;
+    for (ClassReplicas each : assessment.classes()) {
+      if (!each.isComplete()) {
+        urgency = Math.clamp(each.count(Standing.LIVE), LAST_REPLICA, Math.min(urgency, MOVE - 1));
+      }
+    }
+    return urgency;
   }
 }

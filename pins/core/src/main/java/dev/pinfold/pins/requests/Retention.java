@@ -7,13 +7,12 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
-import dev.pinfold.model.Placement;
-import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Confirmations;
+import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.assessment.Standing;
 import dev.pinfold.pins.rules.DirectRules;
-import dev.pinfold.pins.rules.SurplusRule;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -78,10 +77,14 @@ record Retention(Cid successorCid, RequestId successor) {
     if (next == null || request == null) {
       return false;
     }
+    Assessment assessment = Assessment.of(next, confirmations, now);
+    // A pin on all peers is `pinned` with one copy. Waiting for every live holder of the root keeps
+    // the number of copies from dropping to one.
     return next.statusOf(request) != PinStatus.PINNED
-        || SurplusRule.safeCopies(next, request.id(), confirmations, now)
-            < Math.max(1, request.replicationMin())
-        || (request.replicationMin() < 0 && isAnyHolderFetching(root, next, confirmations, now));
+        || !assessment.isSafeFor(next, request)
+        || (request.replicationMin() < 0
+            && Assessment.of(root, confirmations, now).peers(Standing.LIVE).stream()
+                .anyMatch(assessment::awaits));
   }
 
   /// Returns the successor, or null if it was removed.
@@ -92,23 +95,5 @@ record Retention(Cid successorCid, RequestId successor) {
             .filter(ref -> masked(ref.id()).equals(successor))
             .findAny()
             .orElse(null);
-  }
-
-  /// A pin on all peers is `pinned` with one copy. Waiting for every live holder of the root keeps
-  /// the number of copies from dropping to one.
-  private static boolean isAnyHolderFetching(
-      Pin root, Pin next, Confirmations confirmations, Instant now) {
-    for (Map.Entry<String, Placement> held : root.placements().entrySet()) {
-      Placement fetching = next.placements().get(held.getKey());
-      if (held.getValue().status() == PlacementStatus.PINNED
-          && confirmations.isLive(held.getKey())
-          && fetching != null
-          && (fetching.due() != null
-              || (fetching.status() == PlacementStatus.PINNED
-                  && !SurplusRule.isSafe(held.getKey(), fetching, confirmations, now)))) {
-        return true;
-      }
-    }
-    return false;
   }
 }

@@ -20,8 +20,8 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.assessment.Assessment;
 import dev.pinfold.pins.names.NameRecords;
-import dev.pinfold.pins.rules.SurplusRule;
 import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.PinWriter;
 import java.lang.System.Logger;
@@ -317,10 +317,12 @@ public final class Retentions {
     if (newest == null) {
       return List.of();
     }
-    long safeCopies =
-        newest.isRejected()
-            ? 0
-            : SurplusRule.safeCopies(newest.pin(), replaced.id(), confirmations, now);
+    Assessment assessment = Assessment.of(newest.pin(), confirmations, now);
+    int safeCopies =
+        newest.pin().requests().stream()
+            .filter(ref -> ref.id().equals(replaced.id()) && ref.isActive())
+            .mapToInt(ref -> assessment.safeFor(newest.pin(), ref))
+            .sum();
     List<Root> roots = new ArrayList<>();
     for (PinRequest retention : older) {
       Root root = root(retention);

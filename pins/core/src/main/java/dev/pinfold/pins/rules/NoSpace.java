@@ -4,6 +4,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.assessment.Cause;
 import java.time.Instant;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,20 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// Another peer takes over at once. The placement never uses up its attempts, so it waits if there
 /// is no other peer. A pin fails only if it is too large for the whole disk of each of its peers.
 public final class NoSpace {
-  /// The start of the errors. It is part of the agent protocol, like [#TOO_LARGE].
-  private static final String PREFIX = "not enough disk space";
-
-  private static final String TOO_LARGE = PREFIX + ": the content is too large";
-
   private NoSpace() {}
 
   /// Returns whether an error is a daemon's own report of a full disk, which its agent passes on.
   public static boolean isFailedWrite(String error) {
-    return error.endsWith("no space left on device") || error.endsWith("disk quota exceeded");
+    return Cause.of(error) == Cause.DISK_FULL;
   }
 
   public static boolean isError(String error) {
-    return error.startsWith(PREFIX) || isFailedWrite(error);
+    return Cause.of(error).isLackOfSpace();
   }
 
   public static boolean hasFailed(Placement placement) {
@@ -69,15 +65,15 @@ public final class NoSpace {
     if (!isError(error)) {
       return error;
     }
-    return isTemporary(error) ? PREFIX : TOO_LARGE;
+    return isTemporary(error) ? Cause.NO_SPACE_PREFIX : Cause.TOO_LARGE_PREFIX;
   }
 
   /// Returns whether freeing space could remedy an error.
   public static boolean isTemporary(String error) {
-    return isError(error) && !error.startsWith(TOO_LARGE);
+    return isError(error) && Cause.of(error) != Cause.TOO_LARGE;
   }
 
   private static boolean isTooLarge(Placement placement) {
-    return hasFailed(placement) && placement.error().startsWith(TOO_LARGE);
+    return hasFailed(placement) && Cause.of(placement.error()) == Cause.TOO_LARGE;
   }
 }

@@ -1,7 +1,6 @@
 package dev.pinfold.pins.rules;
 
 import dev.pinfold.model.Pin;
-import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
@@ -9,6 +8,9 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.assessment.Cause;
+import dev.pinfold.pins.assessment.ReplicaState;
+import dev.pinfold.pins.assessment.Replicas;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -18,8 +20,7 @@ import java.util.function.Predicate;
 /// the start of its error, so stores, exports and older versions treat it as any other failure.
 public final class OverQuota {
 
-  /// The start of the error. It is part of the agent protocol.
-  private static final String PREFIX = "byte quota exceeded";
+  private static final String PREFIX = Cause.OVER_QUOTA_PREFIX;
 
   /// The error of a stopped fetch that the server does not accept as an exceeded quota.
   public static final String OUTDATED = "the fetch stopped at a byte limit that no longer applies";
@@ -45,19 +46,17 @@ public final class OverQuota {
   /// Returns whether an acknowledgement reports this failure.
   public static boolean isReported(Command.Acknowledge acknowledge) {
     return acknowledge.observation() == Command.Observation.FAILED
-        && acknowledge.error().startsWith(PREFIX);
+        && Cause.of(acknowledge.error()) == Cause.OVER_QUOTA;
   }
 
   /// Returns whether a placement has failed for this reason and is not retried.
   public static boolean hasFailed(Placement placement) {
-    return placement.status() == PlacementStatus.FAILED
-        && placement.due() == null
-        && placement.error().startsWith(PREFIX);
+    return ReplicaState.of(placement) == ReplicaState.OVER_QUOTA;
   }
 
   /// Returns whether the pin as a whole has failed for this reason.
   public static boolean hasFailed(Pin pin) {
-    return pin.status() == PinStatus.FAILED && hasStopped(pin);
+    return Replicas.hasFailedOnQuota(pin);
   }
 
   /// Returns whether any placement of a pin has failed because of a quota.
@@ -67,8 +66,7 @@ public final class OverQuota {
 
   /// Returns whether a placement's peer can still report a size that fits.
   public static boolean canRefute(Placement placement) {
-    return placement.status() == PlacementStatus.PINNED
-        || (placement.status().intent() == PinIntent.HELD && placement.due() != null);
+    return placement.status() == PlacementStatus.PINNED || ReplicaState.of(placement).isArriving();
   }
 
   /// Returns the status of a pin as [PinStatus#of(Collection, int, PinStatus)] does, except that an

@@ -14,6 +14,11 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.assessment.Cause;
+import dev.pinfold.pins.assessment.ReplicaState;
+import dev.pinfold.pins.assessment.Replicas;
+import dev.pinfold.pins.assessment.Standing;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,9 +37,6 @@ public final class PlacementRules {
 
   private static final String OUTSIDE =
       "the peer is outside the pin's storage class and does not fetch it";
-
-  /// The start of the error of a failed repair. It is part of the agent protocol.
-  private static final String DAMAGED = "the replica is damaged";
 
   private PlacementRules() {}
 
@@ -75,7 +77,7 @@ public final class PlacementRules {
   }
 
   private static boolean isFetching(Placement placement) {
-    return placement.status().intent() == PinIntent.HELD && placement.due() != null;
+    return ReplicaState.of(placement).isArriving();
   }
 
   /// The next version of a pin, with the placements that its requests ask for.
@@ -94,7 +96,7 @@ public final class PlacementRules {
       List<PinEvent> events) {
     Pin basis = retry == Retry.ALL ? requeued(pin, now, version) : pin;
     return apply(
-        pin, allocate(basis, allocator, request, retry, true), retry, now, version, events);
+        pin, allocate(basis, allocator, request, retry, true, now), retry, now, version, events);
   }
 
   private static Pin apply(
@@ -145,7 +147,7 @@ public final class PlacementRules {
 
   /// Returns whether a peer gets no work for a placement, because it is outside the pin's classes.
   public static boolean isSuspended(Placement placement) {
-    return placement.status() == PlacementStatus.QUEUED && placement.due() == null;
+    return ReplicaState.of(placement) == ReplicaState.SUSPENDED;
   }
 
   /// Schedules the unpins of the suspended placements if the pin has failed on a quota. Other peers
@@ -179,14 +181,23 @@ public final class PlacementRules {
       @Nullable String leaving) {}
 
   private static Allocation allocate(
-      Pin pin, Allocator allocator, @Nullable PinSpec request, Retry retry, boolean improving) {
+      Pin pin,
+      Allocator allocator,
+      @Nullable PinSpec request,
+      Retry retry,
+      boolean improving,
+      Instant now) {
     if (pin.isSharded() || pin.isReleased()) {
       List<String> listed = pin.isSharded() ? nominalAllocations(pin, allocator) : List.of();
       return new Allocation(List.of(), listed, _ -> false, null);
     }
     List<Requirement> requirements = Requirement.of(pin);
     Confirmations confirmations = allocator.confirmations();
-    List<String> current = confirmations == null ? current(pin) : ranked(pin, confirmations);
+    Assessment assessment =
+        confirmations == null || pin.placements().isEmpty()
+            ? null
+            : Assessment.of(pin, confirmations, now);
+    List<String> current = assessment == null ? current(pin) : ranked(pin, assessment);
     String leaving =
         allocator.moveSource() == null ? PlacementNotes.leaving(pin) : allocator.moveSource();
     Set<String> pinned = peers(pin, PlacementRules::isPinned);
@@ -218,16 +229,14 @@ public final class PlacementRules {
       chosen = union(chosen, allocator.allocate(demand, constraints));
     }
     List<String> retained =
-        confirmations == null
-            ? List.of()
-            : SurplusRule.retained(pin, current, chosen, confirmations);
+        assessment == null ? List.of() : SurplusRule.retained(assessment, current, chosen);
     List<String> peers = union(chosen, retained);
     // A move ends once all chosen replicas are confirmed, even if its source has to stay.
     boolean moving =
         leaving != null
-            && confirmations != null
+            && assessment != null
             && retained.contains(leaving)
-            && SurplusRule.confirmed(pin, chosen, confirmations).size() < chosen.size();
+            && !assessment.peers(Standing.CONFIRMED).containsAll(chosen);
     Requirement first = requirements.getFirst();
     return new Allocation(
         peers,
@@ -242,13 +251,19 @@ public final class PlacementRules {
   /// are retrying: two damaged replicas whose retries alternate must not count for each other.
   private static Set<String> failed(Pin pin) {
     boolean damaged = !peers(pin, PlacementRules::isDamaged).isEmpty();
-    return peers(pin, each -> needsSubstitute(each) || (damaged && isRetrying(each)));
+    return peers(
+        pin, each -> ReplicaState.of(each).needsSubstitute() || (damaged && isRetrying(each)));
   }
 
   /// Returns the number of failures that use up no substitute of one class. They are those of a
   /// full disk or a damaged replica, and those that the replicas of the other classes can have.
   private static int excusedFailures(Pin pin, List<Requirement> all, Requirement own) {
-    int excused = peers(pin, each -> NoSpace.hasFailed(each) || isDamaged(each)).size();
+    int excused =
+        peers(
+                pin,
+                each ->
+                    each.status() == PlacementStatus.FAILED && Cause.of(each.error()).isPeerFault())
+            .size();
     for (Requirement other : all) {
       if (!other.equals(own)) {
         excused += other.isEverywhere() ? pin.placements().size() : other.max();
@@ -259,14 +274,13 @@ public final class PlacementRules {
 
   /// Returns the assigned peers and those whose unpin must be cancelled. If they may be too many,
   /// the confirmed replicas come first.
-  private static List<String> ranked(Pin pin, Confirmations confirmations) {
-    if (pin.placements().isEmpty()) {
-      return current(pin);
+  private static List<String> ranked(Pin pin, Assessment assessment) {
+    List<String> current = union(current(pin), SurplusRule.reclaimed(assessment));
+    if (current.size() <= pin.replicationMax()) {
+      return current;
     }
-    List<String> current = union(current(pin), SurplusRule.reclaimed(pin, confirmations));
-    return current.size() <= pin.replicationMax()
-        ? current
-        : union(SurplusRule.confirmed(pin, current, confirmations), current);
+    List<String> confirmed = assessment.peers(Standing.CONFIRMED);
+    return union(current.stream().filter(confirmed::contains).toList(), current);
   }
 
   /// A request's preference has no effect on the replicas of other classes.
@@ -335,25 +349,17 @@ public final class PlacementRules {
       return pin;
     }
     return apply(
-        pin, allocate(pin, allocator, null, Retry.NONE, false), Retry.NONE, now, version, events);
+        pin,
+        allocate(pin, allocator, null, Retry.NONE, false, now),
+        Retry.NONE,
+        now,
+        version,
+        events);
   }
 
   private static boolean needsReview(Pin pin, @Nullable Confirmations confirmations) {
-    List<Requirement> requirements = Requirement.of(pin);
-    boolean counted =
-        requirements.stream().anyMatch(each -> !each.isEverywhere() || each.tier() != null);
-    if (counted && pin.allocations().size() > pin.replicationMax()) {
-      return true;
-    }
-    for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
-      if ((counted && needsSubstitute(entry.getValue()))
-          || (confirmations != null
-              && entry.getValue().status().intent() == PinIntent.HELD
-              && confirmations.topology().mustLeave(requirements, entry.getKey()))) {
-        return true;
-      }
-    }
-    return false;
+    Topology topology = confirmations == null ? Topology.NONE : confirmations.topology();
+    return Assessment.of(Replicas.of(pin), _ -> true, topology).needsReallocation();
   }
 
   /// The peers of a pin, the first choice first. One that all peers should hold names none.
@@ -390,17 +396,11 @@ public final class PlacementRules {
 
   /// Returns whether an error reports a replica with a block that could not be repaired.
   public static boolean isDamage(String error) {
-    return error.startsWith(DAMAGED);
+    return Cause.of(error) == Cause.DAMAGED;
   }
 
   private static boolean isRetrying(Placement placement) {
     return placement.status() == PlacementStatus.PINNING && placement.attempts() > 0;
-  }
-
-  /// Returns whether a peer has used up its attempts, or cannot repair its replica in place.
-  public static boolean needsSubstitute(Placement placement) {
-    return placement.status() == PlacementStatus.FAILED
-        && (placement.due() == null || isDamaged(placement) || NoSpace.hasFailed(placement));
   }
 
   /// The status of a pin as a whole, with these placements. One that all peers should hold needs

@@ -2,7 +2,6 @@ package dev.pinfold.pins.rules;
 
 import dev.pinfold.model.Charges;
 import dev.pinfold.model.Cid;
-import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinStatus;
@@ -38,16 +37,7 @@ public final class SizeRules {
   /// The progress of a placement whose peer has the content, while a quota is undecided.
   public static final String AWAITING_SIZE = "waiting for the size of the content to be confirmed";
 
-  private static final Multihash EMPTY_BLOCK =
-      Cid.parse("bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku").multihash();
-
   private SizeRules() {}
-
-  /// Returns false for empty content, which never gets a size, because 0 means unknown.
-  public static boolean isMeasurable(Cid cid) {
-    Multihash hash = cid.multihash();
-    return !hash.equals(EMPTY_BLOCK) && hash.digestLength() > 0;
-  }
 
   /// Returns whether a report has a plausible size of the complete content.
   public static boolean isMeasurement(Acknowledge report) {

@@ -1,14 +1,13 @@
 package dev.pinfold.pins.space;
 
 import dev.pinfold.model.Pin;
-import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
-import dev.pinfold.model.Requirement;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
-import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.assessment.Replicas;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.rules.NoSpace;
 import dev.pinfold.pins.work.PinWriter;
@@ -113,24 +112,7 @@ final class WaitingPins {
   /// Returns whether enough other peers have or are fetching a pin, so that a retry would only
   /// create garbage.
   private boolean hasSubstitutes(Pin pin) {
-    List<String> others =
-        pin.placements().entrySet().stream()
-            .filter(
-                each ->
-                    each.getValue().status().intent() == PinIntent.HELD
-                        && each.getValue().status() != PlacementStatus.FAILED)
-            .map(Map.Entry::getKey)
-            .filter(fleet.available())
-            .toList();
-    Topology topology = fleet.topology().get();
-    for (Requirement requirement : Requirement.of(pin)) {
-      Topology.Pool pool = topology.pool(requirement.storageClass());
-      if (requirement.isEverywhere()
-          || others.stream().filter(pool::allows).count() < requirement.max()) {
-        return false;
-      }
-    }
-    return true;
+    return Assessment.of(Replicas.of(pin), fleet.available(), fleet.topology().get()).isSaturated();
   }
 
   private static boolean isWaiting(@Nullable Placement placement) {

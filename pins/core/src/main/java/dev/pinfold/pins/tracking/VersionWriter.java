@@ -12,6 +12,7 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.assessment.Assessment;
 import dev.pinfold.pins.names.NameError;
 import dev.pinfold.pins.names.NameRecords;
 import dev.pinfold.pins.names.TrackedName;
@@ -21,7 +22,6 @@ import dev.pinfold.pins.names.Versions;
 import dev.pinfold.pins.names.Versions.Creation;
 import dev.pinfold.pins.names.Versions.Version;
 import dev.pinfold.pins.requests.Retentions;
-import dev.pinfold.pins.rules.SurplusRule;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Withdrawal;
 import java.time.Instant;
@@ -204,9 +204,7 @@ record VersionWriter(Services services, NameRecords records) {
         || services.pins().isDenied(version.cid())) {
       return false;
     }
-    boolean safe =
-        SurplusRule.safeCopies(pin, ref.id(), services.peers().confirmations(), now)
-            >= Math.max(1, ref.replicationMin());
+    boolean safe = Assessment.of(pin, services.peers().confirmations(), now).isSafeFor(pin, ref);
     if (!safe) {
       services.pins().requestSyncs(pin);
     }

@@ -3,7 +3,7 @@ package dev.pinfold.pins.work;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Confirmations;
-import dev.pinfold.pins.rules.SurplusRule;
+import dev.pinfold.pins.assessment.Assessment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -147,13 +147,6 @@ public final class Arrivals {
 
   /// Asks the holders of a pin whose replicas are not known to be on disk for an early heartbeat.
   public void requestSyncs(Pin pin, Confirmations confirmations, Instant now) {
-    pin.placements()
-        .forEach(
-            (peer, placement) -> {
-              if (confirmations.isConfirmed(peer, placement)
-                  && !SurplusRule.isSafe(peer, placement, confirmations, now)) {
-                requestSync(peer, now);
-              }
-            });
+    Assessment.of(pin, confirmations, now).unsynced().forEach(peer -> requestSync(peer, now));
   }
 }

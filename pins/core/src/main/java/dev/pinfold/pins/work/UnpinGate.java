@@ -5,6 +5,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.assessment.Assessment;
 import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.rules.SurplusRule;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -68,7 +70,9 @@ public final class UnpinGate {
     if (!SurplusRule.isLeaving(pin, peer)) {
       return true;
     }
-    SurplusRule.Verdict verdict = SurplusRule.judge(pin, peer, confirmations, now);
+    Assessment assessment = Assessment.of(pin, confirmations, now);
+    Instant decided = Objects.requireNonNull(pin.placements().get(peer)).assigned();
+    SurplusRule.Verdict verdict = SurplusRule.judge(assessment, peer, decided);
     if (confirmations.isLive(peer)) {
       switch (verdict) {
         case KEEP -> needed.add(pin.cid());
@@ -76,7 +80,7 @@ public final class UnpinGate {
           pin.placements().keySet().stream()
               .filter(other -> !SurplusRule.isLeaving(pin, other))
               .forEach(awaited::add);
-          for (String keeper : SurplusRule.toHash(pin, peer, confirmations, now)) {
+          for (String keeper : assessment.toHash(peer, decided)) {
             checks.computeIfAbsent(keeper, _ -> new ArrayList<>()).add(pin);
           }
         }

@@ -8,6 +8,9 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Requirement;
 import dev.pinfold.model.Tier;
+import dev.pinfold.pins.assessment.Replica;
+import dev.pinfold.pins.assessment.ReplicaState;
+import dev.pinfold.pins.assessment.Replicas;
 import dev.pinfold.pins.health.HealthTable.Row;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -33,15 +36,21 @@ class HealthTableTest {
   private Row randomRow() {
     int n = random.nextInt(20_000);
     byte[] digest = ByteBuffer.allocate(4 + n % 125).putInt(n).array();
-    List<String> holders = PEERS.subList(0, random.nextInt(4) == 0 ? 997 : random.nextInt(4));
+    ReplicaState[] states = ReplicaState.values();
+    List<Replica> replicas =
+        PEERS.subList(0, random.nextInt(4) == 0 ? 1_000 : random.nextInt(7)).stream()
+            .map(
+                peer ->
+                    new Replica(peer, states[random.nextInt(states.length)], random.nextBoolean()))
+            .toList();
     return new Row(
         Cid.v1(Cid.RAW, Multihash.of(Multihash.IDENTITY, digest)),
         new Replicas(
             Replicas.Stage.REPLICATED,
+            random.nextBoolean(),
             2,
             3,
-            holders,
-            PEERS.subList(997, 1_000),
+            replicas,
             List.of(new Requirement("eu", 2, 3, Tier.COLD), new Requirement("", 1, -1, null)),
             true),
         PinHealth.values()[random.nextInt(PinHealth.values().length)],

@@ -3,11 +3,8 @@ package dev.pinfold.pins.hosts;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.model.Placement;
-import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Topology;
-import dev.pinfold.pins.rules.SurplusRule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -19,8 +16,7 @@ class HostStatesTest {
 
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
   private static final String PEER = "a";
-  private static final Placement REPLICA =
-      Placement.assigned(PlacementStatus.PINNED, 1, START.plusSeconds(1));
+  private static final Instant REPORTED = START.plusSeconds(1);
 
   private record Heartbeat(
       String id,
@@ -46,7 +42,8 @@ class HostStatesTest {
   }
 
   private static boolean isSafe(Confirmations confirmations) {
-    return SurplusRule.isSafe(PEER, REPLICA, confirmations, START.plusSeconds(20));
+    return confirmations.hasConfirmedAll(PEER)
+        && confirmations.isDurable(PEER, REPORTED, Instant.EPOCH, START.plusSeconds(20));
   }
 
   private PeerView confirm() {
@@ -62,19 +59,19 @@ class HostStatesTest {
 
     heartbeat(10, "not asked yet", HostReport.ofSession("second"));
 
-    assertFalse(snapshot(live).isConfirmed(PEER, REPLICA));
+    assertFalse(snapshot(live).hasConfirmedAll(PEER));
     assertFalse(isSafe(snapshot(live)));
   }
 
   @Test
   void snapshot_peerWasRemovedMeanwhile_confirmsNoReplica() {
     PeerView live = confirm();
-    assertTrue(snapshot(live).isConfirmed(PEER, REPLICA));
+    assertTrue(snapshot(live).hasConfirmedAll(PEER));
     assertTrue(isSafe(snapshot(live)));
 
     states.remove(PEER);
 
-    assertFalse(snapshot(live).isConfirmed(PEER, REPLICA));
+    assertFalse(snapshot(live).hasConfirmedAll(PEER));
     assertFalse(isSafe(snapshot(live)));
   }
 }

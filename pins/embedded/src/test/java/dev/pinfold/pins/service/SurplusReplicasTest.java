@@ -231,7 +231,7 @@ class SurplusReplicasTest {
     stage.work.heartbeat(Stage.peer("a", 100), report(1, 0));
     stage.clock.advance(Duration.ofSeconds(1));
     other.heartbeat(Stage.peer("a", 100), report(1, stage.work.confirmationId("a")));
-    assertTrue(other.confirmations().isConfirmed("a", stage.pin(CID).placements().get("a")));
+    assertTrue(other.confirmations().hasConfirmedAll("a"));
   }
 
   @Test
@@ -271,12 +271,6 @@ class SurplusReplicasTest {
         Duration.ofDays(1),
         stage.clock,
         new SecureRandom());
-  }
-
-  private void measure(String peer) {
-    long epoch = stage.pin(CID).placements().get(peer).epoch();
-    stage.work.acknowledge(
-        List.of(new Command.Acknowledge(CID, peer, epoch, Observation.PINNED, "", 100)));
   }
 
   @Test

@@ -19,6 +19,8 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.StorageClass;
+import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.assessment.Standing;
 import dev.pinfold.pins.classes.ClassAlerts;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.names.NamePath;
@@ -27,7 +29,6 @@ import dev.pinfold.pins.names.TrackedName.Settings;
 import dev.pinfold.pins.names.Versions;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
-import dev.pinfold.pins.rules.SurplusRule;
 import dev.pinfold.pins.service.Housekeeping;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
@@ -303,7 +304,8 @@ abstract class ClassesContract extends ContractSection {
             services.pins().replace(bob, first, B, PinSpec.DEFAULT, null).request());
     run();
     assertFalse(
-        SurplusRule.hasSafeMinimum(pin(B), services.peers().confirmations(), clock.instant()));
+        Assessment.of(pin(B), services.peers().confirmations(), clock.instant())
+            .hasMinimum(Standing.SAFE));
     services.pins().replace(bob, second.id(), Samples.v1(3), PinSpec.DEFAULT, null);
     run();
     assertFalse(pin(A).isReleased());
@@ -311,7 +313,8 @@ abstract class ClassesContract extends ContractSection {
     paused.clear();
     run();
     assertTrue(
-        SurplusRule.hasSafeMinimum(pin(B), services.peers().confirmations(), clock.instant()));
+        Assessment.of(pin(B), services.peers().confirmations(), clock.instant())
+            .hasMinimum(Standing.SAFE));
   }
 
   @Test

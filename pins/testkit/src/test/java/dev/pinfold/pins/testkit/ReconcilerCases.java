@@ -10,6 +10,8 @@ import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Findings;
+import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.hosts.PoolReport;
@@ -223,10 +225,27 @@ abstract class ReconcilerCases extends FleetSection {
     Set<String> all = Set.of("a", "b", "c");
     for (List<String> stopped : List.of(List.of("a"), List.of("a", "b"))) {
       assertEquals(
-          new OutageImpact(List.of(cid), 0, null), OutageImpact.of(store, stopped, all, null));
+          new OutageImpact(List.of(cid), 0, null),
+          OutageImpact.of(store, stopped, all, Topology.NONE, null));
     }
     assertEquals(
-        new OutageImpact(List.of(), 0, null), OutageImpact.of(store, List.of("c"), all, null));
+        new OutageImpact(List.of(), 0, null),
+        OutageImpact.of(store, List.of("c"), all, Topology.NONE, null));
+  }
+
+  @Test
+  void impact_onlyReplicaIsDamaged_listsThePin() {
+    fleet.join("r", "a", "b");
+    Cid cid = fleet.pin(1, 1, "a").getFirst();
+
+    Findings damage = new Findings(Findings.Hashed.NO, false, true);
+    store.apply(new Command.Verify(cid, "a", false, null, damage)).orThrow();
+
+    assertEquals(
+        new OutageImpact(List.of(cid), 0, null),
+        OutageImpact.of(store, List.of("a"), Set.of("a", "b"), Topology.NONE, null));
+    assertEquals(1, fleet.services.health().lastReplicas("a").count());
+    assertEquals(0, fleet.services.health().lastReplicas("b").count());
   }
 
   @Test
@@ -236,7 +255,7 @@ abstract class ReconcilerCases extends FleetSection {
     List<Cid> only = fleet.pin(1, 1, "b");
     assertEquals(
         new OutageImpact(only, 3, null),
-        OutageImpact.of(store, List.of("a", "b"), Set.of("a", "b", "c", "d"), null));
+        OutageImpact.of(store, List.of("a", "b"), Set.of("a", "b", "c", "d"), Topology.NONE, null));
     fleet.stop("a");
     set(PeerMode.DRAINING, "a");
     awaitSafe("a");

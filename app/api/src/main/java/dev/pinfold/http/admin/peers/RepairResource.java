@@ -126,7 +126,12 @@ public record RepairResource(Services services, Audit audit) {
       throw Parameters.invalid("after", after, "the field next of a response for the same peers");
     }
     OutageImpact impact =
-        OutageImpact.of(services.store(), ids, services.peers().confirmations().counted(), after);
+        OutageImpact.of(
+            services.store(),
+            ids,
+            services.peers().confirmations().counted(),
+            services.peers().topology(),
+            after);
     Set<Cid> unavailable = new LinkedHashSet<>(impact.unavailable());
     if (after == null) {
       unavailable.addAll(services.sweeps().reconciler().modes().unreplicatedUploads(ids));
