@@ -77,6 +77,10 @@ public final class Generator {
           "fill-disk $p 0|150|400; wait $time; heal $p",
           "slow-disk $p 1|5|20",
           "daemon-gc $p",
+          "lose-pins $p; wait $time; gc $p",
+          "lose-pin $p $c; clear-origin; wait $time; gc all",
+          "lose-pin $p $c; move $c $p; wait $time",
+          "move $c $p; wait 100; clear-origin; power-off|destroy $p; wait 100; gc all; start $p",
           "pin|upload $owner $c $factor; wait 0.01|0.2|1|5; clear-origin; power-off all; start all",
           // Networks and pauses.
           "partition|drop-responses|isolate|freeze $p; wait $time; heal $p",

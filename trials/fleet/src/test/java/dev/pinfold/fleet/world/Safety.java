@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -105,6 +106,11 @@ final class Safety {
       @Override
       public void removing(Block block) {
         checkBlockRemoval(agent.host, block);
+      }
+
+      @Override
+      public Consumer<Block> collecting() {
+        return world.collector.observe(agent.host, agent.collectionOrdered);
       }
 
       @Override

@@ -52,6 +52,7 @@ public final class World {
   final Convergence convergence = new Convergence(this);
   final Accounts accounts = new Accounts(this);
   final QuotaStops quotaStops = new QuotaStops(this);
+  final Collector collector = new Collector(this);
   final ManualPins manualPins = new ManualPins(this);
   final StoreOutages storeOutages = new StoreOutages(this);
   final Takedowns takedowns = new Takedowns(this);
@@ -86,6 +87,7 @@ public final class World {
 
   void storeChanged() {
     safety.storeChanged();
+    collector.storeChanged();
     manualPins.storeChanged();
     lies.recordUncontested();
     tiers.checkStays();
