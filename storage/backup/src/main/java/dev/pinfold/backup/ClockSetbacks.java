@@ -26,7 +26,7 @@ public final class ClockSetbacks {
   /// The commits on both sides of a restore time. All times are in milliseconds since 1970.
   ///
   /// @param included the time of the last commit that the restore contains
-  /// @param omitted the time of the first commit that it omits, or null if there is none
+  /// @param omitted the time of the first commit that it omits, or null if it omits nothing
   record Cut(long included, @Nullable Long omitted) {}
 
   /// While the clock ran from `from` to at most `to`, commits got the time `stamp`.

@@ -88,7 +88,7 @@ record LostStore(NodeConfig config, BackupConfig backup) {
               + " has none and "
               + backup.to()
               + " has their backup. Run `pinfold restore --only documents` with this"
-              + " configuration. To start without them, choose another backup.to");
+              + " configuration. To give them up, delete the folder local-documents in the backup");
     }
   }
 
