@@ -91,6 +91,7 @@ public final class ErrorCodes {
   public static final String DATASET_NOT_MOUNTED = "dataset_not_mounted";
   public static final String DEADLINE_EXCEEDED = "deadline_exceeded";
   public static final String DEMO_DAEMON_FAILED = "demo_daemon_failed";
+  public static final String DENIED_BLOCKS_REMAIN = "denied_blocks_remain";
   public static final String DIRECTORY_IN_USE = "directory_in_use";
   public static final String DIRECTORY_LOST = "directory_lost";
   public static final String DIRECTORY_NOT_EMPTY = "directory_not_empty";
@@ -335,6 +336,10 @@ public final class ErrorCodes {
   public static final String OPERATION_REUSED = "operation_reused";
   public static final String OTHER_API = "other_api";
   public static final String OTHER_LOAD = "other_load";
+
+  /// A peer's other pins cannot be listed or removed now. The message gives the reason.
+  public static final String OTHER_PINS_UNAVAILABLE = "other_pins_unavailable";
+
   public static final String OTHER_PIN_TYPE = "other_pin_type";
   public static final String OTHER_STATE = "other_state";
   public static final String OTHER_STORE = "other_store";

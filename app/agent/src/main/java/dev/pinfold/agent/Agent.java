@@ -6,6 +6,7 @@ import dev.pinfold.agent.protocol.Coordinator;
 import dev.pinfold.agent.protocol.Export;
 import dev.pinfold.agent.protocol.GarbageCollection;
 import dev.pinfold.agent.protocol.Heartbeat;
+import dev.pinfold.agent.protocol.OtherPinsRequest;
 import dev.pinfold.agent.protocol.Placement;
 import dev.pinfold.agent.session.AgentFigures;
 import dev.pinfold.agent.session.AgentOptions;
@@ -20,6 +21,7 @@ import dev.pinfold.agent.verify.Canaries;
 import dev.pinfold.agent.verify.ConfirmationState;
 import dev.pinfold.agent.verify.Confirmer;
 import dev.pinfold.agent.verify.DamageLedger;
+import dev.pinfold.agent.verify.OtherPins;
 import dev.pinfold.agent.verify.PinFilter;
 import dev.pinfold.agent.verify.Scrubber;
 import dev.pinfold.agent.verify.StoppedFetches;
@@ -109,6 +111,7 @@ public final class Agent implements AutoCloseable {
   private final ConfirmationState confirmation = new ConfirmationState();
   private final Confirmer confirmer;
   private final Exporter exporter;
+  private final OtherPins otherPins;
 
   /// Orders the updates of the table's open state.
   private final Object gate = new Object();
@@ -223,6 +226,7 @@ public final class Agent implements AutoCloseable {
         new SwarmConnector(
             daemon, watch, times.probe().multipliedBy(PROBES_PER_SWARM_CHECK), heartbeats::hurry);
     this.supervisor = new Supervisor(times, daemon, table, outbox, dialer, swarm);
+    this.otherPins = new OtherPins(options, daemon, coordinator, this::isBusy, this::suspectLoss);
     this.exporter =
         new Exporter(options.peer(), daemon.blocks(), coordinator, verifier, heartbeats);
     this.confirmer =
@@ -258,6 +262,7 @@ public final class Agent implements AutoCloseable {
     producers.add(thread("watch", watch::run));
     producers.add(thread("repository-size", disk::run));
     producers.add(thread("collector", collector::run));
+    producers.add(thread("other-pins", () -> otherPins.run(this::verifyAll)));
     producers.add(thread("swarm", swarm::run));
     producers.add(thread("verifier", this::verifyRepeatedly));
     producers.add(thread("canaries", verifier::watchCanaries));
@@ -294,7 +299,7 @@ public final class Agent implements AutoCloseable {
   }
 
   private void verifyAll(Verification.Observer observer) {
-    verify(verification -> verification.run(observer));
+    verify(verification -> verification.observedBy(observer).run());
   }
 
   private void verify(Function<Verification, Verification.Result> comparison) {
@@ -302,15 +307,16 @@ public final class Agent implements AutoCloseable {
       Verification.Result result =
           comparison.apply(
               new Verification(
-                  options,
-                  daemon,
-                  coordinator,
-                  this::isBusy,
-                  this::confirmed,
-                  this::isAdoptable,
-                  random,
-                  verified,
-                  filter));
+                      options,
+                      daemon,
+                      coordinator,
+                      this::isBusy,
+                      this::confirmed,
+                      this::isAdoptable,
+                      random,
+                      verified,
+                      filter)
+                  .observedBy(otherPins.denialCheck()));
       if (result.adopted() > 0) {
         sizes.requestScan();
       }
@@ -449,6 +455,10 @@ public final class Agent implements AutoCloseable {
       confirmation.requested(sent.confirmation(), request);
     }
     collector.ask(answer.collection());
+    OtherPinsRequest others = answer.otherPins();
+    if (others != null) {
+      otherPins.offer(others);
+    }
     Export export = answer.export();
     if (export != null) {
       exporter.start(export);

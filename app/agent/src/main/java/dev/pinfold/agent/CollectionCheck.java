@@ -9,7 +9,9 @@ import dev.pinfold.agent.verify.Verification;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.DeniedBlocks;
 import dev.pinfold.content.blocks.GuardedCollection;
+import dev.pinfold.content.kubo.KuboClient;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,12 @@ record CollectionCheck(
   private static final Duration REPORTS_WAIT = Duration.ofSeconds(10);
   private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
   private static final int ATTEMPTS_MAX = 15;
+
+  /// Removes the denied pins that have no placement, and returns the check of the daemon's blocks.
+  DeniedBlocks deniedBlocks(KuboClient daemon) {
+    verify.accept(Verification.Observer.NONE);
+    return new DeniedBlocks(daemon, cids -> coordinator.denied(peer, cids, true));
+  }
 
   /// @throws ProblemException if the check is incomplete
   void run(GuardedCollection collection) throws InterruptedException {

@@ -4,6 +4,7 @@ import dev.pinfold.agent.protocol.GarbageCollection;
 import dev.pinfold.agent.protocol.GarbageCollection.State;
 import dev.pinfold.agent.space.DiskBudget;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.DeniedBlocks;
 import dev.pinfold.content.blocks.GuardedCollection;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
@@ -37,6 +38,9 @@ final class GarbageCollector {
 
   /// The start of the id of a scheduled collection. It is part of the agent protocol.
   private static final String SCHEDULED = "auto-";
+
+  /// The start of the id of a collection that runs only if the daemon has denied blocks.
+  private static final String PURGE = "purge-";
 
   /// Longer than the default stall timeout, so that only a transfer with progress outlasts it.
   private static final Duration TRANSFERS_WAIT = Duration.ofMinutes(3);
@@ -122,7 +126,12 @@ final class GarbageCollector {
       tell(new GarbageCollection(id, State.RUNNING, 0, List.of(), null));
       List<String> freed = new ArrayList<>();
       GuardedCollection collection = new GuardedCollection(daemon);
-      String error = runCancellably(() -> collect(id, collection, freed));
+      String error =
+          runCancellably(
+              () ->
+                  id.startsWith(PURGE)
+                      ? purge(id, collection, freed)
+                      : collect(id, collection, freed));
       removeGuards(collection);
       if (error == null) {
         LOG.log(Level.INFO, "garbage collection finished: removed=" + removed);
@@ -156,6 +165,19 @@ final class GarbageCollector {
     } finally {
       cancel();
     }
+  }
+
+  private @Nullable String purge(String id, GuardedCollection collection, List<String> freed)
+      throws InterruptedException {
+    DeniedBlocks denied = check.deniedBlocks(daemon);
+    if (!denied.begin()) {
+      return null;
+    }
+    String obstacle = collect(id, collection, freed);
+    if (obstacle == null) {
+      denied.finish();
+    }
+    return obstacle;
   }
 
   /// Returns null, or the reason why the collection did not start.

@@ -9,6 +9,7 @@ import dev.pinfold.agent.protocol.Drift;
 import dev.pinfold.agent.protocol.Export;
 import dev.pinfold.agent.protocol.GarbageCollection;
 import dev.pinfold.agent.protocol.Heartbeat;
+import dev.pinfold.agent.protocol.OtherPinsRequest;
 import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -23,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The check before a garbage collection, judged by the blocks that the daemon has afterwards.
+/// Garbage collections, purges and removals of other pins, judged by the blocks and pins that the
+/// daemon has afterwards.
 final class AgentCollectionTest extends AgentFixture {
 
   /// Returns the error of a collection, or null.
@@ -181,6 +183,85 @@ final class AgentCollectionTest extends AgentFixture {
     assertTrue(String.valueOf(awaitEnd("gc-1")).contains("withdrew"));
     Await.until("the call is cancelled", disconnected::get);
     assertEquals(Set.of(), pins());
+  }
+
+  @Test
+  void verificationRemovesDeniedPinsOfBothModes() {
+    List<String> recursive = pinned(local(2));
+    String direct = local();
+    daemon.pinAdd(direct, false, _ -> {});
+    server.denylist.addAll(List.of(recursive.getFirst(), direct));
+
+    idleAgent();
+
+    assertEquals(Set.of(recursive.getLast()), pins());
+  }
+
+  @Test
+  void purgeCollectsOnlyIfTheDaemonHasDeniedBlocks() {
+    idleAgent();
+    String garbage = local();
+    assertNull(collect("purge-1"));
+    assertEquals(List.of(garbage), stored(garbage));
+
+    String denied = pinned(local(1)).getFirst();
+    server.denylist.add(denied);
+    assertNull(collect("purge-2"));
+    assertEquals(List.of(), stored(garbage, denied));
+    assertEquals(Set.of(), pins());
+  }
+
+  @Test
+  void purgeFailsWhileAnotherPinContainsADeniedBlock() {
+    idleAgent();
+    String denied = local();
+    String root = pinned(List.of(parentOf(denied))).getFirst();
+    server.denylist.add(denied);
+
+    assertTrue(String.valueOf(collect("purge-1")).contains(denied));
+    assertEquals(Set.of(root), pins());
+  }
+
+  @Test
+  void purgeRepeatsACollectionThatHasDeletedOnlyTheRoot() {
+    idleAgent();
+    String root = local();
+    String belowRoot = local();
+    server.denylist.add(root);
+    proxy.script(
+        "repo/gc",
+        exchange -> {
+          kubo.run("block", "rm", root);
+          exchange.refuse("interrupted");
+        });
+    assertEquals("interrupted", collect("purge-1"));
+
+    proxy.script("repo/gc", proxy::forward);
+    assertNull(collect("purge-2"));
+    assertEquals(List.of(), stored(belowRoot));
+  }
+
+  @Test
+  void otherPinsAreListedAfterACursorAndRemoved() {
+    String placed = want(local());
+    List<String> others = pinned(local(3)).stream().sorted().toList();
+    idleAgent();
+    await(placed, Status.PINNED);
+
+    assertEquals(
+        List.of(new Export.Root(others.get(1), true), new Export.Root(others.get(2), true)),
+        ask(new OtherPinsRequest("list", others.getFirst(), List.of())).pins());
+    String unpinned = local();
+    assertEquals(
+        Set.of(unpinned),
+        ask(new OtherPinsRequest("remove", "", List.of(unpinned, others.get(1)))).kept().keySet());
+    assertEquals(Set.of(placed, others.get(0), others.get(2)), pins());
+  }
+
+  private OtherPinsRequest.Result ask(OtherPinsRequest request) {
+    server.otherPinsRequest = request;
+    Await.until("the result", () -> server.otherPinsResults.containsKey(request.id()));
+    return server.otherPinsResults.get(request.id());
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.pinfold.agent.protocol.Digests;
 import dev.pinfold.agent.protocol.Drift;
 import dev.pinfold.agent.protocol.Export;
 import dev.pinfold.agent.protocol.Heartbeat;
+import dev.pinfold.agent.protocol.OtherPinsRequest;
 import dev.pinfold.agent.protocol.Placement;
 import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.agent.protocol.ProtectedPins;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -85,6 +87,10 @@ final class MemoryCoordinator implements Coordinator {
   final List<Export.Root> protectedPins = new CopyOnWriteArrayList<>();
 
   volatile Runnable beforeProtectedPins = () -> {};
+
+  final Set<String> denylist = ConcurrentHashMap.newKeySet();
+  volatile @Nullable OtherPinsRequest otherPinsRequest;
+  final Map<String, OtherPinsRequest.Result> otherPinsResults = new ConcurrentHashMap<>();
 
   private static Status queued(WorkItem item) {
     return item.action() == WorkItem.Action.PIN ? Status.QUEUED : Status.UNPIN_QUEUED;
@@ -232,7 +238,8 @@ final class MemoryCoordinator implements Coordinator {
                   checks,
                   Set.of(),
                   null,
-                  null);
+                  null,
+                  otherPinsRequest);
           checks = Map.of();
           verify = false;
           return answer;
@@ -413,6 +420,16 @@ final class MemoryCoordinator implements Coordinator {
             index < protectedPins.size()
                 ? new ProtectedPins(List.of(protectedPins.get(index)), String.valueOf(index + 1))
                 : new ProtectedPins(List.of(), null));
+  }
+
+  @Override
+  public List<String> denied(String peer, List<String> cids, boolean blocks) {
+    return call(() -> cids.stream().filter(denylist::contains).toList());
+  }
+
+  @Override
+  public void otherPins(String peer, OtherPinsRequest.Result result) {
+    otherPinsResults.put(result.id(), result);
   }
 
   private Drift.Answer settle(Drift drift) {

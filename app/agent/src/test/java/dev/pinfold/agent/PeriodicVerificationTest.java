@@ -70,7 +70,7 @@ final class PeriodicVerificationTest extends AgentFixture {
     daemon.pinRm(held.getFirst());
     server.believe(held.getFirst(), Status.UNPINNING);
     assertEquals(new BitSet(), verify());
-    assertEquals(List.of(new Drift(foreign, true).asSynced()), server.drifts());
+    assertEquals(List.of(new Drift(foreign, true)), server.drifts());
   }
 
   @Test

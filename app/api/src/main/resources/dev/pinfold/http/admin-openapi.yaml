@@ -1041,6 +1041,27 @@ paths:
                     items: {type: string}
         default:
           $ref: "#/components/responses/Problem"
+  /v1/denylist/collections:
+    post:
+      operationId: deleteDeniedBlocks
+      tags: [denylist]
+      summary: Delete the denied blocks of all daemons
+      description: |-
+        Removes the denied pins that have no request, and runs a garbage collection on each daemon that has a denied block.
+        This can take hours. Empty lines keep the connection alive.
+      responses:
+        "200":
+          description: One line per daemon.
+          content:
+            application/x-ndjson:
+              schema:
+                type: object
+                properties:
+                  peer: {type: string, description: "A peer's ID, or `ipfs.add-api`."}
+                  removed: {type: integer, description: The number of blocks that the collection has deleted.}
+                  error: {type: [string, "null"], description: Null if the daemon has no denied block.}
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/tokens:
     get:
       operationId: listServerTokens
@@ -1584,6 +1605,118 @@ paths:
                 type: object
                 properties:
                   id: {type: string}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/peers/{peer}/denied:
+    parameters:
+      - $ref: "#/components/parameters/peer"
+    post:
+      operationId: checkDenied
+      tags: [denylist]
+      summary: Check a daemon's pins or blocks against the denylist
+      description: |-
+        An agent removes the pins in the response. These are denied and have no request.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [cids]
+              properties:
+                cids: {type: array, maxItems: 1000, items: {type: string}}
+                blocks: {type: boolean, description: Whether the CIDs are blocks. They are then checked with all common codecs.}
+      responses:
+        "200":
+          description: The denied CIDs.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  denied: {type: array, items: {type: string}}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/peers/{peer}/other-pins/list:
+    parameters:
+      - $ref: "#/components/parameters/peer"
+    post:
+      operationId: listOtherPins
+      tags: [peers]
+      summary: List the pins of a daemon that Pinfold does not manage
+      description: |-
+        Waits for the peer's agent. Empty lines keep the connection alive.
+      responses:
+        "200":
+          description: One line per pin.
+          content:
+            application/x-ndjson:
+              schema:
+                type: object
+                properties:
+                  cid: {type: string}
+                  mode: {type: string, enum: [recursive, direct]}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/peers/{peer}/other-pins/remove:
+    parameters:
+      - $ref: "#/components/parameters/peer"
+    post:
+      operationId: removeOtherPins
+      tags: [peers]
+      summary: Remove pins of a daemon that Pinfold does not manage
+      description: |-
+        Waits for the peer's agent. Empty lines keep the connection alive.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [cids]
+              properties:
+                cids: {type: array, maxItems: 100, items: {type: string}}
+      responses:
+        "200":
+          description: One line per CID.
+          content:
+            application/x-ndjson:
+              schema:
+                type: object
+                properties:
+                  cid: {type: string}
+                  error: {type: [string, "null"], description: The reason why the pin was not removed.}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/peers/{peer}/other-pins:
+    parameters:
+      - $ref: "#/components/parameters/peer"
+    put:
+      operationId: reportOtherPins
+      tags: [peers]
+      summary: Report the result of a request for a daemon's other pins
+      description: |-
+        An agent answers the field `other_pins` of a heartbeat response.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [id]
+              properties:
+                id: {type: string}
+                pins: {type: object, maxProperties: 5000, additionalProperties: {type: string, enum: [recursive, direct]}}
+                more: {type: boolean}
+                kept: {type: object, maxProperties: 100, additionalProperties: {type: string}}
+                error: {type: [string, "null"]}
+      responses:
+        "200":
+          description: The result was stored, or its request has ended.
+          content:
+            application/json:
+              schema:
+                type: object
         default:
           $ref: "#/components/responses/Problem"
   /v1/gc/pause:

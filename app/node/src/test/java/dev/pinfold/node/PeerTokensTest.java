@@ -147,9 +147,11 @@ class PeerTokensTest {
             "admin GET /v1/peers/{peer}/scrub",
             "admin GET /v1/peers/{peer}/work",
             "admin POST /v1/peers/{peer}/acks",
+            "admin POST /v1/peers/{peer}/denied",
             "admin POST /v1/peers/{peer}/drift",
             "admin POST /v1/peers/{peer}/exports/{id}",
             "admin PUT /v1/peers/{peer}",
+            "admin PUT /v1/peers/{peer}/other-pins",
             "admin PUT /v1/peers/{peer}/scrub"),
         accepting(token, "alice"));
     assertEquals(List.of(), accepting(token, "other"));

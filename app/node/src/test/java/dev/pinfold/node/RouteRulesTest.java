@@ -177,9 +177,11 @@ class RouteRulesTest {
         admin POST /v1/owners/{owner}/bulk/status LINES 131072 0
         admin POST /v1/owners/{owner}/bulk/unpin LINES 131072 0
         admin POST /v1/peers/{peer}/acks LINES 65536 1000
+        admin POST /v1/peers/{peer}/denied WHOLE 1126400 0
         admin POST /v1/peers/{peer}/drift LINES 65536 1000
         admin POST /v1/peers/{peer}/enrollment WHOLE 4096 0
         admin POST /v1/peers/{peer}/exports/{id} STREAMED 0 0
+        admin POST /v1/peers/{peer}/other-pins/remove WHOLE 131072 0
         admin POST /v1/requests WHOLE 262144 0
         admin POST /v1/shards/homes/{name}/moves WHOLE 16384 0
         admin POST /v1/tokens WHOLE 16384 0
@@ -194,6 +196,7 @@ class RouteRulesTest {
         admin PUT /v1/peers/{peer} WHOLE 262144 0
         admin PUT /v1/peers/{peer}/gateway WHOLE 4096 0
         admin PUT /v1/peers/{peer}/mode WHOLE 4096 0
+        admin PUT /v1/peers/{peer}/other-pins WHOLE 524288 0
         admin PUT /v1/peers/{peer}/scrub WHOLE 262144 0
         admin PUT /v1/publications/{name} WHOLE 4096 0
         admin PUT /v1/rebalance WHOLE 4096 0
@@ -275,6 +278,7 @@ class RouteRulesTest {
         admin POST /v1/jobs/{id}/stop
         admin POST /v1/owners/{owner}/bulk/status
         admin POST /v1/peers/{peer}/acks
+        admin POST /v1/peers/{peer}/denied
         admin POST /v1/peers/{peer}/drift
         admin POST /v1/peers/{peer}/enrollment
         admin POST /v1/peers/{peer}/scrub
@@ -285,6 +289,7 @@ class RouteRulesTest {
         admin PUT /v1/peers/{peer}
         admin PUT /v1/peers/{peer}/gateway
         admin PUT /v1/peers/{peer}/mode
+        admin PUT /v1/peers/{peer}/other-pins
         admin PUT /v1/peers/{peer}/scrub
         admin PUT /v1/rebalance
         cluster POST /token

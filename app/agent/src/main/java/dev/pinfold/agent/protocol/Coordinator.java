@@ -55,6 +55,14 @@ public interface Coordinator {
   /// @param after the cursor from the previous page, or null for the first page
   ProtectedPins protectedPins(String peer, @Nullable String after);
 
+  /// Returns those of at most 1,000 CIDs that have to be removed because of the denylist.
+  ///
+  /// @param blocks whether the CIDs are raw blocks; otherwise they are pins without a placement
+  List<String> denied(String peer, List<String> cids, boolean blocks);
+
+  /// Reports the result of an [OtherPinsRequest].
+  void otherPins(String peer, OtherPinsRequest.Result result);
+
   /// Sends the body of an [Export], and returns the reason for each rejected CID. Only a
   /// coordinator that hands out exports has to implement this.
   default Map<String, String> export(String peer, String id, InputStream body) {

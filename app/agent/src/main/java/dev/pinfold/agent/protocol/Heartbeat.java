@@ -90,6 +90,7 @@ public record Heartbeat(
   /// @param hashed the checks that need no hash of the blocks below the root
   /// @param confirmation null if the server does not support confirmations
   /// @param export an export to start, or null
+  /// @param otherPins a request to list or remove other pins, or null
   public record Answer(
       Duration interval,
       @Nullable String collection,
@@ -99,10 +100,11 @@ public record Heartbeat(
       Map<String, Boolean> checks,
       Set<String> hashed,
       @Nullable ConfirmationRequest confirmation,
-      @Nullable Export export) {
+      @Nullable Export export,
+      @Nullable OtherPinsRequest otherPins) {
 
     public Answer(Duration interval, @Nullable String collection, @Nullable String restore) {
-      this(interval, collection, restore, null, false, Map.of(), Set.of(), null, null);
+      this(interval, collection, restore, null, false, Map.of(), Set.of(), null, null, null);
     }
   }
 

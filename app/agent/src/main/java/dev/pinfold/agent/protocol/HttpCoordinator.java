@@ -228,6 +228,26 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   }
 
   @Override
+  public List<String> denied(String peer, List<String> cids, boolean blocks) {
+    return send(
+        request("POST", peer, "/denied")
+            .with("Content-Type", "application/json")
+            .body(Wire.denialCheck(cids, blocks).toString()),
+        timeout,
+        body -> Wire.denied(JsonLines.object(body, HEARTBEAT_BYTES_MAX)));
+  }
+
+  @Override
+  public void otherPins(String peer, OtherPinsRequest.Result result) {
+    send(
+        request("PUT", peer, "/other-pins")
+            .with("Content-Type", "application/json")
+            .body(Wire.encode(result).toString()),
+        timeout,
+        _ -> true);
+  }
+
+  @Override
   public @Nullable ScrubState scrub(String peer, @Nullable ScrubState report) {
     Request request =
         report == null

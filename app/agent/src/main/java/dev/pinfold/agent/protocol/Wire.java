@@ -121,7 +121,8 @@ final class Wire {
             ? new Heartbeat.ConfirmationRequest(
                 number(confirmation, "id"), number(confirmation, "time"))
             : null,
-        node.hasNonNull("export") ? export(node.path("export")) : null);
+        node.hasNonNull("export") ? export(node.path("export")) : null,
+        node.hasNonNull("other_pins") ? otherPins(node.path("other_pins")) : null);
   }
 
   private static Export export(JsonNode export) throws JsonLines.BadAnswerException {
@@ -133,6 +134,36 @@ final class Wire {
       throw new JsonLines.BadAnswerException("the field \"pins\" is missing");
     }
     return new ProtectedPins(roots(page.path("pins")), optionalText(page, "next"));
+  }
+
+  static ObjectNode denialCheck(List<String> cids, boolean blocks) {
+    ObjectNode node = JsonLines.newObject().put("blocks", blocks);
+    cids.forEach(node.putArray("cids")::add);
+    return node;
+  }
+
+  static List<String> denied(JsonNode node) throws JsonLines.BadAnswerException {
+    if (!node.path("denied").isArray()) {
+      throw new JsonLines.BadAnswerException("the field \"denied\" is missing");
+    }
+    return texts(node.path("denied"));
+  }
+
+  private static OtherPinsRequest otherPins(JsonNode node) throws JsonLines.BadAnswerException {
+    return new OtherPinsRequest(
+        text(node, "id"), node.path("after").asText(""), texts(node.path("remove")));
+  }
+
+  static ObjectNode encode(OtherPinsRequest.Result result) {
+    ObjectNode node =
+        JsonLines.newObject()
+            .put("id", result.id())
+            .put("more", result.more())
+            .put("error", result.error());
+    ObjectNode pins = node.putObject("pins");
+    result.pins().forEach(pin -> pins.put(pin.cid(), pin.recursive() ? "recursive" : "direct"));
+    result.kept().forEach(node.putObject("kept")::put);
+    return node;
   }
 
   private static List<Export.Root> roots(JsonNode array) throws JsonLines.BadAnswerException {

@@ -7,6 +7,7 @@ import dev.pinfold.agent.protocol.Coordinator;
 import dev.pinfold.agent.protocol.Digests;
 import dev.pinfold.agent.protocol.Drift;
 import dev.pinfold.agent.protocol.Heartbeat;
+import dev.pinfold.agent.protocol.OtherPinsRequest;
 import dev.pinfold.agent.protocol.Placement;
 import dev.pinfold.agent.protocol.ProtectedPins;
 import dev.pinfold.agent.protocol.ScrubState;
@@ -154,6 +155,16 @@ public final class SyncingCoordinator implements Coordinator {
   @Override
   public ProtectedPins protectedPins(String peer, @Nullable String after) {
     return server.protectedPins(peer, after);
+  }
+
+  @Override
+  public List<String> denied(String peer, List<String> cids, boolean blocks) {
+    return server.denied(peer, cids, blocks);
+  }
+
+  @Override
+  public void otherPins(String peer, OtherPinsRequest.Result result) {
+    server.otherPins(peer, result);
   }
 
   @Override

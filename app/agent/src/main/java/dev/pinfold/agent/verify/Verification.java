@@ -14,6 +14,7 @@ import dev.pinfold.content.kubo.KuboClient.PinKind;
 import dev.pinfold.model.PinDigests;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -37,7 +38,7 @@ public final class Verification {
    *    and not in the set, or there alone where all below it is wanted, too, is asked for at the
    *    daemon by its CID: the stream may have been cut off, or the pin may be younger than the
    *    stream. Only if the daemon says no is it missing.
-   * 3. If something is left unmarked, the daemon's recursive pins are streamed once more, and those
+   * 3. If something is left unmarked, the daemon's pins are streamed once more, and those
    *    unmarked are extra. A pin that was removed in the meantime is not in the second stream; one
    *    whose placement was added in the meantime is sorted out by the server, which looks again at
    *    each difference. Direct pins are not reported: they may be less than what is wanted, and
@@ -60,6 +61,15 @@ public final class Verification {
     ///
     /// @param listed whether the daemon's list has the pin in the required mode
     default void placed(Placement placement, boolean listed) {}
+
+    /// Receives each pin of the daemon that no settled placement explains, while the daemon's list
+    /// is being read. Guards and the CIDs that the agent is working on are omitted.
+    default void unplaced(String cid, boolean recursive) {}
+
+    /// Runs at the end.
+    ///
+    /// @param complete false if the daemon has aborted a list
+    default void finished(boolean complete) {}
   }
 
   private static final Logger LOG = System.getLogger(Verification.class.getName());
@@ -90,7 +100,7 @@ public final class Verification {
   /// Whether the daemon has ended a pin list with an error.
   private boolean truncated;
 
-  private Observer observer = Observer.NONE;
+  private final List<Observer> observers = new ArrayList<>();
   private long held;
   private long placements;
   private long missing;
@@ -134,10 +144,10 @@ public final class Verification {
     return buckets.isEmpty() ? new Result(0, 0, 0, 0, 0, 0) : run();
   }
 
-  /// Compares all pins, and passes the details to an observer.
-  public Result run(Observer details) {
-    observer = details;
-    return run();
+  /// Adds an observer, and returns this verification.
+  public Verification observedBy(Observer observer) {
+    observers.add(observer);
+    return this;
   }
 
   /// Compares all pins.
@@ -158,6 +168,7 @@ public final class Verification {
       compare(pins);
       slice++;
     }
+    observers.forEach(observer -> observer.finished(!truncated));
     if (sample != null) {
       verified.end(sample);
     }
@@ -244,7 +255,8 @@ public final class Verification {
       for (Placement placement : page.placements()) {
         if (isCompared(placement.cid()) && pins.covers(placement.cid())) {
           compare(placement, pins, report);
-          observer.placed(placement, pins.contains(placement.cid(), placement.recursive()));
+          boolean listed = pins.contains(placement.cid(), placement.recursive());
+          observers.forEach(observer -> observer.placed(placement, listed));
         }
       }
       after = page.next();
@@ -293,14 +305,19 @@ public final class Verification {
   }
 
   private void reportUnmarked(PinSet pins, DriftReport report) {
-    list(
-        PinKind.RECURSIVE,
-        pin -> {
-          if (pins.unmarked(pin.cid())
-              && !busy.test(pin.cid())
-              && GuardNode.label(pin.cid()) == null) {
-            report.add(new Drift(pin.cid(), true));
-          }
-        });
+    for (PinKind kind : OWN_KINDS) {
+      boolean recursive = kind == PinKind.RECURSIVE;
+      list(
+          kind,
+          pin -> {
+            String cid = pin.cid();
+            if (pins.unmarked(cid) && !busy.test(cid) && GuardNode.label(cid) == null) {
+              if (recursive) {
+                report.add(new Drift(cid, true));
+              }
+              observers.forEach(observer -> observer.unplaced(cid, recursive));
+            }
+          });
+    }
   }
 }

@@ -29,6 +29,8 @@ import dev.pinfold.http.admin.owners.UsageResource;
 import dev.pinfold.http.admin.peers.AgentBackupResource;
 import dev.pinfold.http.admin.peers.AgentResource;
 import dev.pinfold.http.admin.peers.CapacityResource;
+import dev.pinfold.http.admin.peers.OtherPinRequests;
+import dev.pinfold.http.admin.peers.OtherPinsResource;
 import dev.pinfold.http.admin.peers.PeersResource;
 import dev.pinfold.http.admin.peers.RebalanceResource;
 import dev.pinfold.http.admin.peers.RepairResource;
@@ -146,6 +148,24 @@ public final class AdminApi {
           .add("GET /v1/capacity", READ, RETRY, a -> a.capacity::get)
           .add("POST /v1/peers/{peer}/gc", ADMINISTER, ONCE, NONE, a -> a.capacity::collect)
           .add("GET /v1/peers/{peer}/protected", PEER_PIN, RETRY, a -> a.capacity::protectedPins)
+          .add(
+              "POST /v1/peers/{peer}/other-pins/list",
+              ADMINISTER,
+              ONCE,
+              NONE,
+              a -> a.otherPins::list)
+          .add(
+              "POST /v1/peers/{peer}/other-pins/remove",
+              ADMINISTER,
+              ONCE,
+              kib(128),
+              a -> a.otherPins::remove)
+          .add(
+              "PUT /v1/peers/{peer}/other-pins",
+              PEER_PIN,
+              RETRY,
+              kib(512),
+              a -> a.otherPins::report)
           .add("POST /v1/gc/pause", ADMINISTER, RETRY, NONE, a -> a.capacity::pause)
           .add("POST /v1/gc/resume", ADMINISTER, RETRY, NONE, a -> a.capacity::resume)
           .add("GET /v1/peers/{peer}/scrub", PEER_READ, RETRY, a -> a.scrubs::get)
@@ -227,6 +247,7 @@ public final class AdminApi {
   private final AgentBackupResource backup;
   private final ScrubResource scrubs;
   private final CapacityResource capacity;
+  private final OtherPinsResource otherPins;
   private final PinsResource pins;
   private final RetryingResource retrying;
   private final OwnedPinsResource owned;
@@ -294,10 +315,12 @@ public final class AdminApi {
             services.collections(),
             services.peers(),
             new PeerGateways(services.registry()),
+            new OtherPinRequests(services.registry(), clock),
             store,
             clock,
             services.confirmedClock());
     this.backup = new AgentBackupResource(services.work(), services.peers());
+    this.otherPins = new OtherPinsResource(services, audit);
     this.capacity = new CapacityResource(services, audit);
     this.repair = new RepairResource(services, audit);
     this.rebalance = new RebalanceResource(services.sweeps().reconciler().rebalancer(), audit);

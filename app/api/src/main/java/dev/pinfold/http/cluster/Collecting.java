@@ -4,8 +4,11 @@ import dev.pinfold.base.Backoff;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.DeniedBlocks;
 import dev.pinfold.content.blocks.GuardedCollection;
+import dev.pinfold.content.kubo.KuboClient.PinKind;
 import dev.pinfold.http.error.Failure;
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.pins.service.GarbageCollections;
@@ -20,6 +23,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Runs garbage collection on all IPFS daemons of the cluster in parallel, and reports each result
@@ -77,7 +84,7 @@ public final class Collecting {
     return here(known);
   }
 
-  private Freed here(IpfsDaemon known) {
+  private void requireAllowed(IpfsDaemon known) {
     collections.requireResumed();
     if (isPeer(known.id())) {
       throw new ProblemException(
@@ -86,6 +93,10 @@ public final class Collecting {
               ErrorCodes.GC_REFUSED,
               "only its agent can check this daemon's pins; run \"pinfold peer gc\" for its peer"));
     }
+  }
+
+  private Freed here(IpfsDaemon known) {
+    requireAllowed(known);
     List<String> freed = new ArrayList<>();
     // Another collection would remove the guards of this one.
     known.collectionLock().lock();
@@ -130,15 +141,56 @@ public final class Collecting {
       listener.ended(here());
       return;
     }
-    collect(beginHere(), all, listener);
+    collect(beginHere(this::here), all, collections::ask, listener);
+  }
+
+  /// Removes the denied pins that have no request, and collects garbage on the daemons that have
+  /// denied blocks. The result of a daemon is a success only if it has none afterwards.
+  public void purge(Predicate<Cid> deniedPin, Predicate<Cid> deniedBlock, Listener listener) {
+    collect(
+        beginHere(known -> purgeHere(known, deniedPin, deniedBlock)),
+        peers.all(),
+        collections::askPurge,
+        listener);
+  }
+
+  private Freed purgeHere(IpfsDaemon known, Predicate<Cid> deniedPin, Predicate<Cid> deniedBlock) {
+    requireAllowed(known);
+    List<String> pins = new ArrayList<>();
+    for (PinKind kind : List.of(PinKind.RECURSIVE, PinKind.DIRECT)) {
+      known
+          .kubo()
+          .pinLs(
+              kind,
+              pin -> {
+                if (deniedPin.test(Cid.parse(pin.cid()))) {
+                  pins.add(pin.cid());
+                }
+              });
+    }
+    pins.forEach(known.kubo()::pinRm);
+    DeniedBlocks blocks =
+        new DeniedBlocks(
+            known.kubo(),
+            cids -> cids.stream().filter(cid -> deniedBlock.test(Cid.parse(cid))).toList());
+    if (!blocks.begin()) {
+      return new Freed(identity.id(), identity.name(), new Outcome(0, List.of(), ""));
+    }
+    Freed freed = here(known);
+    blocks.finish();
+    return freed;
   }
 
   /// Collects garbage on one peer and waits for it.
   void on(Peer peer, Listener listener) {
-    collect(null, List.of(peer), listener);
+    collect(null, List.of(peer), collections::ask, listener);
   }
 
-  private void collect(@Nullable CompletableFuture<Freed> own, List<Peer> all, Listener listener) {
+  private void collect(
+      @Nullable CompletableFuture<Freed> own,
+      List<Peer> all,
+      UnaryOperator<String> ask,
+      Listener listener) {
     Map<Peer, String> asked = new HashMap<>();
     for (Peer peer : all) {
       if (!peers.isAlive(peer)) {
@@ -146,7 +198,7 @@ public final class Collecting {
         continue;
       }
       try {
-        asked.put(peer, collections.ask(peer.id()));
+        asked.put(peer, ask.apply(peer.id()));
       } catch (ProblemException e) {
         if (!e.problem().code().equals(ErrorCodes.GC_REFUSED)) {
           throw e;
@@ -163,17 +215,18 @@ public final class Collecting {
 
   /// Starts collecting on the server's own daemon. Returns null if it has no daemon, or if that
   /// belongs to a peer.
-  private @Nullable CompletableFuture<Freed> beginHere() {
+  private @Nullable CompletableFuture<Freed> beginHere(Function<IpfsDaemon, Freed> action) {
     IpfsDaemon known = daemon;
     if (known == null || isBesideAnAgent(known)) {
       return null;
     }
-    return CompletableFuture.supplyAsync(() -> hereOrFailed(known), Thread::startVirtualThread);
+    return CompletableFuture.supplyAsync(
+        () -> orFailed(() -> action.apply(known)), Thread::startVirtualThread);
   }
 
-  private Freed hereOrFailed(IpfsDaemon known) {
+  private Freed orFailed(Supplier<Freed> action) {
     try {
-      return here(known);
+      return action.get();
     } catch (ProblemException e) {
       return failed(identity.id(), identity.name(), reason(e.problem()));
     }

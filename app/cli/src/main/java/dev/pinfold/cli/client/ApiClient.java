@@ -80,6 +80,11 @@ public final class ApiClient {
     lines(method, path, Long.MAX_VALUE, each);
   }
 
+  /// Sends a request with a body, and streams the JSON documents of its response.
+  public void lines(String method, String path, String body, Consumer<JsonNode> each) {
+    send(method, path, body, Long.MAX_VALUE, each);
+  }
+
   /// Streams at most `max` JSON documents of the response.
   public void lines(String method, String path, long max, Consumer<JsonNode> each) {
     send(method, path, null, max, each);

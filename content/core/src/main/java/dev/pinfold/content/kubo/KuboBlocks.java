@@ -23,6 +23,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,23 @@ public final class KuboBlocks {
       }
       throw e;
     }
+  }
+
+  /// Streams the raw CIDs of all local blocks.
+  public void list(Consumer<String> blocks) {
+    RpcCall call = RpcCall.of("refs/local");
+    Deadline deadline = Deadline.in(timeouts.call());
+    rpc.lines(
+        call,
+        deadline,
+        line -> {
+          String error = line.path("Err").asText();
+          if (!error.isEmpty()) {
+            throw KuboClient.failure(call, "The IPFS daemon cannot list its blocks.", error);
+          }
+          blocks.accept(line.path("Ref").asText());
+          deadline.extend();
+        });
   }
 
   /// Returns the stored bytes of a block, which the daemon does not hash by default.

@@ -144,6 +144,10 @@ public enum RecordKind {
       "moves",
       Transfer.omitted("It records the role of this particular store in a migration."),
       "Move"),
+  OTHER_PINS(
+      "other-pins",
+      Transfer.omitted("It lasts only while a client waits for the agent's result."),
+      "OtherPinRequests"),
   PEER_CHECKS(
       "peer-checks",
       Transfer.omitted(

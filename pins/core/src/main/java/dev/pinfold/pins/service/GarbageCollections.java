@@ -28,6 +28,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the garbage collections requested from IPFS peers until their agents report a result.
@@ -46,6 +47,11 @@ public final class GarbageCollections {
 
   /// The interval at which records written by other servers are polled.
   private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+
+  /// The starts of the ids. They are part of the agent protocol.
+  private static final String REQUESTED = "gc-";
+
+  private static final String PURGE = "purge-";
 
   private static final String ASKED = "gc ";
   private static final String FREED = "gc-freed ";
@@ -128,21 +134,40 @@ public final class GarbageCollections {
     look();
     lock.lock();
     try {
-      Asked open = open(peer);
-      if (open != null) {
-        return open.id();
-      }
-      Instant now = clock.instant();
-      String id = "gc-" + now.toEpochMilli();
-      while (known.containsKey(peer + " " + id)) {
-        id += "-again";
-      }
-      keep(new Asked(peer, id, now, null));
-      requestHeartbeat.accept(peer);
-      return id;
+      return pending(peer)
+          .map(Asked::id)
+          .filter(id -> id.startsWith(REQUESTED))
+          .findFirst()
+          .orElseGet(() -> add(peer, REQUESTED));
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Requests a collection that runs only if the peer has denied blocks, and fails if any remain. A
+  /// pending one may have checked the blocks already, so this is always a new request.
+  ///
+  /// @return the collection's id, for [#outcome]
+  /// @throws ProblemException `gc_refused` if collection is paused, or the agent lacks the check
+  public String askPurge(String peer) {
+    refuse(gate.refusal(peer));
+    lock.lock();
+    try {
+      return add(peer, PURGE);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private String add(String peer, String prefix) {
+    Instant now = clock.instant();
+    String id = prefix + now.toEpochMilli();
+    while (known.containsKey(peer + " " + id)) {
+      id += "-again";
+    }
+    keep(new Asked(peer, id, now, null));
+    requestHeartbeat.accept(peer);
+    return id;
   }
 
   /// Checks that a daemon without an agent may collect.
@@ -225,7 +250,7 @@ public final class GarbageCollections {
       end(reported, outcome);
     }
     boolean running = reported != null && reported.outcome() == null && outcome == null;
-    Asked open = running ? reported : open(peer);
+    Asked open = running ? reported : pending(peer).findFirst().orElse(null);
     String refusal = open == null ? null : gate.refusal(peer);
     if (open != null && refusal != null) {
       end(open, Outcome.failed(refusal));
@@ -263,14 +288,10 @@ public final class GarbageCollections {
 
   // ---- records
 
-  private @Nullable Asked open(String peer) {
+  private Stream<Asked> pending(String peer) {
     // Peer ids contain no spaces or control characters, so this range covers exactly one peer.
-    for (Asked asked : known.subMap(peer + " ", peer + "!").values()) {
-      if (asked.outcome() == null) {
-        return asked;
-      }
-    }
-    return null;
+    return known.subMap(peer + " ", peer + "!").values().stream()
+        .filter(asked -> asked.outcome() == null);
   }
 
   private void keep(Asked asked) {

@@ -10,6 +10,7 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.assessment.ReplicaState;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.rules.NoSpace;
@@ -87,8 +88,8 @@ public record ProtectedPins(PinStore store, HealthMonitor health) {
 
   private static boolean isFetching(@Nullable Placement placement) {
     return placement != null
-        && (placement.status() != PlacementStatus.FAILED
-            || (placement.due() != null && !NoSpace.hasFailed(placement)));
+        && ReplicaState.of(placement).isArriving()
+        && !NoSpace.hasFailed(placement);
   }
 
   private Page listed(

@@ -154,9 +154,6 @@ class DenylistTest {
       Await.until("Kubo's exception", () -> !isBlocked(host, blocked));
       cli(server, "purge", "--yes").orFail();
       assertEquals(Set.of(), host.held());
-      append(kuboList, "/ipfs/" + blocked);
-      Await.until("Kubo's rule", () -> isBlocked(host, blocked));
-      host.daemon().run("repo", "gc");
       assertEquals(
           List.of(), host.daemon().run("refs", "local").lines().filter(all::contains).toList());
     }

@@ -132,6 +132,9 @@ public final class RpcHandler {
       }
       case "pin/ls" -> listPins();
       case "refs" -> roots().forEach(this::refs);
+      case "refs/local" ->
+          List.copyOf(daemon.disk.files.keySet())
+              .forEach(hash -> json("{'Ref':'" + Cid.v1(Cid.RAW, hash) + "','Err':''}"));
       case "dag/stat" -> measure();
       case "dag/export" -> export();
       case "dag/import" -> importCar(body);
@@ -153,7 +156,7 @@ public final class RpcHandler {
   }
 
   private void runOnGuard(String command) throws InterruptedException {
-    if (new String(cid().multihash().digest(), ISO_8859_1).endsWith("pinfold gc")) {
+    if (hasLabel("gc") || hasLabel("purge")) {
       runOnCollectionGuard(command);
       return;
     }
@@ -180,7 +183,10 @@ public final class RpcHandler {
   }
 
   private void runOnCollectionGuard(String command) throws InterruptedException {
-    if (command.equals("pin/add")) {
+    if (command.equals("pin/add") && hasLabel("purge")) {
+      daemon.awaitCollection();
+      daemon.disk.collectionGuards.put(cid(), List.of());
+    } else if (command.equals("pin/add")) {
       daemon.pinCollectionGuard(cid(), inlineLink());
     } else if (command.equals("pin/rm")) {
       daemon.awaitCollection();
@@ -192,6 +198,10 @@ public final class RpcHandler {
       daemon.disk.collectionGuards.remove(cid());
     }
     json("{'Pins':['" + cid() + "']}");
+  }
+
+  private boolean hasLabel(String label) {
+    return new String(cid().multihash().digest(), ISO_8859_1).endsWith("pinfold " + label);
   }
 
   private Cid inlineLink() {

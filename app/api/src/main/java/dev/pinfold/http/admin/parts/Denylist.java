@@ -3,6 +3,7 @@ package dev.pinfold.http.admin.parts;
 import dev.pinfold.model.Cid;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// The content that this server refuses to pin. Thread-safe.
@@ -26,6 +27,13 @@ public interface Denylist {
 
   /// Returns the rule that denies a CID, or null.
   @Nullable Denial find(Cid cid);
+
+  /// Returns whether a block is denied. A daemon knows only its hash, and a legacy double hash
+  /// includes the codec, so the common codecs are all tried.
+  default boolean deniesBlock(Cid block) {
+    return LongStream.of(Cid.RAW, Cid.DAG_PB, Cid.DAG_CBOR, 0x0129)
+        .anyMatch(codec -> find(Cid.v1(codec, block.multihash())) != null);
+  }
 
   /// Returns the rule that denies a CID or a content path, or null.
   /// @throws dev.pinfold.base.ProblemException if the path is invalid

@@ -1,18 +1,26 @@
 package dev.pinfold.http.admin.parts;
 
 import static dev.pinfold.http.Access.ADMINISTER;
+import static dev.pinfold.http.Access.PEER_PIN;
 import static dev.pinfold.http.Access.READ;
 import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
+import static dev.pinfold.http.limit.BodyLimit.NONE;
 import static dev.pinfold.http.limit.BodyLimit.kib;
 
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.ItemSink;
 import dev.pinfold.http.Routes;
+import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.admin.support.Members;
+import dev.pinfold.http.admin.support.Ndjson;
 import dev.pinfold.http.admin.support.Parameters;
+import dev.pinfold.http.cluster.Collecting;
+import dev.pinfold.http.cluster.ServerIdentity;
 import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
@@ -55,7 +63,9 @@ public record DenylistResource(
           .add("GET /v1/denylist", READ, RETRY, api -> api::status)
           .add("GET /v1/denylist/check", READ, RETRY, api -> api::check)
           .add("GET /v1/denylist/matches", READ, RETRY, api -> api::matches)
-          .add("POST /v1/denylist/removals", ADMINISTER, ONCE, kib(128), api -> api::remove);
+          .add("POST /v1/denylist/removals", ADMINISTER, ONCE, kib(128), api -> api::remove)
+          .add("POST /v1/denylist/collections", ADMINISTER, ONCE, NONE, api -> api::collect)
+          .add("POST /v1/peers/{peer}/denied", PEER_PIN, RETRY, kib(1_100), api -> api::denied);
 
   public static final String PIN_REMOVED = "denied_pin_removed";
 
@@ -66,6 +76,7 @@ public record DenylistResource(
   private static final int SCANNED_MAX = 20_000;
   private static final int MATCHES_MAX = 1_000;
   private static final int REMOVALS_MAX = 100;
+  private static final int CHECKED_MAX = 1_000;
   private static final int OWNERS_SHOWN = 100;
 
   void status(Exchange exchange) {
@@ -258,6 +269,85 @@ public record DenylistResource(
                     .number("requests", removed.stream().mapToLong(Integer::longValue).sum())
                     .texts("skipped", skipped)
                     .endObject()));
+  }
+
+  /// Checks a daemon's blocks, or its pins that have no placement, for its agent.
+  void denied(Exchange exchange) {
+    Members body = Members.body(exchange);
+    List<String> cids = body.object().required("cids").asTexts();
+    if (cids.size() > CHECKED_MAX) {
+      throw Members.invalid("$.cids", cids.size() + " CIDs", "up to " + CHECKED_MAX);
+    }
+    Predicate<Cid> denied = body.bool("blocks", false) ? denylist::deniesBlock : this::isLeftover;
+    List<String> found = cids.stream().filter(cid -> isValidAnd(denied, cid)).toList();
+    exchange.json(Json.document(json -> json.beginObject().texts("denied", found).endObject()));
+  }
+
+  /// A daemon can have CIDs that Pinfold rejects, and that no rule can name.
+  private static boolean isValidAnd(Predicate<Cid> condition, String text) {
+    Cid cid;
+    try {
+      cid = Cid.parse(text);
+    } catch (ProblemException _) {
+      return false;
+    }
+    return condition.test(cid);
+  }
+
+  /// Returns whether a pin of a daemon is denied and can be removed. A requested pin waits for the
+  /// operator's purge, and a restored store may lack the request.
+  private boolean isLeftover(Cid cid) {
+    if (denylist.find(cid) == null || services.work().restoreMark().holdsUnpins()) {
+      return false;
+    }
+    Pin pin = services.store().pin(cid);
+    return pin == null || pin.requests().isEmpty();
+  }
+
+  /// Deletes the denied blocks of all daemons, and streams one result per daemon.
+  void collect(Exchange exchange) {
+    Parameters.of(exchange);
+    if (services.work().restoreMark().holdsUnpins()) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              ErrorCodes.GC_REFUSED,
+              "denied blocks cannot be deleted while unpins are suspended after a restore"));
+    }
+    Collecting collecting =
+        new Collecting(
+            services,
+            new ServerIdentity(UPLOAD_DAEMON, UPLOAD_DAEMON, List.of()),
+            uploads == null ? null : uploads.daemon());
+    exchange.waits();
+    exchange.stream(
+        Ndjson.CONTENT_TYPE,
+        WhenEmpty.EMPTY_BODY,
+        sink -> {
+          if (!denylist.files().isEmpty()) {
+            collecting.purge(this::isLeftover, denylist::deniesBlock, new Results(sink));
+          }
+        });
+  }
+
+  private record Results(ItemSink sink) implements Collecting.Listener {
+    @Override
+    public void ended(Collecting.Freed freed) {
+      String error = freed.outcome().error();
+      sink.item(
+          Json.document(
+              json ->
+                  json.beginObject()
+                      .text("peer", freed.peer())
+                      .number("removed", freed.outcome().removed())
+                      .text("error", error.isEmpty() ? null : error)
+                      .endObject()));
+    }
+
+    @Override
+    public void waiting() {
+      sink.item(new byte[] {'\n'});
+    }
   }
 
   private void retryUnpins(Pin pin) {

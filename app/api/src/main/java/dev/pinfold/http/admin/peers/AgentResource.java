@@ -83,6 +83,7 @@ public final class AgentResource {
   private final GarbageCollections collections;
   private final Peers peers;
   private final PeerGateways gateways;
+  private final OtherPinRequests otherPins;
   private final PinStore store;
   private final Clock clock;
   private final ConfirmedClock confirmedClock;
@@ -92,6 +93,7 @@ public final class AgentResource {
       GarbageCollections collections,
       Peers peers,
       PeerGateways gateways,
+      OtherPinRequests otherPins,
       PinStore store,
       Clock clock,
       ConfirmedClock confirmedClock) {
@@ -99,6 +101,7 @@ public final class AgentResource {
     this.collections = collections;
     this.peers = peers;
     this.gateways = gateways;
+    this.otherPins = otherPins;
     this.store = store;
     this.clock = clock;
     this.confirmedClock = confirmedClock;
@@ -148,6 +151,7 @@ public final class AgentResource {
               if (collection != null) {
                 json.text("gc", collection);
               }
+              otherPins.print(peer, json);
               RestoreMark.Restore restore = work.restoreMark().last();
               if (restore != null) {
                 json.text("restore", restore.id());

@@ -129,7 +129,8 @@ public final class DenylistCommand {
       name = "purge",
       description =
           "Lists the pins that the denylist denies. With --yes, also removes them for all owners,"
-              + " waits for the peers to unpin them, and exits with 1 if content is still pinned.",
+              + " runs a garbage collection on each daemon that has denied blocks, and exits with 1"
+              + " unless these blocks are gone from every daemon.",
       footer = {"", "Examples:", "  pinfold denylist purge", "  pinfold denylist purge --yes"})
   static final class Purge implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
@@ -172,17 +173,46 @@ public final class DenylistCommand {
         requests += removed.path("requests").asLong();
       }
       int remaining = awaitUnpins(admin, output, placed, timeout);
+      int unclean = deleteBlocks(admin, output);
       output.note(
-          Json.object("pins", pins, "requests", requests, "still_pinned", remaining),
+          Json.object(
+              "pins",
+              pins,
+              "requests",
+              requests,
+              "still_pinned",
+              remaining,
+              "failed_daemons",
+              unclean),
           "removed pins: " + pins + "; removed requests: " + requests);
-      if (remaining == 0) {
+      if (remaining == 0 && unclean == 0) {
         return ExitCode.DONE.number();
       }
       output.note(
           "the purge is incomplete; CIDs still pinned: "
               + remaining
+              + "; daemons that may have denied blocks: "
+              + unclean
               + "; fix the cause and run it again (see docs/guides/denylist.md)");
       return ExitCode.NOT_FOUND.number();
+    }
+
+    /// Deletes the denied blocks. Returns the number of daemons that may still have some.
+    private static int deleteBlocks(ApiClient admin, Output output) {
+      List<String> failed = new ArrayList<>();
+      admin.lines(
+          "POST",
+          "/v1/denylist/collections",
+          daemon -> {
+            String peer = daemon.path("peer").asText();
+            if (daemon.hasNonNull("error")) {
+              failed.add(peer);
+              output.note(peer + " may still have denied blocks: " + daemon.path("error").asText());
+            } else if (daemon.path("removed").asLong() > 0) {
+              output.note("collected on " + peer + "; removed blocks: " + daemon.path("removed"));
+            }
+          });
+      return failed.size();
     }
 
     /// Waits until each pin is gone or its peers cannot unpin it. Returns the number that remain.

@@ -43,6 +43,7 @@ public final class PeerCommand {
         new Subcommands()
             .with("ls", Ls::new)
             .with("pins", Pins::new)
+            .with("other-pins", PeerOtherPinsCommand::new)
             .with("df", PeerDfCommand::new)
             .with("gc", PeerGcCommand::new)
             .with("scrub", PeerScrubCommand::new)
