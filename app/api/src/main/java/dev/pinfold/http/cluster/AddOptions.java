@@ -45,8 +45,8 @@ record AddOptions(UploadCommand command, boolean local, boolean streamed) {
     boolean pinned = !flag("no-pin", query, false);
     String options = daemon(query, wrapped);
     return car
-        ? new UploadCommand(Format.CARS, "", pinned, false, false)
-        : new UploadCommand(Format.FILES, options, pinned, wrapped, false);
+        ? new UploadCommand(Format.CARS, "", pinned, false)
+        : new UploadCommand(Format.FILES, options, pinned, wrapped);
   }
 
   private static String daemon(Query query, boolean wrapped) {

@@ -44,21 +44,9 @@ public final class IpfsDaemon implements AutoCloseable {
     return kubo.content(wanted);
   }
 
-  /// Pins local content recursively, unless it is already pinned.
-  void pin(Cid cid, BooleanSupplier wanted) {
-    if (!kubo.holds(cid.toString(), true)) {
-      content(wanted).pinLocal(cid.toString());
-    }
-  }
-
   /// Writes the daemon's new blocks to disk, if it runs on this machine.
   void sync() {
     disk.sync();
-  }
-
-  /// Removes the pin on a CID, if there is one.
-  void unpin(Cid cid) {
-    kubo.pinRm(cid.toString());
   }
 
   /// Returns the client for the daemon's other commands.

@@ -59,10 +59,6 @@ public final class UploadAdmission implements AutoCloseable {
     this.space = upload.space();
   }
 
-  Uploads.Upload temporaryPins() {
-    return upload;
-  }
-
   /// Reserves quota for the content that is known so far.
   void reserve(long totalBytes) {
     reservation.growTo(totalBytes);

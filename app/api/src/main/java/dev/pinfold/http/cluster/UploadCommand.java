@@ -11,9 +11,7 @@ import dev.pinfold.model.Cid;
 /// @param query the encoded options, without `timeout` and the options for pinning
 /// @param pinned whether the roots are pinned
 /// @param wrapped whether the files are wrapped in a directory
-/// @param reencoded whether the daemon may print a version 0 CID as version 1
-public record UploadCommand(
-    Format format, String query, boolean pinned, boolean wrapped, boolean reencoded) {
+public record UploadCommand(Format format, String query, boolean pinned, boolean wrapped) {
 
   /// The content of the parts.
   public enum Format {

@@ -42,9 +42,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The form and the daemon's response are both spooled, so the daemon never waits for the client
 /// while it holds its pin lock. A source that is already on disk is not copied again.
-/// Only `add` pins as it stores, because its DAGs are always complete.
-/// Other content is stored unpinned, and is stored again if a garbage collection removes it before
-/// it is pinned. Not thread-safe.
+/// Content is stored unpinned, because a pin by `add` would replace a manual pin of the same CID.
+/// It
+/// is stored again if a garbage collection removes it before it is pinned. Not thread-safe.
 final class UploadRun implements AutoCloseable {
 
   private static final int ATTEMPTS = 3;
@@ -115,7 +115,7 @@ final class UploadRun implements AutoCloseable {
                 uploads, owner, source::isWanted, source.isStored() ? source.length() : 0)) {
       receive(admission);
       owner.get().checkMayWrite();
-      store(admission);
+      store();
       readResponse(admission);
       if (command.pinned()) {
         protect(admission);
@@ -251,9 +251,7 @@ final class UploadRun implements AutoCloseable {
 
   // ---- from the spool to the daemon
 
-  private void store(UploadAdmission admission) {
-    Uploads.Upload pins = admission.temporaryPins();
-    boolean pinning = command.pinned() && command.format() == Format.FILES;
+  private void store() {
     String unpinned = command.format() == Format.CARS ? "pin-roots=false" : "pin=false";
     long seconds =
         TIMEOUT_SECONDS
@@ -261,7 +259,7 @@ final class UploadRun implements AutoCloseable {
             + (source.isStored() ? source.filesMax() : converter.files()) / FILES_PER_SECOND_MIN;
     String query =
         (command.query().isEmpty() ? "" : command.query() + "&")
-            + (pinning ? "pin=true&pin-name=" + pins.pinName() : unpinned)
+            + unpinned
             + "&timeout="
             + seconds
             + "s";
@@ -280,9 +278,6 @@ final class UploadRun implements AutoCloseable {
               line -> {
                 Added item = command.read(new String(line, UTF_8));
                 if (command.isRoot(item)) {
-                  if (pinning) {
-                    pins.received(Objects.requireNonNull(item.cid()));
-                  }
                   checkRootCount(++rootCount[0]);
                 }
                 response.writeLine(item.line());
@@ -296,14 +291,7 @@ final class UploadRun implements AutoCloseable {
                     + " \"ipfs dag import\", and pin their roots")
             .raise();
       }
-      // The daemon sends its error message after all other lines.
-      if (DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED) && !command.reencoded()) {
-        pins.allRootsKnown();
-      }
       throw e;
-    }
-    if (!command.reencoded()) {
-      pins.allRootsKnown();
     }
   }
 
@@ -365,7 +353,7 @@ final class UploadRun implements AutoCloseable {
       uploads.daemon().content(source::isWanted).awaitCollection();
       response.close();
       response = uploads.spool().newFile(ownerNumber);
-      store(admission);
+      store();
     }
   }
 

@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -54,11 +53,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Each root is pinned before it is requested. That pin stays until the allocated peers hold the
 /// content, or until no pin request exists for it. A background thread then removes it, unless the
-/// daemon is itself an allocated peer. Two kinds of records let this continue after a restart:
-///
-/// - A *root record* is written before the root's pin request, and deleted with the temporary pin.
-/// - A *name record* exists while the daemon runs an `add`. The daemon gives its pins that name, so
-///   they can be found even if its response is lost.
+/// daemon is itself an allocated peer. A record lets this continue after a restart. It is written
+/// before the [TemporaryPin], and deleted with it.
 ///
 /// Thread-safe.
 public final class Uploads implements AutoCloseable {
@@ -67,9 +63,7 @@ public final class Uploads implements AutoCloseable {
 
   // Keys continue with the daemon's ID, because servers that share a store have separate daemons.
   private static final String ROOT_KEY = PendingUploads.ROOT_KEY;
-  private static final String NAME_KEY = PendingUploads.NAME_KEY;
 
-  private static final String PIN_NAME = "pinfold-upload-";
   private static final int PAGE = 500;
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
@@ -92,12 +86,6 @@ public final class Uploads implements AutoCloseable {
 
   /// Recorded roots that need no grace period, because no pin request can still be on its way.
   private final Set<Cid> decided = ConcurrentHashMap.newKeySet();
-
-  /// The pin names of running uploads.
-  private final Set<String> activeNames = ConcurrentHashMap.newKeySet();
-
-  /// Names that were already inactive in the previous round. Used by the background thread only.
-  private Set<String> inactiveNames = Set.of();
 
   /// Uploads take the read lock to register roots. Removing a temporary pin takes the write lock.
   private final ReadWriteLock pinning = new ReentrantReadWriteLock();
@@ -198,25 +186,10 @@ public final class Uploads implements AutoCloseable {
     private final String daemonId;
     private final Set<Cid> roots = new HashSet<>();
     private final Set<Cid> recorded = new HashSet<>();
-    private @Nullable String pinName;
-    private boolean allRootsKnown;
     private boolean outcomeKnown = true;
 
     private Upload(String daemonId) {
       this.daemonId = daemonId;
-    }
-
-    /// Returns the name that the daemon must give to the pins of this upload. The first call
-    /// records the name.
-    String pinName() {
-      if (pinName != null) {
-        return pinName;
-      }
-      String name = PIN_NAME + UUID.randomUUID();
-      pinName = name;
-      activeNames.add(name);
-      record(key(NAME_KEY, daemonId, name));
-      return name;
     }
 
     /// Returns an empty share of the daemon's disk, which the caller must close.
@@ -231,16 +204,10 @@ public final class Uploads implements AutoCloseable {
           clock);
     }
 
-    /// Notes a root that the daemon has pinned or is about to pin.
-    void received(Cid root) {
+    private void received(Cid root) {
       if (roots.add(root)) {
         inFlight.merge(root, 1, Integer::sum);
       }
-    }
-
-    /// Notes that the daemon has pinned nothing but the received roots, so its pins need no scan.
-    void allRootsKnown() {
-      allRootsKnown = true;
     }
 
     /// Pins roots on the daemon, unless they are pinned already.
@@ -256,7 +223,7 @@ public final class Uploads implements AutoCloseable {
       }
       for (Cid root : complete) {
         recordRoot(root);
-        daemon.pin(root, wanted);
+        temporaryPin(root).add(() -> isAllocated(store.pin(root), localPeers(daemonId)), wanted);
       }
     }
 
@@ -283,23 +250,12 @@ public final class Uploads implements AutoCloseable {
     /// Hands the temporary pins over to the background thread.
     @Override
     public void close() {
-      String name = pinName;
-      try {
-        roots.forEach(this::recordRoot);
-        if (name != null && allRootsKnown) {
-          RecordKind.SERVER.remove(registry, key(NAME_KEY, daemonId, name));
-        }
-      } finally {
-        if (outcomeKnown) {
-          decided.addAll(recorded);
-        } else {
-          decided.removeAll(roots);
-        }
-        roots.forEach(root -> inFlight.computeIfPresent(root, (_, n) -> n == 1 ? null : n - 1));
-        if (name != null) {
-          activeNames.remove(name);
-        }
+      if (outcomeKnown) {
+        decided.addAll(recorded);
+      } else {
+        decided.removeAll(roots);
       }
+      roots.forEach(root -> inFlight.computeIfPresent(root, (_, n) -> n == 1 ? null : n - 1));
     }
   }
 
@@ -310,6 +266,18 @@ public final class Uploads implements AutoCloseable {
       case UNAVAILABLE -> problem.code().equals(ErrorCodes.NOT_ENOUGH_PEERS);
       case BUSY, CORRUPT, CANCELLED, INTERNAL -> false;
     };
+  }
+
+  private TemporaryPin temporaryPin(Cid root) {
+    return new TemporaryPin(daemon.kubo(), root);
+  }
+
+  private static boolean isAllocated(@Nullable Pin pin, List<String> local) {
+    return pin != null
+        && !OverQuota.hasFailed(pin)
+        && local.stream()
+            .map(peer -> pin.placements().get(peer))
+            .anyMatch(place -> place != null && place.status().intent() == PinIntent.HELD);
   }
 
   private static String key(String kind, String daemonId, Object subject) {
@@ -382,7 +350,6 @@ public final class Uploads implements AutoCloseable {
     private final String daemonId;
     private final List<String> local;
     private final Map<String, Peer> alive;
-    private final Set<String> names = new HashSet<>();
     private final Set<Peer> fetching = new HashSet<>();
     private @Nullable ProblemException failure;
 
@@ -396,7 +363,6 @@ public final class Uploads implements AutoCloseable {
     }
 
     void process(SortedMap<String, byte[]> page) {
-      names.addAll(subjects(page, NAME_KEY));
       List<Cid> roots = subjects(page, ROOT_KEY).stream().map(Cid::parse).toList();
       List<@Nullable Pin> pins = PinBatches.abridged(store, roots);
       for (int i = 0; i < roots.size(); i++) {
@@ -454,9 +420,10 @@ public final class Uploads implements AutoCloseable {
         fetching.addAll(
             livePeers(
                 pin, PlacementStatus.QUEUED, PlacementStatus.PINNING, PlacementStatus.FAILED));
-      } else if (isRecent(record) && !isAllocatedHere(pin)) {
-        // The local agent may have finished an earlier unpin of this CID after the upload.
-        daemon.pin(pin.cid(), () -> true);
+      }
+      if (isRecent(record) && !isAllocatedHere(pin)) {
+        // The root may have had another pin, which the local agent or its user has removed since.
+        temporaryPin(pin.cid()).add(() -> false, () -> true);
       }
     }
 
@@ -470,15 +437,19 @@ public final class Uploads implements AutoCloseable {
         if (!mayRelease(root, pin, RecordKind.SERVER.get(registry, key))) {
           return;
         }
+        TemporaryPin temporary = temporaryPin(root);
         if (!isAllocatedHere(pin)) {
-          daemon.unpin(root);
+          temporary.remove();
           // The agent may have been assigned the CID just now, and found it already pinned.
           if (isAllocatedHere(store.pin(root))) {
-            daemon.pin(root, () -> true);
+            temporary.add(() -> true, () -> true);
           }
-        } else if (pin != null && pin.mode() == PinMode.DIRECT && root.codec() != Cid.RAW) {
-          // The temporary pin is recursive, and has replaced the agent's direct one.
-          service.narrow(root);
+        } else {
+          temporary.handOver();
+          if (pin != null && pin.mode() == PinMode.DIRECT && root.codec() != Cid.RAW) {
+            // The temporary pin is recursive, and has replaced the agent's direct one.
+            service.narrow(root);
+          }
         }
         RecordKind.SERVER.remove(registry, key);
         decided.remove(root);
@@ -488,15 +459,10 @@ public final class Uploads implements AutoCloseable {
     }
 
     private boolean isAllocatedHere(@Nullable Pin pin) {
-      return pin != null
-          && !OverQuota.hasFailed(pin)
-          && local.stream()
-              .map(peer -> pin.placements().get(peer))
-              .anyMatch(place -> place != null && place.status().intent() == PinIntent.HELD);
+      return isAllocated(pin, local);
     }
 
     void finish() {
-      attempt(this::adoptNamedPins);
       for (Peer peer : fetching) {
         if (!peer.ipfsAddresses().isEmpty()) {
           attempt(() -> daemon.content().connect(peer.ipfsAddresses()));
@@ -504,36 +470,6 @@ public final class Uploads implements AutoCloseable {
       }
       if (failure != null) {
         throw failure;
-      }
-    }
-
-    /// Writes root records for the pins of interrupted uploads. It waits one round, so that the
-    /// daemon has noticed the interruption and stopped pinning.
-    private void adoptNamedPins() {
-      names.removeAll(activeNames);
-      Set<String> due = names.stream().filter(inactiveNames::contains).collect(Collectors.toSet());
-      inactiveNames = names;
-      if (due.isEmpty()) {
-        return;
-      }
-      daemon
-          .content()
-          .listNamedPins(
-              PIN_NAME,
-              (name, cid) -> {
-                if (due.contains(name)) {
-                  adopt(Cid.parse(cid));
-                }
-              });
-      due.forEach(name -> RecordKind.SERVER.remove(registry, key(NAME_KEY, daemonId, name)));
-    }
-
-    private void adopt(Cid root) {
-      String key = key(ROOT_KEY, daemonId, root);
-      if (RecordKind.SERVER.get(registry, key) == null) {
-        record(key);
-        // Without a root record, the upload never requested a pin.
-        decided.add(root);
       }
     }
 

@@ -77,8 +77,7 @@ final class ContentCommands {
             Arguments.without(
                 query, "pin", "pin-roots", "pin-name", "silent", "class", "tier", "timeout"),
             pinned,
-            Arguments.flag(query, false, "wrap-with-directory", "w"),
-            query.first("cid-base") != null || query.first("upgrade-cidv0-in-output") != null);
+            Arguments.flag(query, false, "wrap-with-directory", "w"));
     boolean silent = format == Format.FILES && Arguments.flag(query, false, "silent");
     Handler upload =
         _ ->

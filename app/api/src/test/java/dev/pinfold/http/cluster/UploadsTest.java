@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The lifetime of the temporary pins on the daemon that receives uploads.
 @Timeout(300)
@@ -56,11 +58,8 @@ class UploadsTest extends KuboFixture {
     assertEquals(List.of(cid.toString()), kubo.pins());
   }
 
-  /// Three rounds: one notices an interrupted upload, one finds its pins, and one removes them.
   private void assertNothingLeft(Uploads uploads) throws IOException {
-    for (int i = 0; i < 3; i++) {
-      uploads.round();
-    }
+    uploads.round();
     assertEquals(List.of(), kubo.pins());
     assertEquals(Map.of(), records());
   }
@@ -201,18 +200,44 @@ class UploadsTest extends KuboFixture {
   }
 
   @Test
-  void pinsOfACrashedServerAreFoundByName() throws IOException {
-    // The upload is never closed, and the server never sees the daemon's response.
-    String name = cluster.uploads().begin().pinName();
-    kubo.pipe(CONTENT.getBytes(UTF_8), "add", "--pin-name=" + name);
-    String byHand = kubo.add("pinned by hand".getBytes(UTF_8));
-    kubo.run("pin", "add", "--name=mine", byHand);
+  void manualPinMadeAfterTheUploadSurvives() throws IOException {
+    upload("");
+    kubo.run("pin", "add", cid.toString());
+    cluster.observe("peer-1", cid, Observation.PINNED);
 
-    Uploads restarted = cluster.restartedUploads();
-    for (int i = 0; i < 3; i++) {
-      restarted.round();
-    }
-    assertEquals(List.of(byHand), kubo.pins());
+    assertHeldAfterRound(cluster.uploads());
+    assertEquals(Map.of(), records());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recursive", "direct"})
+  void manualPinSurvivesAnUploadWithItsModeAndName(String mode) throws IOException {
+    String large = "x".repeat(300_000);
+    Cid root = Cid.parse(kubo.add(large.getBytes(UTF_8)));
+    kubo.run("pin", "add", "--name=mine", "-r=" + mode.equals("recursive"), root.toString());
+    String before = kubo.run("pin", "ls", "--names");
+
+    assertEquals(200, cluster.add("", Multipart.of(large)).status());
+    cluster.uploads().round();
+    kubo.run("repo", "gc");
+    assertEquals(large, kubo.run("--offline", "cat", root.toString()));
+    cluster.observe("peer-1", root, Observation.PINNED);
+    cluster.uploads().round();
+
+    assertEquals(Map.of(), records());
+    assertEquals(
+        before.lines().sorted().toList(),
+        kubo.run("pin", "ls", "--names").lines().sorted().toList());
+    kubo.run("pin", "rm", root.toString());
+  }
+
+  @Test
+  void manualPinSurvivesARejectedUpload() throws IOException {
+    kubo.add(CONTENT.getBytes(UTF_8));
+    kubo.run("pin", "add", cid.toString());
+    assertTrue(cluster.add("replication=5", Multipart.of(CONTENT)).status() >= 400);
+
+    assertHeldAfterRound(cluster.uploads());
     assertEquals(Map.of(), records());
   }
 
@@ -221,7 +246,7 @@ class UploadsTest extends KuboFixture {
     upload("");
     cluster.ask("DELETE", "/pins/" + cid);
     try (Uploads.Upload running = cluster.uploads().begin()) {
-      running.received(cid);
+      running.pin(List.of(cid), () -> true);
       assertHeldAfterRound(cluster.uploads());
     }
     assertNothingLeft(cluster.uploads());

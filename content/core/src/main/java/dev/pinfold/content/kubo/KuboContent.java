@@ -12,11 +12,11 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The Kubo commands that a server needs for uploads and for path resolution. Thread-safe; an
 /// interrupt cancels a call.
@@ -213,10 +213,11 @@ public final class KuboContent {
   /// Kubo applies `offline` only to the root, and holds its pin lock while it searches the network
   /// for other blocks. A stalled pin therefore checks the DAG. One check is enough, because the
   /// lock excludes garbage collection.
-  public void pinLocal(String cid) {
+  public void pinLocal(String cid, String name) {
     RpcCall call =
         RpcCall.once("pin/add")
             .arg(cid)
+            .with("name", name)
             .with("offline", "true")
             .with("progress", "true")
             .with("timeout", timeouts.pin().toSeconds() + "s");
@@ -260,24 +261,18 @@ public final class KuboContent {
     }
   }
 
-  /// Lists the recursive pins whose names start with a prefix. The daemon scans all of its pins.
-  ///
-  /// @param pins receives the name and the CID of each
-  public void listNamedPins(String prefix, BiConsumer<String, String> pins) {
-    rpc.lines(
-        RpcCall.of("pin/ls")
-            .with("stream", "true")
-            .with("type", "recursive")
-            .with("names", "true")
-            .with("name", prefix),
-        Deadline.in(timeouts.collect()),
-        line -> {
-          // The daemon's filter also matches in the middle of a name.
-          String name = line.path("Name").asText();
-          if (name.startsWith(prefix)) {
-            pins.accept(name, line.path("Cid").asText());
-          }
-        });
+  /// Returns the name of a recursive pin, which may be empty, or null if there is no such pin.
+  public @Nullable String pinName(String cid) {
+    RpcCall call = RpcCall.of("pin/ls").arg(cid).with("type", "recursive").with("names", "true");
+    try {
+      JsonNode pins = rpc.object(call, deadline()).path("Keys");
+      return pins.valueStream().map(pin -> pin.path("Name").asText()).findAny().orElse("");
+    } catch (ProblemException e) {
+      if (DaemonProblem.is(e, ErrorCodes.NOT_PINNED)) {
+        return null;
+      }
+      throw e;
+    }
   }
 
   /// Connects the daemon to another one. Returns at once if they are already connected.

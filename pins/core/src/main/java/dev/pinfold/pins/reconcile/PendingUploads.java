@@ -19,18 +19,11 @@ public record PendingUploads(PinStore store, Registry registry) {
   /// follow.
   public static final String ROOT_KEY = "upload ";
 
-  /// The start of the key of a running upload's record. The daemon's ID and a space follow.
-  public static final String NAME_KEY = "uploading ";
-
   private static final int PAGE = 500;
 
   /// Returns whether the daemon with this ID may have the temporary pin of an upload.
   public boolean existOn(String daemonId) {
-    // An upload records its roots before it removes its name.
-    return hasKey(NAME_KEY + daemonId + " ") || hasKey(ROOT_KEY + daemonId + " ");
-  }
-
-  private boolean hasKey(String prefix) {
+    String prefix = ROOT_KEY + daemonId + " ";
     return RecordKind.SERVER.list(registry, prefix, 1).keySet().stream()
         .anyMatch(key -> key.startsWith(prefix));
   }

@@ -259,6 +259,19 @@ public final class Daemon {
     }
   }
 
+  /// Pins a guard that keeps a whole DAG.
+  void pinUploadGuard(Cid guard, Block root) throws InterruptedException {
+    pinLock.readLock().lockInterruptibly();
+    try {
+      disk.requireWritablePins();
+      fetch(List.of(root), _ -> {});
+      disk.collectionGuards.put(
+          guard, root.dag().stream().map(block -> block.cid().multihash()).toList());
+    } finally {
+      pinLock.readLock().unlock();
+    }
+  }
+
   /// Pins a guard whose link is a raw block, or a node with links to raw blocks.
   void pinCollectionGuard(Cid guard, Cid link) throws InterruptedException {
     pinLock.readLock().lockInterruptibly();

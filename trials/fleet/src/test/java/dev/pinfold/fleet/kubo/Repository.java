@@ -29,7 +29,11 @@ public final class Repository {
   /// The pinned inline nodes, each with the one block that it keeps.
   public final Map<Cid, Block> guards = new LinkedHashMap<>();
 
-  /// The pinned inline nodes of collections, each with the hashes of the blocks that it keeps.
+  /// The names of the pins. An entry has no meaning while its CID is not pinned.
+  public final Map<Cid, String> pinNames = new LinkedHashMap<>();
+
+  /// The pinned inline nodes of collections and uploads, each with the hashes of the blocks that it
+  /// keeps.
   public final Map<Cid, List<Multihash>> collectionGuards = new LinkedHashMap<>();
 
   public final Map<Multihash, BlockFile> files = new LinkedHashMap<>();
@@ -128,6 +132,10 @@ public final class Repository {
     pins.addAll(image.pins);
     guards.clear();
     guards.putAll(image.guards);
+    pinNames.clear();
+    pinNames.putAll(image.pinNames);
+    collectionGuards.clear();
+    collectionGuards.putAll(image.collectionGuards);
     files.clear();
     files.putAll(image.files);
   }
@@ -136,6 +144,7 @@ public final class Repository {
   public void pinWithout(Block root, Block lost) {
     root.dag().forEach(block -> write(block.cid().multihash(), block.data()));
     files.remove(lost.cid().multihash());
+    pinNames.remove(root.cid());
     pins.add(root);
   }
 

@@ -156,7 +156,7 @@ public final class RpcHandler {
   }
 
   private void runOnGuard(String command) throws InterruptedException {
-    if (hasLabel("gc") || hasLabel("purge")) {
+    if (hasLabel("gc") || hasLabel("purge") || hasLabel("upload")) {
       runOnCollectionGuard(command);
       return;
     }
@@ -186,6 +186,8 @@ public final class RpcHandler {
     if (command.equals("pin/add") && hasLabel("purge")) {
       daemon.awaitCollection();
       daemon.disk.collectionGuards.put(cid(), List.of());
+    } else if (command.equals("pin/add") && hasLabel("upload")) {
+      daemon.pinUploadGuard(cid(), Contents.of(inlineLink()));
     } else if (command.equals("pin/add")) {
       daemon.pinCollectionGuard(cid(), inlineLink());
     } else if (command.equals("pin/rm")) {
@@ -280,6 +282,7 @@ public final class RpcHandler {
               blocksFetched++;
               bytesFetched += bytes;
             });
+        daemon.disk.pinNames.put(root.cid(), options.getOrDefault("name", ""));
       }
     } finally {
       if (ticker != null) {
@@ -323,7 +326,8 @@ public final class RpcHandler {
       }
       pins.forEach(root -> json("{'Cid':'" + root.cid() + "','Type':'" + type + "'}"));
     } else if (pins.containsAll(roots())) {
-      json("{'Keys':{'" + arguments.getFirst() + "':{'Type':'" + type + "'}}}");
+      String name = isSet("names") ? daemon.disk.pinNames.getOrDefault(cid(), "") : "";
+      json("{'Keys':{'%s':{'Type':'%s','Name':'%s'}}}".formatted(cid(), type, name));
     } else {
       throw new KuboError("path '" + arguments.getFirst() + "' is not pinned");
     }

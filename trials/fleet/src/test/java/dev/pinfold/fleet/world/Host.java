@@ -163,6 +163,7 @@ final class Host {
     wipeBlocks();
     daemon.disk.pins.clear();
     daemon.disk.guards.clear();
+    daemon.disk.collectionGuards.clear();
     pinsLost();
   }
 

@@ -29,6 +29,7 @@ final class ManualPins {
     }
     host.daemon.add(root);
     disk.pins.add(root);
+    disk.pinNames.remove(root.cid());
     disk.sync();
     world.swarm.everPinned.putIfAbsent(root.cid(), world.scheduler.now());
     world.convergence.abandon(host.name, root);
