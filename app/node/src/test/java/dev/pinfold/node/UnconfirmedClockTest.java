@@ -3,6 +3,7 @@ package dev.pinfold.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
@@ -11,6 +12,7 @@ import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.pins.documents.DocumentRegistry;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -23,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Starts a server whose store was last used a year before the time on its clock.
 class UnconfirmedClockTest {
+
+  private static final Clock EARLIER = Clock.offset(Clock.systemUTC(), Duration.ofDays(-365));
 
   @Test
   @Timeout(120)
@@ -38,19 +42,18 @@ class UnconfirmedClockTest {
                 "true",
                 "mongodb.listen",
                 "127.0.0.1:0"));
-    Clock earlier = Clock.offset(Clock.systemUTC(), Duration.ofDays(-365));
     try (Database pins = Database.open(config.databaseDirectory());
         Database documents =
             Database.open(
                 DocumentStore.localDirectory(config),
-                config.database().with(config.database().engine().withExpiryClock(earlier)))) {
-      new ConfirmedClock(new DocumentRegistry(pins), earlier, Instant.EPOCH, Duration.ZERO).step();
+                config.database().with(config.database().engine().withExpiryClock(EARLIER)))) {
+      confirmAYearAgo(pins);
       Collection carts = documents.collection("carts");
       carts.createIndex(
           "ttl",
           IndexRule.endingAfter(Duration.ofDays(90)),
           dev.pinfold.documents.value.Path.of("at"));
-      carts.put("one", ("{\"at\":\"" + earlier.instant() + "\"}").getBytes(UTF_8));
+      carts.put("one", ("{\"at\":\"" + EARLIER.instant() + "\"}").getBytes(UTF_8));
     }
 
     try (TestNode node = TestNode.start(config)) {
@@ -66,5 +69,38 @@ class UnconfirmedClockTest {
         Thread.sleep(100);
       }
     }
+  }
+
+  @Test
+  @Timeout(120)
+  void backupIsNotPrunedUntilTheClockIsConfirmed(@TempDir Path directory) throws Exception {
+    Path backup = directory.resolve("backup");
+    NodeConfig config =
+        NodeConfig.read(
+            null, Map.of(), Map.of("data", directory.resolve("data").toString(), "backup.to", backup.toString()));
+    Files.createDirectory(config.data());
+    try (Database pins = Database.open(config.databaseDirectory())) {
+      confirmAYearAgo(pins);
+    }
+    // Every pruning deletes this expired hold, and the first one precedes the first base backup.
+    Path prunable =
+        Files.createFile(
+            Files.createDirectories(backup.resolve("holds")).resolve("00000001-00000001"));
+
+    try (TestNode node = TestNode.start(config)) {
+      while (Files.notExists(backup.resolve("bases"))) {
+        Thread.sleep(100);
+      }
+      assertTrue(Files.exists(prunable));
+
+      node.leader().services().confirmedClock().confirm(Instant.now());
+      while (Files.exists(prunable)) {
+        Thread.sleep(100);
+      }
+    }
+  }
+
+  private static void confirmAYearAgo(Database pins) {
+    new ConfirmedClock(new DocumentRegistry(pins), EARLIER, Instant.EPOCH, Duration.ZERO).step();
   }
 }
