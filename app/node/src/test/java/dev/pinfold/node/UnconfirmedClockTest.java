@@ -77,7 +77,9 @@ class UnconfirmedClockTest {
     Path backup = directory.resolve("backup");
     NodeConfig config =
         NodeConfig.read(
-            null, Map.of(), Map.of("data", directory.resolve("data").toString(), "backup.to", backup.toString()));
+            null,
+            Map.of(),
+            Map.of("data", directory.resolve("data").toString(), "backup.to", backup.toString()));
     Files.createDirectory(config.data());
     try (Database pins = Database.open(config.databaseDirectory())) {
       confirmAYearAgo(pins);

@@ -228,7 +228,7 @@ final class KuboContentTest {
     String missing = kubo.add("missing".getBytes(UTF_8), "--only-hash");
     try (KuboClient client = new KuboClient(kubo.api(), KuboTimeouts.DEFAULT)) {
       ProblemException failure =
-          assertThrows(ProblemException.class, () -> client.content().pinLocal(missing));
+          assertThrows(ProblemException.class, () -> client.content().pinLocal(missing, "name"));
       assertEquals(ErrorCodes.DAEMON_FAILED, failure.problem().code());
       assertFalse(kubo.isPinned(missing));
     }
