@@ -143,22 +143,46 @@ final class AgentCollectionTest extends AgentFixture {
     assertEquals(List.of(garbage), stored(garbage));
   }
 
-  @Test
-  void lossOfPinsDuringTheCheckPreventsTheCollection() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lossOfAllPinsDuringTheCheckPreventsTheCollection(boolean placed) {
     idleAgent();
     String cid = pinned(local(1)).getFirst();
-    protect(cid, true);
+    if (placed) {
+      server.believe(cid, Status.PINNED);
+    } else {
+      protect(cid, true);
+    }
+    // The check lists the direct pins once, and then the recursive pins for the last time.
+    AtomicBoolean compared = new AtomicBoolean();
+    proxy.script(
+        "pin/ls",
+        exchange -> {
+          if (exchange.arg().isEmpty()
+              && compared.getAndSet(exchange.parameter("type").equals("direct"))) {
+            pins().forEach(daemon::pinRm);
+          }
+          proxy.forward(exchange);
+        });
+
+    assertTrue(String.valueOf(collect("gc-1")).contains("lost the pin"));
+    assertEquals(List.of(cid), stored(cid));
+  }
+
+  @Test
+  void removalOfAnUploadsPinDuringTheCheckPreventsNothing() {
+    idleAgent();
+    String uploaded = pinned(local(1)).getFirst();
+    protect(uploaded, true);
     protect(parentOf(absent()), true);
     proxy.script(
         "block/put",
         exchange -> {
-          daemon.pinRm(cid);
+          daemon.pinRm(uploaded);
           proxy.forward(exchange);
         });
 
-    assertTrue(String.valueOf(collect("gc-1")).contains("lost the pin of " + cid));
-    assertEquals(List.of(cid), stored(cid));
-    assertEquals(Set.of(), pins());
+    assertNull(collect("gc-1"));
   }
 
   @Test
@@ -270,7 +294,7 @@ final class AgentCollectionTest extends AgentFixture {
     GuardedCollection crashed = new GuardedCollection(daemon);
     crashed.protect(root, true);
     crashed.prepare();
-    assertEquals(1, pins().size());
+    assertFalse(pins().isEmpty());
     idleAgent();
 
     assertNull(collect("gc-1"));

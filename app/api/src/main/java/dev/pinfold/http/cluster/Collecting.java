@@ -103,7 +103,16 @@ public final class Collecting {
     try (GuardedCollection collection = new GuardedCollection(known.kubo())) {
       protect(collection);
       collections.requireResumed();
-      collection.collect(freed::add);
+      long[] checked = {System.nanoTime()};
+      collection.collect(
+          cid -> {
+            freed.add(cid);
+            if (System.nanoTime() - checked[0] > LOOK_LAST.toNanos()) {
+              checked[0] = System.nanoTime();
+              // The exception cancels the call.
+              collections.requireResumed();
+            }
+          });
     } catch (InterruptedException e) {
       throw interrupted(e);
     } finally {

@@ -436,7 +436,7 @@ export default {
   'denylist.clean': 'Nothing needs to be removed.',
   'denylist.remove': 'Remove denied pins',
   'denylist.warning': 'These pins are removed for all owners, and peers will unpin their content. Each removal is recorded in the audit log.',
-  'denylist.removed': 'Pins removed: {pins}. Requests removed: {requests}. Skipped: {skipped}. The takedown is complete when a dry run lists nothing.',
+  'denylist.removed': 'Pins removed: {pins}. Requests removed: {requests}. Skipped: {skipped}. Run “pinfold denylist purge --yes” to delete their blocks.',
 
   // Fleet
   'fleet': 'Fleet',

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 /// If a method fails, the caller must not [collect][#collect]. Not thread-safe.
 public final class GuardedCollection implements AutoCloseable {
   /// The label of the guards of a collection.
-  public static final String LABEL = "gc";
+  private static final String LABEL = "gc";
 
   /// A guard with this many links has about 330 kB.
   private static final int LINKS_MAX = 8_192;
@@ -89,8 +89,9 @@ public final class GuardedCollection implements AutoCloseable {
     if (protectedRoots.contains(root) || isAbsent(cid)) {
       return;
     }
+    // An existing pin is no witness, because that of an upload can be removed at any time.
+    pinGuard(List.of());
     if (daemon.provides(cid, recursive)) {
-      expectPin(cid, recursive);
       return;
     }
     BlockChecker walk = new BlockChecker(daemon.blocks(), cid, recursive, _ -> true, new Keeper());
@@ -148,16 +149,17 @@ public final class GuardedCollection implements AutoCloseable {
         throw e;
       }
       // A pin needs much less space than a block, and a full disk needs the collection most.
-      blocks.forEach(this::pinGuard);
+      blocks.forEach(block -> pinGuard(List.of(block)));
       return;
     }
-    pinGuard(Cid.v1(Cid.DAG_PB, hash));
+    pinGuard(List.of(Cid.v1(Cid.DAG_PB, hash)));
   }
 
-  private void pinGuard(Cid link) {
-    String guard = GuardNode.inline(List.of(link), LABEL);
+  /// A guard without links only shows whether the daemon has lost its pins since.
+  private void pinGuard(List<Cid> links) {
+    String guard = GuardNode.inline(links, LABEL);
     if (guard == null) {
-      throw failure("cannot protect block " + link + " on a full disk: its hash is too long");
+      throw failure("cannot protect block " + links.getFirst() + " on a full disk: its hash is too long");
     }
     if (guards.add(guard) && !daemon.holds(guard, true)) {
       daemon.pinAdd(guard, true, _ -> {});

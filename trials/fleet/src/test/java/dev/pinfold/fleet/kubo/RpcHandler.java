@@ -183,7 +183,7 @@ public final class RpcHandler {
   }
 
   private void runOnCollectionGuard(String command) throws InterruptedException {
-    if (command.equals("pin/add") && hasLabel("purge")) {
+    if (command.equals("pin/add") && cid().multihash().digest()[0] != 0x12) {
       daemon.awaitCollection();
       daemon.disk.collectionGuards.put(cid(), List.of());
     } else if (command.equals("pin/add") && hasLabel("upload")) {
