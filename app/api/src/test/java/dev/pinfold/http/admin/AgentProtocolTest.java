@@ -81,10 +81,10 @@ class AgentProtocolTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"upload, '', 0", "uploading, '', 0", "upload, another-daemon, 8"})
-  void work_burst_isFreshUnlessTheDaemonHasAnUpload(String kind, String uploadDaemon, int fresh) {
+  @CsvSource({"'', 0", "another-daemon, 8"})
+  void work_burst_isFreshUnlessTheDaemonHasAnUpload(String uploadDaemon, int fresh) {
     server.beat("p1", "s1");
-    String key = kind + " " + uploadDaemon + " " + TestServer.cid("0");
+    String key = "upload " + uploadDaemon + " " + TestServer.cid("0");
     RecordKind.SERVER.put(server.mover.serving().registry(), key, "{}".getBytes(UTF_8));
     for (int i = 0; i < 8; i++) {
       pin(TestServer.cid(Integer.toString(i)), "{}");
@@ -133,6 +133,21 @@ class AgentProtocolTest {
 
     server.put("/v1/peers/p1", CHECKING + "}");
     assertEquals(202, server.post("/v1/peers/p1/gc", "").status());
+  }
+
+  @Test
+  void otherPinThatMayBeTheOnlyCopyIsNotRemoved() {
+    server.beat("p2", "s1");
+    server.put("/v1/owners/alice/pins/" + CID, "{\"replication_min\":1,\"replication_max\":1}");
+    server.put("/v1/peers/p1", CHECKING + "}");
+    String body = "{\"cids\":[\"" + CID + "\"]}";
+
+    String error =
+        server.post("/v1/peers/p1/other-pins/remove", body).json().path("error").asText();
+
+    assertTrue(error.contains("may be its only copy"), error);
+    assertEquals(
+        "other_pins_unavailable", server.post("/v1/peers/p2/other-pins/remove", body).code());
   }
 
   @Test

@@ -159,7 +159,8 @@ public final class GuardedCollection implements AutoCloseable {
   private void pinGuard(List<Cid> links) {
     String guard = GuardNode.inline(links, LABEL);
     if (guard == null) {
-      throw failure("cannot protect block " + links.getFirst() + " on a full disk: its hash is too long");
+      throw failure(
+          "cannot protect block " + links.getFirst() + " on a full disk: its hash is too long");
     }
     if (guards.add(guard) && !daemon.holds(guard, true)) {
       daemon.pinAdd(guard, true, _ -> {});
