@@ -74,11 +74,9 @@ final class DrainRule {
         latest = placement.assigned().isAfter(latest) ? placement.assigned() : latest;
       }
     }
-    // A new copy is hashed when it is fetched. A dead peer could not repair a damaged replica.
+    // A peer that is down may still have the only intact copy.
     List<String> unhashed =
-        state.isLive(draining) && assessment.leaving().contains(draining)
-            ? assessment.toHash(draining, since)
-            : List.of();
+        assessment.leaving().contains(draining) ? assessment.toHash(draining, since) : List.of();
     if (unhashed.isEmpty() && assessment.suffice(safe, draining)) {
       return null;
     }

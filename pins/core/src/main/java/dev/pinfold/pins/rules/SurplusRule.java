@@ -59,10 +59,12 @@ public final class SurplusRule {
         : Verdict.WAIT;
   }
 
-  /// Returns the live peers whose scheduled unpins have lost their justification.
+  /// Returns the peers whose scheduled unpins have lost their justification. A peer that is down is
+  /// included only while it is draining, so that it is no longer reported as safe to remove.
   static List<String> reclaimed(Assessment assessment) {
     return assessment.leaving().stream()
-        .filter(peer -> assessment.isLive(peer) && isNeeded(assessment, peer))
+        .filter(peer -> assessment.isLive(peer) || assessment.topology().isDraining(peer))
+        .filter(peer -> isNeeded(assessment, peer))
         .toList();
   }
 
