@@ -134,6 +134,7 @@ final class Acknowledger {
                       true,
                       false,
                       WorkItem.Backup.NONE,
+                      false,
                       false));
         }
       }

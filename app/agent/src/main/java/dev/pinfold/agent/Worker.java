@@ -43,6 +43,9 @@ final class Worker {
   /// The start of the errors after which the server allocates a substitute.
   private static final String DAMAGED = "the replica is damaged: ";
 
+  /// The start of the errors with which the protocol declines an offline item.
+  private static final String OUTSIDE = "the peer is outside the pin's storage class";
+
   /// Cancels a fetch that has exceeded the limit of its item.
   private static final class TooLargeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -155,6 +158,10 @@ final class Worker {
   private @Nullable Stage step(Run run) {
     WorkItem item = run.item;
 
+    if (item.offline()) {
+      pinOffline(run);
+      return null;
+    }
     return switch (run.stage) {
       case LOCAL ->
           switch (pinLocally(run, run.fresh)) {
@@ -198,6 +205,34 @@ final class Worker {
         yield null;
       }
     };
+  }
+
+  /// Pins and checks the content that the daemon has, without fetching or repairing a block.
+  private void pinOffline(Run run) {
+    String cid = run.item.cid();
+    boolean recursive = run.item.recursive();
+    if (!daemon.holds(cid, recursive) && isLocal(run.item)) {
+      daemon.pinAdd(cid, recursive, run::progress);
+    }
+    if (!daemon.holds(cid, recursive) || !repairer.isIntact(run)) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              ErrorCodes.NOT_PINNED,
+              OUTSIDE + (daemon.holds(cid, false) ? " and does not fetch it" : " and lacks it")));
+    }
+  }
+
+  private boolean isLocal(WorkItem item) {
+    try {
+      daemon.pinSize(item.cid(), item.recursive());
+      return true;
+    } catch (ProblemException e) {
+      if (DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED)) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   private LocalPins.Result pinLocally(Run run, boolean fresh) {
@@ -343,7 +378,9 @@ final class Worker {
     if (stalled && run.task.restoreFailed) {
       reason += "; the content backup could not be read";
     }
-    failed(run, fetching && damage.has(run.item.cid()) ? DAMAGED + reason : reason);
+    failed(
+        run,
+        fetching && !run.item.offline() && damage.has(run.item.cid()) ? DAMAGED + reason : reason);
     return null;
   }
 

@@ -64,7 +64,8 @@ final class AgentBatchesTest extends AgentFixture {
                     false,
                     false,
                     WorkItem.Backup.NONE,
-                    true))
+                    true,
+                    false))
         .toList();
   }
 

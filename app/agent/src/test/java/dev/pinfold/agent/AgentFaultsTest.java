@@ -87,6 +87,7 @@ final class AgentFaultsTest extends AgentFixture {
         false,
         true,
         WorkItem.Backup.NONE,
+        false,
         false);
   }
 

@@ -69,6 +69,7 @@ final class AgentRepairTest extends AgentFixture {
             true,
             false,
             WorkItem.Backup.NONE,
+            false,
             false));
     return cid;
   }

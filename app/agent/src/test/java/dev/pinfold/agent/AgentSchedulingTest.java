@@ -69,6 +69,7 @@ final class AgentSchedulingTest extends AgentFixture {
             true,
             false,
             WorkItem.Backup.NONE,
+            false,
             false));
     await(checked, Status.PINNED);
   }

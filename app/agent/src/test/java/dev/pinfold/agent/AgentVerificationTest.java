@@ -87,6 +87,7 @@ final class AgentVerificationTest extends AgentFixture {
             false,
             false,
             WorkItem.Backup.NONE,
+            false,
             false));
     await(cid, Status.FAILED);
 

@@ -5788,6 +5788,9 @@ components:
           maxLength: 255
           description: An ID that changes each time the agent starts.
         agent_version: {type: string, maxLength: 128}
+        pins_offline:
+          type: boolean
+          description: Whether the agent observes the field `offline` of a work item.
         checks_deletions:
           type: boolean
           description: Whether the agent checks its daemon before it deletes blocks. Otherwise it is given no garbage collection.
@@ -5890,6 +5893,9 @@ components:
         backup:
           enum: [first, fallback]
           description: Whether to read the content backup before the network, or only if the fetch stalls.
+        offline:
+          type: boolean
+          description: Whether to pin only content that the daemon already has.
         narrow:
           type: boolean
           description: Whether to convert a recursive pin of the CID into a direct one.

@@ -29,7 +29,8 @@ final class Wire {
             .put("name", heartbeat.name())
             .put("session", heartbeat.session())
             .put("agent_version", heartbeat.agentVersion())
-            .put("checks_deletions", true);
+            .put("checks_deletions", true)
+            .put("pins_offline", true);
     ObjectNode tags = node.putObject("tags");
     heartbeat.tags().forEach(tags::put);
     Heartbeat.Daemon daemon = heartbeat.daemon();
@@ -210,7 +211,8 @@ final class Wire {
           case "fallback" -> WorkItem.Backup.FALLBACK;
           default -> WorkItem.Backup.NONE;
         },
-        node.path("fresh").asBoolean());
+        node.path("fresh").asBoolean(),
+        node.path("offline").asBoolean());
   }
 
   static ObjectNode encode(Acknowledgement acknowledgement) {

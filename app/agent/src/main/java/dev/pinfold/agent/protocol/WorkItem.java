@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param check whether to hash all blocks before the pin is acknowledged
 /// @param narrow whether to convert a recursive pin of the CID into a direct one
 /// @param fresh whether the server knows of no upload or earlier attempt that may have left a pin
+/// @param offline whether the peer must not fetch any block
 public record WorkItem(
     String cid,
     Action action,
@@ -31,7 +32,8 @@ public record WorkItem(
     boolean check,
     boolean narrow,
     Backup backup,
-    boolean fresh) {
+    boolean fresh,
+    boolean offline) {
 
   public static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -60,6 +62,7 @@ public record WorkItem(
         false,
         false,
         Backup.NONE,
+        false,
         false);
   }
 

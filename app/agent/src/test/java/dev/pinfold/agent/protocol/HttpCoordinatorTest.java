@@ -92,7 +92,7 @@ final class HttpCoordinatorTest {
     assertEquals(
         ProtocolServer.json(
                 """
-            {"name":"rack-7","session":"5f0c1de29a71b344","agent_version":"0.1.0","checks_deletions":true,
+            {"name":"rack-7","session":"5f0c1de29a71b344","agent_version":"0.1.0","checks_deletions":true,"pins_offline":true,
              "tags":{"region":"eu"},
              "ipfs":{"up":true,"error":null,"peer_id":"12D3",
                      "addresses":["/ip4/192.0.2.7/tcp/4001"],"version":"kubo/0.43.1",

@@ -16,17 +16,26 @@ public enum Cause {
   OVER_QUOTA,
   /// The daemon lacks the root block, and has found no provider for it.
   NO_ROOT,
+  /// The peer is outside the pin's storage classes. Its daemon may have an incomplete pin.
+  OUTSIDE,
+  /// The peer is outside the pin's storage classes, and its daemon has no pin and no complete DAG.
+  OUTSIDE_AND_ABSENT,
   /// The text is empty or has no meaning for the server.
   OTHER;
 
   public static final String NO_SPACE_PREFIX = "not enough disk space";
   public static final String TOO_LARGE_PREFIX = NO_SPACE_PREFIX + ": the content is too large";
   public static final String OVER_QUOTA_PREFIX = "byte quota exceeded";
+  public static final String OUTSIDE_PREFIX = "the peer is outside the pin's storage class";
+  public static final String OUTSIDE_ERROR = OUTSIDE_PREFIX + " and does not fetch it";
 
   /// Classifies the text of a report or a placement.
   public static Cause of(String error) {
     if (error.startsWith(NO_SPACE_PREFIX)) {
       return error.startsWith(TOO_LARGE_PREFIX) ? TOO_LARGE : NO_SPACE;
+    }
+    if (error.startsWith(OUTSIDE_PREFIX)) {
+      return error.endsWith(" and lacks it") ? OUTSIDE_AND_ABSENT : OUTSIDE;
     }
     if (error.startsWith(OVER_QUOTA_PREFIX)) {
       return OVER_QUOTA;

@@ -166,6 +166,10 @@ public final class PinRules {
     if (!current) {
       return Change.nothing(pin, new Outcome.Stale(status.intent(), placement.epoch()));
     }
+    Change declined = PlacementRules.decline(pin, told, now, version);
+    if (declined != null) {
+      return declined;
+    }
     String error = Texts.kept(told.error(), ERROR_CHARS_MAX);
     if (OverQuota.isReported(told) && status.intent() == PinIntent.HELD) {
       if (pin.size() == 0) {

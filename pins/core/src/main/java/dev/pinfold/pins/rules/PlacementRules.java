@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// Assigns a pin to the peers that its requests need and schedules an unpin on all other peers.
 public final class PlacementRules {
 
-  private static final String OUTSIDE =
-      "the peer is outside the pin's storage class and does not fetch it";
-
   private PlacementRules() {}
 
   /// Peers that have the pin already and are assigned it again.
@@ -57,7 +54,7 @@ public final class PlacementRules {
         PinRules.assign(pin, assign, pin.updated(), pin.version() + 1).after(), pin);
   }
 
-  /// Returns whether a peer has work that would create a replica outside all classes of a pin.
+  /// Returns whether a peer has unfinished work on a pin although it is outside all its classes.
   public static boolean fetchesOutside(Pin pin, String peer, Topology topology) {
     Placement placement = pin.placements().get(peer);
     return placement != null
@@ -116,9 +113,6 @@ public final class PlacementRules {
         placements.put(peer, Placement.assigned(PlacementStatus.QUEUED, version, now));
         events.add(PinEvent.on(peer, PinEvent.Kind.ASSIGNED, "", now));
       }
-      if (outside) {
-        placements.computeIfPresent(peer, (_, own) -> isFetching(own) ? suspended(own, now) : own);
-      }
     }
     dueNow(placements, now);
     for (Map.Entry<String, Placement> entry : placements.entrySet()) {
@@ -138,11 +132,44 @@ public final class PlacementRules {
     events.add(PinEvent.on(entry.getKey(), PinEvent.Kind.UNASSIGNED, "", now));
   }
 
-  /// Removes a placement from its peer's queue. It is not unpinned yet, because the daemon may have
-  /// the only copy without having reported it.
-  private static Placement suspended(Placement placement, Instant now) {
-    return new Placement(
-        PlacementStatus.QUEUED, placement.epoch(), 0, OUTSIDE, placement.assigned(), now, null);
+  /// Ends the work of a peer outside the pin's classes, after it has declined to fetch. It keeps
+  /// its
+  /// placement, without a due time, unless it has reported that it has nothing to unpin.
+  ///
+  /// @return null if the report is an ordinary one
+  static @Nullable Change decline(Pin pin, Command.Acknowledge report, Instant now, long version) {
+    String peer = report.peer();
+    Cause cause = Cause.of(report.error());
+    Confirmations fleet = report.allocator() == null ? null : report.allocator().confirmations();
+    if (report.observation() != Command.Observation.FAILED
+        || (cause != Cause.OUTSIDE && cause != Cause.OUTSIDE_AND_ABSENT)
+        || fleet == null
+        || !fetchesOutside(pin, peer, fleet.topology())) {
+      return null;
+    }
+    SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
+    List<String> allocations = new ArrayList<>(pin.allocations());
+    List<PinEvent> events = new ArrayList<>();
+    Placement old = Objects.requireNonNull(placements.remove(peer));
+    if (cause == Cause.OUTSIDE) {
+      placements.put(
+          peer,
+          new Placement(
+              PlacementStatus.QUEUED,
+              old.epoch(),
+              0,
+              Cause.OUTSIDE_ERROR,
+              old.assigned(),
+              now,
+              null));
+    } else {
+      allocations.remove(peer);
+      events.add(PinEvent.on(peer, PinEvent.Kind.UNASSIGNED, "outside the storage class", now));
+    }
+    return PinRules.changed(
+        pin,
+        pin.withAllocations(allocations).with(placements, status(pin, placements), now, version),
+        events);
   }
 
   /// Returns whether a peer gets no work for a placement, because it is outside the pin's classes.

@@ -33,6 +33,7 @@ import dev.pinfold.pins.work.BackupTransfers;
 import dev.pinfold.pins.work.DeniedWork;
 import dev.pinfold.pins.work.FairQueue;
 import dev.pinfold.pins.work.Leases;
+import dev.pinfold.pins.work.OutsideWork;
 import dev.pinfold.pins.work.PinWriter;
 import dev.pinfold.pins.work.RecentWork;
 import dev.pinfold.pins.work.ReportFilter;
@@ -69,6 +70,7 @@ public final class PeerWork {
   private final Leases leases;
   private final ReportFilter filter;
   private final DeniedWork denied;
+  private final OutsideWork outside;
   private final FleetSpace space;
   private final SizeDisputes sizeDisputes;
   private final FetchLimits fetchLimits;
@@ -128,6 +130,7 @@ public final class PeerWork {
     this.mark = mark;
     this.space =
         new FleetSpace(peers.fleet(mark), store, writer, peers.registry(), wiring.health(), clock);
+    this.outside = new OutsideWork(peers::confirmations);
     this.denied = new DeniedWork(store, service::isDenied);
     this.clock = clock;
     this.filter = new ReportFilter(store, this::mayHaveLeftovers);
@@ -136,6 +139,11 @@ public final class PeerWork {
   /// Returns the disk space of the fleet.
   public FleetSpace space() {
     return space;
+  }
+
+  /// Returns the rules for the peers outside a pin's storage classes.
+  public OutsideWork outside() {
+    return outside;
   }
 
   /// Returns the content backup, or null if this server has none.
@@ -213,6 +221,7 @@ public final class PeerWork {
         && poolBefore != pool.health()) {
       reconciler.triggers().visitPeer(told.id());
     }
+    outside.heard(told.id());
     reconciler.heartbeatReceived();
     FairQueue queue = queues.get(told.id());
     // An agent drops its waiting unpins when its daemon restarts, which starts a new generation.
@@ -290,7 +299,8 @@ public final class PeerWork {
           queue.select(new FairQueue.Poll(turn, wanted, perGroup, !mark.holdsUnpins(), gate, now));
       gate.finish();
       if (!work.isEmpty()) {
-        return denied.allowed(peer, work, this::acknowledge);
+        return outside.allowed(
+            peer, denied.allowed(peer, work, this::acknowledge), this::acknowledge);
       }
       if (!queue.hasMore()) {
         // Asking the store costs a seek over the queue's deleted entries, so it is done only after
@@ -309,7 +319,7 @@ public final class PeerWork {
         writer,
         arrivals,
         peers::confirmations,
-        peers::sharesDaemon,
+        pin -> peers.sharesDaemon(peer) || outside.awaitsHeartbeat(peer, pin),
         (keeper, pins) -> peers.checks().requestUnlessPending(keeper, pins, now),
         peer,
         now);
@@ -485,6 +495,7 @@ public final class PeerWork {
             && !placement.status().isSettled()
             && (placement.due() == null
                 || !gate(report.peer(), clock.instant()).admits(pin)
+                || outside.isOutside(report.peer(), pin)
                 || DirectRules.isNarrowing(pin)
                 || bytesMax(pin) != ByteQuotas.UNLIMITED)
         ? new Outcome.Stale(PinIntent.HELD, 0)

@@ -22,13 +22,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Applies the [SurplusRule] to the work that one poll would hand to a peer, and withholds fetches
-/// outside a pin's storage classes. Not thread-safe.
+/// from a peer whose storage classes are unknown. Not thread-safe.
 public final class UnpinGate {
 
   private final PinWriter writer;
   private final Arrivals arrivals;
   private final Supplier<Confirmations> confirmed;
-  private final Predicate<String> sharesDaemon;
+  private final Predicate<Pin> withheld;
   private final BiConsumer<String, List<Pin>> requestChecks;
   private final String peer;
   private final Instant now;
@@ -36,19 +36,20 @@ public final class UnpinGate {
   private final Map<String, List<Pin>> checks = new LinkedHashMap<>();
   private final Set<String> awaited = new LinkedHashSet<>();
 
+  /// @param withheld selects the work that the peer does not get for other reasons
   /// @param requestChecks asks a peer to hash its replicas of some pins
   public UnpinGate(
       PinWriter writer,
       Arrivals arrivals,
       Supplier<Confirmations> confirmed,
-      Predicate<String> sharesDaemon,
+      Predicate<Pin> withheld,
       BiConsumer<String, List<Pin>> requestChecks,
       String peer,
       Instant now) {
     this.writer = writer;
     this.arrivals = arrivals;
     this.confirmed = confirmed;
-    this.sharesDaemon = sharesDaemon;
+    this.withheld = withheld;
     this.requestChecks = requestChecks;
     this.peer = peer;
     this.now = now;
@@ -56,15 +57,11 @@ public final class UnpinGate {
 
   /// Returns whether the peer's work on a pin may be handed out.
   public boolean admits(Pin pin) {
-    if (sharesDaemon.test(peer)) {
+    if (withheld.test(pin)) {
       return false;
     }
     Confirmations confirmations = confirmed.get();
     if (PlacementRules.fetchesWithUnknownTags(pin, peer, confirmations.topology())) {
-      return false;
-    }
-    if (PlacementRules.fetchesOutside(pin, peer, confirmations.topology())) {
-      needed.add(pin.cid());
       return false;
     }
     if (!SurplusRule.isLeaving(pin, peer)) {

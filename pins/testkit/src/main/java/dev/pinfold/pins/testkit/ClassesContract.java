@@ -154,7 +154,12 @@ abstract class ClassesContract extends ContractSection {
                 return;
               }
               boolean fetch = placement.status().intent() == PinIntent.HELD;
-              if (fetch) {
+              if (fetch && services.work().outside().isOutside(peer, pin)) {
+                if (!holders(pin.cid()).contains(peer)) {
+                  decline(pin, peer, placement.epoch());
+                  return;
+                }
+              } else if (fetch) {
                 holders(pin.cid()).add(peer);
                 everFetched.add(peer);
               } else {
@@ -171,6 +176,16 @@ abstract class ClassesContract extends ContractSection {
                           new Command.Acknowledge(
                               pin.cid(), peer, placement.epoch(), result, "", fetch ? SIZE : 0)));
             });
+  }
+
+  private void decline(Pin pin, String peer, long epoch) {
+    String error = "the peer is outside the pin's storage class and lacks it";
+    services
+        .work()
+        .acknowledge(
+            List.of(
+                new Command.Acknowledge(
+                    pin.cid(), peer, epoch, Command.Observation.FAILED, error, 0)));
   }
 
   private Set<String> holders(Cid cid) {
@@ -279,6 +294,23 @@ abstract class ClassesContract extends ContractSection {
     run();
     assertEquals(Set.of("eu1", "eu2"), everFetched);
     assertEquals(everFetched, pin(A).placements().keySet());
+  }
+
+  @Test
+  void work_outsideTheClass_goesOnlyToAnAgentThatPinsOffline() throws InterruptedException {
+    want(alice, A, PinSpec.DEFAULT);
+    paused.addAll(regions.keySet());
+    services.classes().set(alice.number(), "us", null);
+    run();
+    services.work().outside().announce("eu2", true);
+
+    assertEquals(List.of(), services.work().work("eu1", 10, Duration.ZERO));
+    assertNull(Objects.requireNonNull(pin(A).placements().get("eu1")).due());
+    assertEquals(List.of(pin(A)), services.work().work("eu2", 10, Duration.ZERO));
+    assertTrue(services.work().outside().isOutside("eu2", pin(A)));
+    paused.clear();
+    run();
+    assertEquals(Set.of("us1"), pin(A).placements().keySet());
   }
 
   @Test

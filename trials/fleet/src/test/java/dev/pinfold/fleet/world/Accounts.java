@@ -289,9 +289,7 @@ final class Accounts {
               .filter(
                   root ->
                       !isMeasuredLate(root)
-                          || (world.convergence.hasCopyOfPin(root)
-                              && !world.lies.isAbout(root)
-                              && !world.convergence.isOnlyOutsideItsClass(root)))
+                          || (world.convergence.hasCopyOfPin(root) && !world.lies.isAbout(root)))
               .toList();
       List<Block> possible =
           requests(owner).flatMap(world.convergence::kept).map(Clients.Accepted::root).toList();

@@ -235,7 +235,7 @@ final class Convergence {
 
   private boolean canReceive(Host host, Block root) {
     return canFetch(host, root)
-        && host.space.room() - reservedOutsideClass(host, root) >= neededRoom(root)
+        && host.space.room() >= neededRoom(root)
         && !seemsFull(host)
         && !host.pool.isDegraded()
         && !host.isReadOnly()
@@ -245,23 +245,6 @@ final class Convergence {
   /// A restore from the content backup claims the size of its CAR files.
   private long neededRoom(Block root) {
     return root.dagBytes() + (world.swarm.provides(root) ? 0 : CAR_FRAME * root.dag().size());
-  }
-
-  /// A placement keeps its reservation while it waits on a host that has left the pin's classes.
-  private long reservedOutsideClass(Host host, Block except) {
-    return Contents.ROOTS.stream()
-        .filter(root -> !root.equals(except.whole()) && isSuspended(host, root))
-        .mapToLong(Block::dagBytes)
-        .sum();
-  }
-
-  /// Returns whether a placement is unfinished on a host outside its classes, which gets no work.
-  private boolean isSuspended(Host host, Block root) {
-    Placement placement = world.servers.placement(host.name, root);
-    return placement != null
-        && placement.status() != PlacementStatus.PINNED
-        && keeping(root).findAny().isPresent()
-        && Layout.of(world, root, keeping(root)).isOutside(host);
   }
 
   /// A remote agent cannot measure the file system, so it reports no space after a failed write.
@@ -424,18 +407,6 @@ final class Convergence {
     return !copies(target(root.whole())).isEmpty();
   }
 
-  /// Returns whether no holder of a root is in one of its classes, so that none gets work for it.
-  boolean isOnlyOutsideItsClass(Block root) {
-    // The class of a replaced request no longer applies once its retention is released.
-    Pin pin = world.servers.store.pin(root.cid());
-    boolean retained =
-        pin != null
-            && pin.requests().stream()
-                .anyMatch(ref -> ref.id().isRetention() && !ref.id().isBlockSize());
-    Layout layout = Layout.of(world, root, retained ? keeping(root) : active(root));
-    return layout.hasClasses() && pinning(root).allMatch(layout::isOutside);
-  }
-
   long honestCopies(Block root) {
     return copies(root).stream()
         .filter(host -> !world.lies.isAbout(host.name, root) && !isLeftoverExcess(host, root))
@@ -447,7 +418,7 @@ final class Convergence {
   private void checkBill(Block root) {
     Pin pin = world.servers.store.pin(root.cid());
     long honest = honestCopies(root);
-    if (pin != null && honest > 0 && !(pin.size() == 0 && isOnlyOutsideItsClass(root))) {
+    if (pin != null && honest > 0) {
       require(
           pin.size() == root.dagBytes() || (honest == 1 && pin.size() < root.dagBytes()),
           "bill",
@@ -462,10 +433,7 @@ final class Convergence {
     for (Pin pin : world.servers.store.page(null, Contents.ROOTS.size())) {
       Block root = target(Contents.of(pin.cid()));
       PinHealth health = server.process().call(() -> monitor.of(pin));
-      long copies =
-          copies(root).stream()
-              .filter(host -> !isLeftoverExcess(host, root) && !isSuspended(host, root))
-              .count();
+      long copies = copies(root).stream().filter(host -> !isLeftoverExcess(host, root)).count();
       Layout most = Layout.of(world, root, keeping(root));
       Layout least = Layout.of(world, root, active(root));
       int min =
@@ -478,9 +446,7 @@ final class Convergence {
             case HEALTHY ->
                 copies >= min
                     && required(root).hasMinimum()
-                    && most.copies().stream()
-                        .filter(host -> !isSuspended(host, root))
-                        .noneMatch(most::isOutside);
+                    && most.copies().stream().noneMatch(most::isOutside);
             case UNDER_REPLICATED -> copies > 0 && lacking;
             case UNAVAILABLE -> copies == 0;
             case PENDING -> lacking;

@@ -314,9 +314,8 @@ final class Safety {
             host,
             host.name,
             root,
-            requiredOfDrain(root, drainStarted),
-            other ->
-                host.isReachable() ? counts(other, root, loss) : countsUnhashed(other, root, loss));
+            required(root, world.scheduler.now()),
+            other -> counts(other, root, loss));
       }
     }
   }
@@ -325,18 +324,6 @@ final class Safety {
   private boolean isUnreported(Host host, Block root) {
     return !host.isReachable()
         && host.daemon.lastPinned.getOrDefault(root.cid(), 0L) >= host.lastContact;
-  }
-
-  /// Returns the copies that a drain must leave. A later request needs one, unless it is an upload.
-  private int requiredOfDrain(Block root, long drainStarted) {
-    int later =
-        world.clients.requests().stream()
-            .filter(request -> request.root().equals(root))
-            .filter(request -> world.uploader.hasAccepted(request.id()))
-            .mapToInt(Clients.Accepted::minimum)
-            .reduce(1, Math::max);
-    return Math.max(
-        required(root, drainStarted), Math.min(later, required(root, world.scheduler.now())));
   }
 
   private void checkUnpin(Host host, String peer, Handout unpin) {

@@ -107,7 +107,8 @@ final class StorageClasses {
 
   void checkFetch(Host host, Block root) {
     if (!permitted.contains(new Replica(host.name, root.whole()))
-        && !host.daemon.disk.isPinned(root)) {
+        && !host.daemon.disk.isPinned(root)
+        && host.space.missingBytes(root) > 0) {
       throw new Violation(
           "class",
           "%s in %s pins %s, which is outside the class of every request. %s"

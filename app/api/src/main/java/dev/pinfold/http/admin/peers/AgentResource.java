@@ -112,6 +112,7 @@ public final class AgentResource {
     Members body = Members.body(exchange);
     Heartbeat heartbeat = Heartbeat.read(peer, body, clock.instant());
     PeerGateways.Report gateway = GatewayReports.read(exchange, body);
+    work.outside().announce(peer, body.bool("pins_offline", false));
     Duration interval = work.heartbeat(heartbeat.peer(), heartbeat.host());
     if (body.has("clock")) {
       Members reading = Members.of(body.object().required("clock").asObject());
@@ -286,6 +287,9 @@ public final class AgentResource {
       }
       if (work.needsNarrowing(peer, pin)) {
         json.bool("narrow", true);
+      }
+      if (work.outside().isOutside(peer, pin)) {
+        json.bool("offline", true);
       }
       BackupTransfers backup = work.backup();
       BackupTransfers.Source source =
