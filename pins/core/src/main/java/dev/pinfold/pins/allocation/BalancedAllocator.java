@@ -112,6 +112,10 @@ public final class BalancedAllocator implements Allocator {
     Set<String> chosen = selection.choose();
     int count = chosen.size() + selection.lostCounted();
     if (demand.strict() && count < demand.min()) {
+      if (!dryRun) {
+        candidates.refuse(
+            peer -> pool.allows(peer) && !demand.current().contains(peer), constraints.bytes());
+      }
       throw notEnough(demand, selection.assigned(), selection.available());
     }
     if (count < demand.max() || candidates.topology().areAllDegraded(chosen)) {

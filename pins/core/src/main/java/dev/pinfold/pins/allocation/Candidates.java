@@ -131,4 +131,15 @@ public final class Candidates {
     missed.removeIf(absence -> !useful.test(absence.peer()));
     missing.accept(missed);
   }
+
+  /// Records that a request was refused although some peers would have room with an empty disk. That
+  /// starts their scheduled garbage collection.
+  void refuse(Predicate<String> useful, long bytes) {
+    for (PeerView peer : able) {
+      PeerSpace space = space(peer.id());
+      if (useful.test(peer.id()) && !space.fits(bytes) && bytes <= space.capacityBytes()) {
+        space.reject(peer.seen());
+      }
+    }
+  }
 }

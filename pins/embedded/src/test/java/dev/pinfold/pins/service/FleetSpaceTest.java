@@ -1,5 +1,7 @@
 package dev.pinfold.pins.service;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import dev.pinfold.base.ProblemException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -444,6 +446,20 @@ class FleetSpaceTest {
     assertNull(offered("a"));
     assertTrue(stage.work.space().alerts().toString().contains("upgrade the agent"));
     used("b", 900);
+    assertNotNull(offered("b"));
+  }
+
+  @Test
+  void requestThatIsRefusedForSpaceStartsACollectionBelowTheWatermark() {
+    used("a", 0);
+    used("b", 700);
+    want(1);
+    report("a", "", 500);
+    assertNull(offered("b"));
+
+    ProblemException refusal = assertThrows(ProblemException.class, () -> want(2));
+
+    assertEquals("not_enough_peers", refusal.problem().code());
     assertNotNull(offered("b"));
   }
 
