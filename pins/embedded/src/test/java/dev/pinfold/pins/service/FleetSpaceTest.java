@@ -1,13 +1,13 @@
 package dev.pinfold.pins.service;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import dev.pinfold.base.ProblemException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
