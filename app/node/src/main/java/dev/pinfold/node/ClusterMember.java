@@ -156,8 +156,12 @@ final class ClusterMember implements Deployment, Tenant {
                 shards,
                 options ->
                     ShardNode.start(
-                        options, this::shardSeeds, port, () -> Parts.bootstrap(config, replica)),
-                () -> replica.peek(services -> services.confirmedClock().now()),
+                        options,
+                        this::shardSeeds,
+                        port,
+                        () -> Parts.bootstrap(config, replica),
+                        DocumentStore.expiryClock(
+                            () -> replica.peek(services -> services.confirmedClock().now()))),
                 last);
     this.membership =
         new MemberPort(member, alerts, replicated, documents == null ? null : documents.node());

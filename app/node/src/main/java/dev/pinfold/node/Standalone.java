@@ -60,7 +60,7 @@ record Standalone(
                       config,
                       network == null ? null : network.port(),
                       () -> Parts.bootstrap(config, PinReader.of(services)),
-                      services.confirmedClock()::now,
+                      DocumentStore.expiryClock(services.confirmedClock()::now),
                       closing);
               if (network != null) {
                 network.start();

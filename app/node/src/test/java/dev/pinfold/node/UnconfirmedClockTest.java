@@ -44,9 +44,7 @@ class UnconfirmedClockTest {
                 "127.0.0.1:0"));
     try (Database pins = Database.open(config.databaseDirectory());
         Database documents =
-            Database.open(
-                DocumentStore.localDirectory(config),
-                config.database().with(config.database().engine().withExpiryClock(EARLIER)))) {
+            Database.open(DocumentStore.localDirectory(config), config.database(), 0, EARLIER)) {
       confirmAYearAgo(pins);
       Collection carts = documents.collection("carts");
       carts.createIndex(

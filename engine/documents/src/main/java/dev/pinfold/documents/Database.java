@@ -80,6 +80,14 @@ public abstract class Database implements AutoCloseable {
   /// @param journalBytes of the journal to keep, beyond what the database needs itself
   /// @throws ProblemException as the other
   public static Database open(Path directory, DatabaseOptions options, long journalBytes) {
+    return open(directory, options, journalBytes, Clock.systemUTC());
+  }
+
+  /// Like [#open(Path, DatabaseOptions, long)], with another clock for TTL indexes.
+  ///
+  /// @param expiryClock the time by which documents expire; an earlier time postpones that
+  public static Database open(
+      Path directory, DatabaseOptions options, long journalBytes, Clock expiryClock) {
     Replica.verifyNone(directory);
     if (!options.createIfMissing()) {
       verifyIn(directory);
@@ -92,7 +100,8 @@ public abstract class Database implements AutoCloseable {
             new SecureRandom(),
             options.lockListener(),
             journalBytes),
-        options.durability());
+        options.durability(),
+        expiryClock);
   }
 
   private static void verifyIn(Path directory) {

@@ -9,7 +9,7 @@ import dev.pinfold.documents.transaction.CollectionState;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.documents.transaction.Expiry;
-import java.time.ZoneOffset;
+import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,14 +24,15 @@ final class LocalDatabase extends Database {
   private final @Nullable Expiry expiry;
 
   LocalDatabase(Engine engine, Durability durability) {
+    this(engine, durability, Clock.systemUTC());
+  }
+
+  LocalDatabase(Engine engine, Durability durability, Clock expiryClock) {
     super(durability);
     this.engine = engine;
     this.durability = durability;
     // On a shard, prepared transactions must have their locks again first.
-    this.expiry =
-        engine.follows() || engine.isShard()
-            ? null
-            : new Expiry(engine, engine.options().expiryClock().withZone(ZoneOffset.UTC));
+    this.expiry = engine.follows() || engine.isShard() ? null : new Expiry(engine, expiryClock);
   }
 
   @Override

@@ -144,7 +144,8 @@ final class RunningReplica implements Tenant, AutoCloseable {
                         node.seeds(),
                         member,
                         leading))
-                : new ShardLeader(shard, node.host(), member, leading, () -> readership);
+                : new ShardLeader(
+                    shard, node.host(), member, leading, () -> readership, node.expiryClock());
         leader = begun;
         yield begun::close;
       }

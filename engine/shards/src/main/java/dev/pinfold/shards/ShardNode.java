@@ -28,6 +28,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,7 +113,8 @@ public final class ShardNode implements AutoCloseable {
       NodeOptions options,
       Supplier<List<String>> seeds,
       @Nullable ClusterPort shared,
-      Supplier<Bootstrap> initial) {
+      Supplier<Bootstrap> initial,
+      Clock expiryClock) {
     this.initial = initial;
     this.options = options;
     this.seeds = seeds;
@@ -130,7 +132,7 @@ public final class ShardNode implements AutoCloseable {
     this.guard = new SplitBrainGuard(options, map, connections);
     this.router = new Router(map, connections, Cluster.TIMEOUT);
     this.host = new Host(router, () -> lastAck.pressures(), new Host.Tally());
-    this.copies = new ReplicaManager(new NodeContext(options, seeds, port, host));
+    this.copies = new ReplicaManager(new NodeContext(options, seeds, port, host, expiryClock));
     this.dispatcher = new RequestDispatcher(map, copies, guard);
     this.unroute =
         port.links()
@@ -183,7 +185,20 @@ public final class ShardNode implements AutoCloseable {
       Supplier<List<String>> seeds,
       @Nullable ClusterPort port,
       Supplier<Bootstrap> initial) {
-    ShardNode node = new ShardNode(options, seeds, port, initial);
+    return start(options, seeds, port, initial, Clock.systemUTC());
+  }
+
+  /// Like [#start(NodeOptions, Supplier, ClusterPort, Supplier)], with another clock for TTL
+  /// indexes.
+  ///
+  /// @param expiryClock the time by which documents expire; an earlier time postpones that
+  public static ShardNode start(
+      NodeOptions options,
+      Supplier<List<String>> seeds,
+      @Nullable ClusterPort port,
+      Supplier<Bootstrap> initial,
+      Clock expiryClock) {
+    ShardNode node = new ShardNode(options, seeds, port, initial, expiryClock);
     try {
       node.start();
       return node;

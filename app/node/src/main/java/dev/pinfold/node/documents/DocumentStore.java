@@ -5,7 +5,6 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
-import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.ShardsConfig;
@@ -20,7 +19,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -37,20 +39,20 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
   /// Opens the configured documents. Returns null if the server has none.
   /// @param port the port of a shard node, which the caller starts afterwards
   /// @param initial is called if this server bootstraps a shard cluster
-  /// @param confirmedTime supplies the time for TTL indexes, or null while the clock is unconfirmed
+  /// @param expiryClock see [#expiryClock]
   public static @Nullable DocumentStore open(
       NodeConfig config,
       @Nullable ClusterPort port,
       Supplier<Bootstrap> initial,
-      Supplier<@Nullable Instant> confirmedTime,
+      Clock expiryClock,
       Closing closing) {
     ShardsConfig shards = config.shards();
     if (shards != null) {
       return ofShards(
           config,
           shards,
-          options -> ShardNode.start(options, options.steering()::founders, port, initial),
-          confirmedTime,
+          options ->
+              ShardNode.start(options, options.steering()::founders, port, initial, expiryClock),
           closing);
     }
     if (!config.mongodb().enabled()) {
@@ -61,8 +63,9 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
     Database database =
         Database.open(
             localDirectory(config),
-            expiringBy(confirmedTime, config.database()),
-            backup == null ? 0 : backup.journalBytes());
+            config.database(),
+            backup == null ? 0 : backup.journalBytes(),
+            expiryClock);
     closing.add("documents", database::close);
     return new DocumentStore(database, null);
   }
@@ -72,7 +75,6 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
       NodeConfig config,
       ShardsConfig shards,
       Function<NodeOptions, ShardNode> start,
-      Supplier<@Nullable Instant> confirmedTime,
       Closing closing) {
     if (Database.isIn(localDirectory(config))) {
       LOG.warn(
@@ -80,28 +82,15 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
               + " the shards",
           localDirectory(config));
     }
-    NodeOptions given = nodeOptions(config, shards);
-    ShardNode node =
-        start.apply(
-            new NodeOptions(
-                given.self(),
-                given.listenHost(),
-                given.tls(),
-                given.directory(),
-                given.volumes(),
-                expiringBy(confirmedTime, given.engine()),
-                given.tuning(),
-                given.steering()));
+    ShardNode node = start.apply(nodeOptions(config, shards));
     closing.add("shards", node::close);
     return new DocumentStore(node.cluster().database(), node);
   }
 
-  private static DatabaseOptions expiringBy(
-      Supplier<@Nullable Instant> confirmedTime, DatabaseOptions options) {
-    return options.with(
-        options
-            .engine()
-            .withExpiryClock(() -> Objects.requireNonNullElse(confirmedTime.get(), Instant.EPOCH)));
+  /// Returns the clock for TTL indexes, by which nothing expires while there is no confirmed time.
+  public static Clock expiryClock(Supplier<@Nullable Instant> confirmedTime) {
+    InstantSource source = () -> Objects.requireNonNullElse(confirmedTime.get(), Instant.EPOCH);
+    return source.withZone(ZoneOffset.UTC);
   }
 
   /// Returns the directory of the local database.

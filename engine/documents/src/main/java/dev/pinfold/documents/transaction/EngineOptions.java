@@ -3,7 +3,6 @@ package dev.pinfold.documents.transaction;
 import dev.pinfold.documents.storage.StoreOptions;
 import dev.pinfold.documents.value.ValueLimits;
 import java.time.Duration;
-import java.time.InstantSource;
 
 /// Limits and sizes of an engine.
 ///
@@ -15,8 +14,6 @@ import java.time.InstantSource;
 /// @param lockTimeout the longest wait for a lock, as a last resort
 /// @param triesMax attempts of a transaction before it fails
 /// @param store memory of the storage
-/// @param expiryClock the time by which TTL indexes delete documents; an earlier time postpones
-/// that
 public record EngineOptions(
     ValueLimits values,
     int idBytesMax,
@@ -24,8 +21,7 @@ public record EngineOptions(
     long changesRetained,
     Duration lockTimeout,
     int triesMax,
-    StoreOptions store,
-    InstantSource expiryClock) {
+    StoreOptions store) {
 
   public static final EngineOptions DEFAULT =
       new EngineOptions(
@@ -43,40 +39,8 @@ public record EngineOptions(
     }
   }
 
-  /// Creates options whose TTL indexes follow the system clock.
-  public EngineOptions(
-      ValueLimits values,
-      int idBytesMax,
-      int schemaNodesMax,
-      long changesRetained,
-      Duration lockTimeout,
-      int triesMax,
-      StoreOptions store) {
-    this(
-        values,
-        idBytesMax,
-        schemaNodesMax,
-        changesRetained,
-        lockTimeout,
-        triesMax,
-        store,
-        InstantSource.system());
-  }
-
-  public EngineOptions withExpiryClock(InstantSource other) {
-    return new EngineOptions(
-        values, idBytesMax, schemaNodesMax, changesRetained, lockTimeout, triesMax, store, other);
-  }
-
   public EngineOptions with(StoreOptions other) {
     return new EngineOptions(
-        values,
-        idBytesMax,
-        schemaNodesMax,
-        changesRetained,
-        lockTimeout,
-        triesMax,
-        other,
-        expiryClock);
+        values, idBytesMax, schemaNodesMax, changesRetained, lockTimeout, triesMax, other);
   }
 }

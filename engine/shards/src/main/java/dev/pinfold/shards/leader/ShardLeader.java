@@ -5,7 +5,6 @@ import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.query.HashTags;
-import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.documents.transaction.Expiry;
 import dev.pinfold.documents.transaction.IndexRepair;
 import dev.pinfold.documents.value.Path;
@@ -19,8 +18,8 @@ import dev.pinfold.shards.plan.Load;
 import dev.pinfold.shards.wire.Caller;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
+import java.time.Clock;
 import java.time.Duration;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -40,6 +39,7 @@ public final class ShardLeader implements Leader {
   private final Decisions decisions;
   private final CatalogSync definitions;
   private final AtomicReference<@Nullable String> successor = new AtomicReference<>();
+  private final Clock expiryClock;
   private volatile @Nullable Expiry expiry;
 
   /// Starts the background tasks. The leader accepts requests once all prepared transactions have
@@ -51,7 +51,9 @@ public final class ShardLeader implements Leader {
       Host host,
       Member member,
       Leadership leadership,
-      Supplier<@Nullable Readership> readership) {
+      Supplier<@Nullable Readership> readership,
+      Clock expiryClock) {
+    this.expiryClock = expiryClock;
     this.context = new LeaderContext(id, host, leadership);
     this.readership = readership;
     this.decisions = new Decisions(context);
@@ -126,10 +128,7 @@ public final class ShardLeader implements Leader {
             context.tasks.run(
                 "prepared", () -> Session.recover(context, id, () -> unlocked.remove(id))));
     if (context.tasks.await(unlocked::isEmpty, Duration.ofDays(30))) {
-      Engine engine = context.shard.engine();
-      expiry =
-          new Expiry(
-              engine, engine.options().expiryClock().withZone(ZoneOffset.UTC), context::mayExpire);
+      expiry = new Expiry(context.shard.engine(), expiryClock, context::mayExpire);
       context.close(null);
       context.tasks.wake();
     }
