@@ -316,7 +316,7 @@ public final class Agent implements AutoCloseable {
                       random,
                       verified,
                       filter)
-                  .observedBy(otherPins.denialCheck()));
+                  .observedBy(otherPins.denialCheck(verified::invalidate)));
       if (result.adopted() > 0) {
         sizes.requestScan();
       }

@@ -170,13 +170,20 @@ public final class OtherPins {
   }
 
   /// Returns an observer for one verification, which removes the denied pins that it finds.
-  public Verification.Observer denialCheck() {
-    return new DenialCheck();
+  ///
+  /// @param retry receives each denied CID that the next verification has to find again
+  public Verification.Observer denialCheck(Consumer<String> retry) {
+    return new DenialCheck(retry);
   }
 
   private final class DenialCheck implements Verification.Observer {
     private final List<String> unchecked = new ArrayList<>();
     private final List<String> denied = new ArrayList<>();
+    private final Consumer<String> retry;
+
+    DenialCheck(Consumer<String> retry) {
+      this.retry = retry;
+    }
 
     @Override
     public void unplaced(String cid, boolean recursive) {
@@ -205,6 +212,9 @@ public final class OtherPins {
       }
       for (String cid : denied) {
         String reason = remove(cid);
+        if (reason != null) {
+          retry.accept(cid);
+        }
         LOG.log(
             Level.WARNING,
             reason == null
