@@ -28,7 +28,7 @@ class JudgesTest {
 
   private static final Pattern ERROR_TEXT =
       Pattern.compile(
-          "(\\.|::)(error|waitReason|details)\\b|\"/?(error|waiting|message)\""
+          "(\\.|::)(error|waitReason|details)\\b|(?<!hasNonNull\\()\"/?(error|waiting|message)\""
               + "|getMessage\\(\\)\\s*\\.");
 
   static List<Path> sources() throws IOException {

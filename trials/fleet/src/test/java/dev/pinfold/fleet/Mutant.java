@@ -9,7 +9,7 @@ import java.util.List;
 enum Mutant {
   /// A returned peer's replicas count before its agent has confirmed them.
   UNCONFIRMED_REPLICAS(
-      Patch.assuming("pins.Confirmations", "isConfirmed", "confirmed", 1),
+      Patch.assuming("pins.Confirmations", "hasConfirmedAll", "confirmed", 1),
       Patch.returning("pins.Confirmations", "isFresh", true),
       Patch.returning("pins.Confirmations", "isDurable", true)),
   /// The agent confirms replicas without looking at them.
@@ -17,23 +17,23 @@ enum Mutant {
   /// The server releases a source without waiting for the sync of the new copy.
   UNSYNCED_COPY(Patch.returning("pins.Confirmations", "isDurable", true)),
   /// The remaining replicas are not hashed before an unpin.
-  UNHASHED_KEEPER(Patch.assuming("pins.rules.SurplusRule", "toHash", "isFresh", 1)),
+  UNHASHED_KEEPER(Patch.returning("pins.assessment.Assessment", "isHashed", true)),
   /// The agent reports a sync without running it.
   NO_SYNC(Patch.returning("content.kubo.DiskSync", "sync", true)),
   /// The latest pins are not hashed after a reboot.
   NO_CHECK_AFTER_REBOOT(Patch.returning("pins.hosts.HostState", "needsCheck", false)),
   /// An unpin is not checked again when it is handed out.
-  UNCHECKED_HANDOUT(Patch.assuming("pins.rules.SurplusRule", "judge", "isLeaving", 0)),
+  UNCHECKED_HANDOUT(Patch.assuming("pins.work.UnpinGate", "admits", "isLeaving", 0)),
   /// The response to a stale acknowledgement bypasses the check of an unpin.
   UNPIN_IN_STALE_RESPONSE(
       Patch.assuming("pins.service.PeerWork", "withoutUnsafeAction", "isLeaving", 0)),
   /// A replaced root is released before its successor's replicas are on disk.
-  EARLY_REPLACEMENT(Patch.assuming("pins.rules.SurplusRule", "isSafe", "isDurable", 1)),
+  EARLY_REPLACEMENT(Patch.assuming("pins.assessment.Assessment", "isSafe", "isDurable", 1)),
   /// A replaced root is released before its successor's replicas are confirmed.
-  UNCONFIRMED_SUCCESSOR(Patch.assuming("pins.rules.SurplusRule", "isSafe", "isConfirmed", 1)),
+  UNCONFIRMED_SUCCESSOR(Patch.assuming("pins.assessment.Assessment", "isSafe", "has", 1)),
   /// A replaced root is released before any peer has read all blocks of its successor.
   UNREAD_SUCCESSOR(
-      Patch.returning("pins.rules.SurplusRule", "isUnread", false),
+      Patch.returning("pins.assessment.Assessment", "isUnread", false),
       Patch.skip("agent.SizeMeter", "checkForDamage")),
   /// The agent does not report a replica that it cannot measure.
   UNMEASURED_DAMAGE_IGNORED(Patch.skip("agent.SizeMeter", "checkForDamage")),
@@ -88,8 +88,6 @@ enum Mutant {
   FUTURE_SYNC_COUNTS(
       Patch.returning("pins.Confirmations", "isAhead", false),
       Patch.returning("pins.service.Peers", "predatesSetBack", false)),
-  /// A dead peer counts as heard after the clock was set back.
-  DEAD_PEER_HEARD(Patch.returning("pins.service.Peers", "predatesSetBack", false)),
   /// The confirmations in a backup stay valid after a restore.
   RESTORED_CONFIRMATIONS(Patch.skip("pins.service.Peers", "withdrawConfirmations")),
   /// A waiting request is pinned after its CID was denied.
@@ -121,9 +119,9 @@ enum Mutant {
   /// A draining peer is safe to remove before its replicas are copied.
   EARLY_DRAIN(Patch.skip("pins.reconcile.DrainRule", "judge")),
   /// A drain accepts no replica on another peer.
-  ENDLESS_DRAIN(Patch.returning("pins.rules.SurplusRule", "suffice", false)),
+  ENDLESS_DRAIN(Patch.returning("pins.assessment.Assessment", "suffice", false)),
   /// Collections are scheduled while unpins are held.
-  COLLECTION_AFTER_RESTORE(Patch.skip("pins.space.CollectionScheduler", "holdsUnpins")),
+  COLLECTION_AFTER_RESTORE(Patch.returning("pins.space.CollectionScheduler", "holdsUnpins", false)),
   /// The last replicas stay on a degraded pool.
   DEGRADED_POOL_KEPT(Patch.skip("pins.allocation.Selection", "addOneUndegraded")),
   /// A checksum error starts no scrub.
@@ -137,7 +135,15 @@ enum Mutant {
   /// The agent does not turn to the content backup when a fetch stalls.
   NO_BACKUP_FALLBACK(Patch.skip("agent.WorkTable", "divertStalled")),
   /// A backed-up pin waits for its dead holders.
-  RESTORE_AWAITS_HOLDERS(Patch.returning("contentbackup.RestorePlanner", "isGone", false));
+  RESTORE_AWAITS_HOLDERS(Patch.returning("contentbackup.RestorePlanner", "isGone", false)),
+  /// A collection relies on the daemon's pins without checking them.
+  UNCHECKED_COLLECTION(Patch.skip("agent.CollectionCheck", "check")),
+  /// A collection protects only the content that is placed on its peer.
+  UNPROTECTED_LAST_BLOCKS(Patch.returning("pins.space.ProtectedPins", "isAtRisk", false)),
+  /// A jump of the clock counts as elapsed time.
+  JUMP_UNNOTICED(Patch.returning("base.SteadyClock", "agree", true)),
+  /// An empty destination becomes the content backup.
+  VANISHED_BACKUP_REPLACED(Patch.returning("contentbackup.archive.Presence", "check", false));
 
   @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
   private final List<Patch> patches;

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("models")
 class MutantsTest {
   /// Any change to the product changes the thread schedule of a seed, so a race gets many attempts.
-  private static final int SCHEDULES = 400;
+  private static final int SCHEDULES = Integer.getInteger("pinfold.fleet.schedules", 400);
 
   private static final Simulator UNCHANGED = new Simulator();
 

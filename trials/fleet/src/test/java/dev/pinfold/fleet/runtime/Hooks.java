@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collector;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -131,10 +132,20 @@ public final class Hooks {
     return SimulatedProcess.current().start(body);
   }
 
+  @Replaces("Thread.startVirtualThread")
+  public static Thread startVirtualThread(Runnable body) {
+    return SimulatedProcess.current().start(body);
+  }
+
   /// Allows the overload with an executor. Simulated code cannot create one with real threads.
   @Replaces("CompletableFuture.runAsync")
   public static CompletableFuture<Void> runAsync(Runnable task, Executor executor) {
     return CompletableFuture.runAsync(task, executor);
+  }
+
+  @Replaces("CompletableFuture.supplyAsync")
+  public static <T> CompletableFuture<T> supplyAsync(Supplier<T> task, Executor executor) {
+    return CompletableFuture.supplyAsync(task, executor);
   }
 
   @Replaces("Thread.sleep")

@@ -59,6 +59,7 @@ public final class Generator {
           "hand-over|remove-owner carol",
           // Takedowns.
           "pin|upload $owner $c $factor; deny $c; wait $time; purge",
+          "snapshot $p; deny $c; purge; wait $time; roll-back $p; start $p",
           "deny $c; block $p $c; purge; wait $time; heal $p; purge",
           // Hosts and disks.
           "power-off $p; wait $time; start $p",
@@ -77,6 +78,10 @@ public final class Generator {
           "fill-disk $p 0|150|400; wait $time; heal $p",
           "slow-disk $p 1|5|20",
           "daemon-gc $p",
+          "pin-by-hand $p $c",
+          "pin-by-hand p1 $c; wait $time; upload $owner $c|$c+$d $factor",
+          "snapshot $p; wait $time; unpin $c; wait $time; roll-back $p; start $p",
+          "snapshot $p; move $c $p; wait 45|100; roll-back $p; start $p",
           "lose-pins $p; wait $time; gc $p",
           "lose-pin $p $c; clear-origin; wait $time; gc all",
           "lose-pin $p $c; move $c $p; wait $time",

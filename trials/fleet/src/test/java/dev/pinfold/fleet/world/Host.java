@@ -177,6 +177,9 @@ final class Host {
     world.safety.beforeSilentLoss(this, roots);
     daemon.disk.pins.removeIf(pin -> roots.contains(pin.whole()));
     daemon.disk.guards.values().removeIf(block -> roots.contains(block.whole()));
+    if (roots.equals(Contents.ROOTS)) {
+      daemon.disk.collectionGuards.clear();
+    }
     pinsLost();
   }
 
@@ -195,6 +198,7 @@ final class Host {
       space.beforeChange();
       daemon.disk.restore(snapshot);
       snapshot.pins.forEach(root -> world.convergence.abandon(name, root.whole()));
+      world.takedowns.rolledBack(this);
       snapshot.guards.values().forEach(root -> world.convergence.abandon(name, root.whole()));
       pinsLost();
     }

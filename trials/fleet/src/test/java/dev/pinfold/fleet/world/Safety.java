@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The invariants that hold at all times. They are judged by the daemons' disks and the clients'
-/// record. docs/design/fleet-simulation.md lists the excuses.
+/// record. docs/design/fleet-simulation.md lists the exceptions.
 final class Safety {
   /// The time in which a fault can be unknown to the server: three heartbeats, and a probe or a
   /// refresh.

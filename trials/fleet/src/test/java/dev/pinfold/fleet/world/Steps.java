@@ -135,6 +135,7 @@ final class Steps {
                 world.classes.restore();
                 world.tiers.restore();
                 world.site.restore();
+                world.takedowns.restored();
                 world.uploader.restored();
                 world.convergence.restored();
                 world.hosts.values().forEach(host -> host.space.restored());

@@ -1,9 +1,11 @@
 package dev.pinfold.fleet.world;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
+import dev.pinfold.fleet.kubo.Repository;
 import dev.pinfold.fleet.scenario.Violation;
 import dev.pinfold.http.admin.parts.Denylist;
 import dev.pinfold.model.Cid;
@@ -21,6 +23,9 @@ final class Takedowns implements Denylist, ContentFilter {
 
   /// The denied CIDs that no daemon had pinned before their rule.
   private final Set<Cid> deniedInTime = new HashSet<>();
+
+  /// The purged pins that have returned with a host's snapshot.
+  private final Set<Replica> revived = new LinkedHashSet<>();
 
   Takedowns(World world) {
     this.world = world;
@@ -66,7 +71,62 @@ final class Takedowns implements Denylist, ContentFilter {
     }
   }
 
+  /// While unpins are held, only the operator's next purge removes an unknown pin.
+  void restored() {
+    revived.clear();
+  }
+
+  void rolledBack(Host host) {
+    if (world.servers.holdsUnpins) {
+      return;
+    }
+    host.daemon.disk.pins.stream()
+        .filter(root -> denied.contains(root.cid()) && world.servers.store.pin(root.cid()) == null)
+        .forEach(root -> revived.add(new Replica(host.name, root)));
+  }
+
+  /// Deletes the denied blocks, as the last step of `denylist purge --yes` does. A daemon may keep
+  /// one only inside another pin, and its result must then be a failure.
+  void deleteBlocks() {
+    if (denied.isEmpty()) {
+      return;
+    }
+    List<JsonNode> results =
+        world
+            .servers
+            .request("POST", "/v1/denylist/collections", "")
+            .lines()
+            .filter(line -> !line.isBlank())
+            .<JsonNode>map(AgentProcess::parse)
+            .toList();
+    for (Host host : world.hosts.values()) {
+      Repository disk = host.daemon.disk;
+      boolean failed =
+          results.stream()
+              .anyMatch(
+                  result ->
+                      result.path("peer").asText().equals(host.name) && result.hasNonNull("error"));
+      for (Block root : denied.stream().map(Contents::of).toList()) {
+        boolean isPart =
+            Contents.ROOTS.stream()
+                .anyMatch(other -> !denied.contains(other.cid()) && other.dag().contains(root));
+        if (disk.isPinned(root.alone()) || (disk.file(root) != null && !(failed && isPart))) {
+          throw new Violation(
+              "purge",
+              "%s keeps %s after %s. %s".formatted(host, root, results, world.describe(root)));
+        }
+      }
+    }
+  }
+
   void checkFinished() {
+    for (Replica pin : revived) {
+      Host host = world.hosts.get(pin.peer());
+      if (host != null && host.daemon.disk.isPinned(pin.root())) {
+        throw new Violation(
+            "purge", pin.root() + " has returned with a snapshot. " + world.describe(pin.root()));
+      }
+    }
     List<Cid> listed = listed();
     if (!listed.isEmpty()) {
       Block root = Contents.of(listed.getFirst());
@@ -103,7 +163,7 @@ final class Takedowns implements Denylist, ContentFilter {
 
   @Override
   public List<FileStatus> files() {
-    return List.of();
+    return List.of(new FileStatus("takedowns.deny", "takedowns", denied.size(), null, null));
   }
 
   @Override

@@ -113,6 +113,7 @@ public final class World {
             scenario.steps().forEach(world::perform);
             world.endFaults();
             world.awaitConvergence();
+            world.takedowns.deleteBlocks();
             world.accounts.checkLaterDays();
             world.readers.check();
           } finally {
