@@ -92,7 +92,10 @@ public record HostState(
     HostReport.Progress progress = report.confirmation();
     boolean complete = !restart && progress.id() == since.toEpochMilli();
     Instant onDisk = synced;
-    if (complete && progress.syncedMillis() > 0) {
+    // A time from before the clock was set back says nothing about the replicas since then.
+    if (complete
+        && progress.syncedMillis() > 0
+        && progress.syncedMillis() <= now.plus(Placement.AHEAD_MAX).toEpochMilli()) {
       onDisk = Instant.ofEpochMilli(Math.min(progress.syncedMillis(), now.toEpochMilli()));
     }
     Instant usable = null;
