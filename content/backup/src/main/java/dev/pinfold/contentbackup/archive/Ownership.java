@@ -104,7 +104,7 @@ final class Ownership {
   }
 
   private boolean checkMissing(boolean claimed) {
-    return presence.check(claimed && !isIndexReady(state.progress()));
+    return presence.check(claimed && !isIndexReady(state.progress()), claimed);
   }
 
   /// Returns whether the index has caught up with this target, since the store's last restore.

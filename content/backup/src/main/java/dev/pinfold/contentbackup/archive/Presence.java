@@ -29,14 +29,20 @@ final class Presence {
   /// Returns whether the backup is missing. That usually takes one read of the target.
   ///
   /// @param rebuilding whether the target is claimed, and the index is being rebuilt from it
-  boolean check(boolean rebuilding) {
+  /// @param claimed whether the target has the file that names its cluster
+  boolean check(boolean rebuilding, boolean claimed) {
     boolean wasMissing = missing;
-    missing =
-        !rebuilding
-            && sample().stream().noneMatch(store::exists)
-            // A review may have deleted the last pack meanwhile.
-            && !sample().isEmpty()
-            && (wasMissing || isTargetEmpty());
+    if (claimed) {
+      missing =
+          !rebuilding
+              && sample().stream().noneMatch(store::exists)
+              // A review may have deleted the last pack meanwhile.
+              && !sample().isEmpty()
+              && (wasMissing || isTargetEmpty());
+    } else {
+      // An export that was running when the backup vanished may have written a pack in its place.
+      missing = !sample().stream().allMatch(store::exists);
+    }
     if (wasMissing && !missing) {
       // An export that was running may have written its pack to the wrong disk.
       index.requestSync();
