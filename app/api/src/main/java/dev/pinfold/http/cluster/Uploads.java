@@ -293,8 +293,11 @@ public final class Uploads implements AutoCloseable {
   }
 
   private boolean isRecent(byte[] record) {
-    Instant at = Instant.ofEpochMilli(Json.parse(record).asObject().required("at").asLong());
-    return !at.plus(GRACE_PERIOD).isBefore(clock.instant());
+    return !dateOf(record).plus(GRACE_PERIOD).isBefore(clock.instant());
+  }
+
+  private static Instant dateOf(byte[] record) {
+    return Instant.ofEpochMilli(Json.parse(record).asObject().required("at").asLong());
   }
 
   private List<String> localPeers(String daemonId) {
@@ -373,6 +376,10 @@ public final class Uploads implements AutoCloseable {
             () -> {
               if (mayRelease(root, pin, record)) {
                 release(root);
+              } else if (record != null
+                  && dateOf(record).isAfter(clock.instant().plus(GRACE_PERIOD))) {
+                // The clock was set back, so the grace period starts again.
+                record(key(ROOT_KEY, daemonId, root));
               } else if (pin != null && !pin.isReleased() && record != null) {
                 keepAvailable(pin, record);
                 service.requestSyncs(pin);
