@@ -88,6 +88,7 @@ final class MemoryTarget implements Target {
   public void put(String name, byte[] bytes) throws IOException {
     reach();
     objects.put(name, text(bytes));
+    world.scheduler.trace(() -> "target writes " + name);
     writtenAt = world.scheduler.now();
     reach();
   }
@@ -96,6 +97,7 @@ final class MemoryTarget implements Target {
   public boolean putIfAbsent(String name, byte[] bytes) throws IOException {
     reach();
     boolean stored = objects.putIfAbsent(name, text(bytes)) == null;
+    world.scheduler.trace(() -> "target creates " + name);
     writtenAt = stored ? world.scheduler.now() : writtenAt;
     reach();
     return stored;
