@@ -1,0 +1,252 @@
+package dev.pinfold.acceptance.daemons;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.pinfold.acceptance.fixtures.Await;
+import dev.pinfold.acceptance.fixtures.Pinset;
+import dev.pinfold.systems.Scale;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Runs the faults of the fleet simulation on real daemons with small disks, in a seeded order.
+/// After each fault, every byte of the pinned content is read back from the daemons.
+///
+/// Odd seeds have a replication factor of 1, and even seeds of 2. `-Dmix.first` and `-Dmix.count`
+/// select the seeds, and `-Dmix.faults` is a regular expression that selects the faults.
+@Tag("daemons")
+@Tag("soak")
+class MixedFaultsTest {
+  private static final int PINS_MAX = 10;
+
+  /// Longer than the three heartbeats after which a peer is unavailable.
+  private static final Duration STALL = Duration.ofSeconds(12);
+
+  private enum Fault {
+    LOST_PINS,
+    MANUAL_PIN,
+    SNAPSHOT,
+    VANISHED_BACKUP,
+    STALLED_SERVER,
+    POWER_FAILURE,
+    CLOCK_JUMP
+  }
+
+  @TempDir Path directory;
+
+  private MixedFleet fleet;
+  private SplittableRandom random;
+
+  static LongStream seeds() {
+    long first = Long.getLong("mix.first", 1);
+    return LongStream.range(first, first + Integer.getInteger("mix.count", Scale.of(2, 24)));
+  }
+
+  @AfterEach
+  void stopFleet() throws Exception {
+    fleet.close();
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  @Timeout(value = 18, unit = MINUTES)
+  void pinnedContentSurvivesEveryFault(long seed) throws Exception {
+    random = new SplittableRandom(seed);
+    fleet = new MixedFleet(directory, seed % 2 == 1 ? 1 : 2);
+    fleet.start();
+    for (int i = 0; i < 3; i++) {
+      fleet.pin(fleet.newVersion());
+    }
+    List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
+    Collections.shuffle(faults, random);
+    faults.removeIf(fault -> !fault.name().matches(System.getProperty("mix.faults", ".*")));
+    for (Fault fault : faults) {
+      changeContent();
+      SmallHost host = pick(fleet.hosts);
+      System.out.println("seed " + seed + ": " + fault + " on " + host.name);
+      inject(fault, host);
+      fleet.verify();
+    }
+  }
+
+  private <T> T pick(List<T> values) {
+    return values.get(random.nextInt(values.size()));
+  }
+
+  private void changeContent() throws Exception {
+    switch (random.nextInt(3)) {
+      case 0 -> fleet.pin(fleet.newVersion());
+      case 1 -> fleet.pin(fleet.newFile());
+      default -> fleet.upload(fleet.newFile());
+    }
+    while (fleet.wanted.size() > PINS_MAX) {
+      fleet.unpin(pick(List.copyOf(fleet.wanted.keySet())));
+    }
+    if (random.nextInt(3) == 0) {
+      pick(fleet.hosts).addGarbage("garbage " + random.nextLong());
+    }
+  }
+
+  private void inject(Fault fault, SmallHost host) throws Exception {
+    switch (fault) {
+      case LOST_PINS -> losePins(host);
+      case MANUAL_PIN -> uploadBesideManualPin();
+      case SNAPSHOT -> rollBackTakedown();
+      case VANISHED_BACKUP -> hideBackup();
+      case STALLED_SERVER -> stallServer();
+      case POWER_FAILURE -> failPower();
+      case CLOCK_JUMP -> jumpClock();
+    }
+  }
+
+  /// The blocks stay, and the host then passes the watermark.
+  private void losePins(SmallHost host) throws Exception {
+    fleet.verify();
+    // The pins are lost before the collection is scheduled, and after any earlier one has ended.
+    awaitCollection(host);
+    if (random.nextBoolean()) {
+      host.daemon().kill();
+      host.deletePins();
+      host.daemon().restart();
+    } else {
+      for (String cid : host.ipfs.held()) {
+        if (fleet.wanted.containsKey(cid) && !host.manualPins.contains(cid)) {
+          host.ipfs.unpin(cid);
+        }
+      }
+    }
+    awaitCollection(host);
+  }
+
+  private void awaitCollection(SmallHost host) throws Exception {
+    String garbage = host.addGarbage("garbage " + random.nextLong());
+    Await.until(host.name + " has collected its garbage", () -> !host.hasBlock(garbage));
+  }
+
+  /// An upload pins its content on the first host until the allocated peers have it.
+  private void uploadBesideManualPin() throws Exception {
+    SmallHost receiver = fleet.hosts.getFirst();
+    String content = fleet.newFile();
+    String cid = receiver.pinByHand(content);
+    fleet.command("peer", "cordon", receiver.name).orFail();
+    fleet.upload(content);
+    fleet.awaitPinned(cid, content);
+    assertFalse(Pinset.of(fleet.server).allocations(cid).contains(receiver.ipfs.id()));
+    fleet.command("peer", "uncordon", receiver.name).orFail();
+  }
+
+  private void rollBackTakedown() throws Exception {
+    String denied = fleet.pin(fleet.newFile());
+    fleet.verify();
+    Set<String> holders = Pinset.of(fleet.server).allocations(denied);
+    SmallHost host =
+        pick(fleet.hosts.stream().filter(each -> holders.contains(each.ipfs.id())).toList());
+    Path snapshot = host.snapshot();
+    Files.writeString(fleet.denylist(), "/ipfs/" + denied + "\n", APPEND);
+    Await.until(
+        "the server has read the rule",
+        () -> fleet.server.admin().get("/v1/denylist/matches").body().contains(denied));
+    purge(denied);
+    fleet.forget(denied);
+    if (fleet.factor > 1) {
+      fleet.pin(fleet.newFile());
+    }
+    host.kill();
+    host.replaceImage(snapshot);
+    host.start();
+    Await.until(denied + " is unpinned again", () -> !host.ipfs.holds(denied));
+    purge(denied);
+  }
+
+  private void purge(String cid) throws Exception {
+    Await.until(
+        "the purge succeeds",
+        () -> fleet.command("denylist", "purge", "--yes"),
+        ended -> ended.status() == 0);
+    for (SmallHost host : fleet.hosts) {
+      assertFalse(host.hasBlock(cid), host.name + " has purged content");
+    }
+  }
+
+  private void hideBackup() throws Exception {
+    if (!fleet.hasBackup()) {
+      return;
+    }
+    awaitBackedUp();
+    fleet.server.kill();
+    Path hidden = Files.move(fleet.backup(), directory.resolve("unmounted"));
+    Files.createDirectory(fleet.backup());
+    fleet.server.restart();
+    fleet.pin(fleet.newFile());
+    fleet.awaitAlert("content_missing");
+    try (Stream<Path> files = Files.list(fleet.backup())) {
+      assertEquals(List.of(), files.toList(), "the files in place of the backup");
+    }
+    Files.delete(fleet.backup());
+    Files.move(hidden, fleet.backup());
+    awaitBackedUp();
+  }
+
+  private void awaitBackedUp() throws Exception {
+    for (String cid : fleet.wanted.keySet()) {
+      Await.until(
+          cid + " is backed up",
+          () -> fleet.server.admin().get("/v1/backup/content/pins/" + cid).json(),
+          pin -> pin.path("state").asText().equals("stored"));
+    }
+  }
+
+  /// The embedded store is unavailable exactly when its server is.
+  private void stallServer() throws Exception {
+    fleet.server.pause();
+    Thread.sleep(STALL);
+    fleet.server.resume();
+  }
+
+  /// All hosts lose power just after a pin and an upload were acknowledged.
+  private void failPower() throws Exception {
+    fleet.pin(fleet.newFile());
+    fleet.upload(fleet.newFile());
+    for (SmallHost host : fleet.hosts) {
+      host.losePower();
+    }
+    for (SmallHost host : fleet.hosts) {
+      host.start();
+    }
+  }
+
+  /// Every request expires in 90 days.
+  private void jumpClock() throws Exception {
+    boolean restart = random.nextBoolean();
+    if (restart) {
+      fleet.server.kill();
+    }
+    fleet.setClockAhead(365);
+    if (restart) {
+      fleet.server.restart();
+    }
+    fleet.awaitAlert("clock_unconfirmed");
+    fleet.verify();
+    fleet.setClockAhead(0);
+    Await.until(
+        "the server has the correct date",
+        () -> fleet.server.admin().get("/v1/alerts").body(),
+        alerts -> !alerts.contains("clock_unconfirmed"));
+  }
+}
