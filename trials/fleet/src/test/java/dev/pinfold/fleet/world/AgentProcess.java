@@ -244,6 +244,7 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
           case "unpin" ->
               world.safety.unpinHandedOut(this, unpins, root, item.path("epoch").asLong());
           case "pin" -> {
+            world.clones.workHandedOut(host);
             world.convergence.pinHandedOut(name(), root);
             world.classes.pinHandedOut(host, root);
             if (item.path("narrow").asBoolean()) {

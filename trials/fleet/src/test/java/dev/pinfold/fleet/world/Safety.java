@@ -347,7 +347,14 @@ final class Safety {
     if (host != null && !host.daemon.disk.hasCopy(root)) {
       needed = root.dag().stream().anyMatch(host.daemon.disk::isIntact) ? Math.min(required, 1) : 0;
     }
-    long others = world.allHosts().filter(other -> !other.equals(host)).filter(counts).count();
+    long others =
+        world
+            .allHosts()
+            .filter(other -> host == null || !other.name.equals(host.name))
+            .filter(counts)
+            .map(other -> other.name)
+            .distinct()
+            .count();
     if (others < needed && !world.lies.isAbout(peer, root)) {
       throw new Violation(
           "copies",

@@ -87,6 +87,8 @@ final class Steps {
       case "lose-pin" -> onHost(host -> host.losePins(List.of(block())));
       case "pin-by-hand" -> onHost(host -> world.manualPins.pin(host, block()));
       case "snapshot" -> onHost(Host::takeSnapshot);
+      case "clone" -> onHost(world.clones::start);
+      case "destroy-clone" -> world.clones.destroy(word());
       case "roll-back" -> onHost(Host::rollBack);
       case "read-only" -> onHost(host -> host.setReadOnly(word().equals("all")));
       case "remount" -> onHost(Host::remount);

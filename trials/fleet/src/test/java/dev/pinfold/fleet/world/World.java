@@ -53,6 +53,7 @@ public final class World {
   final Accounts accounts = new Accounts(this);
   final QuotaStops quotaStops = new QuotaStops(this);
   final Collector collector = new Collector(this);
+  final Clones clones = new Clones(this);
   final ManualPins manualPins = new ManualPins(this);
   final StoreOutages storeOutages = new StoreOutages(this);
   final Takedowns takedowns = new Takedowns(this);
@@ -134,6 +135,7 @@ public final class World {
   private void endFaults() {
     scheduler.trace(() -> "STEP (faults end)");
     lies.stop();
+    clones.destroyAll();
     site.endFaults();
     contentBackups.endFaults();
     servers.setClock(0);
@@ -310,7 +312,7 @@ public final class World {
   }
 
   Stream<Host> allHosts() {
-    return Stream.concat(hosts.values().stream(), destroyed.stream());
+    return Stream.of(hosts.values().stream(), destroyed.stream(), clones.all()).flatMap(all -> all);
   }
 
   void sendToDaemon(Daemon daemon, Request request, RpcHandler.Listener listener, Pipe pipe)

@@ -1,0 +1,74 @@
+package dev.pinfold.fleet.world;
+
+import dev.pinfold.fleet.kubo.Repository;
+import dev.pinfold.fleet.scenario.Violation;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// The copies of hosts that run with the identity of their originals, with the invariant
+/// `identity`.
+final class Clones {
+  private final World world;
+  private final Map<String, Host> byName = new TreeMap<>();
+
+  /// When each host or clone last received work.
+  private final Map<Host, Long> worked = new HashMap<>();
+
+  Clones(World world) {
+    this.world = world;
+  }
+
+  Stream<Host> all() {
+    return byName.values().stream();
+  }
+
+  /// Starts a clone, unless the host has one or has an incomplete replica.
+  void start(Host original) {
+    Repository image = original.daemon.disk.image();
+    if (!byName.containsKey(original.name) && image.pins.stream().allMatch(image::hasCopy)) {
+      Host clone = new Host(world, original.name, original.kind, original.location);
+      clone.daemon.copyId(original.daemon);
+      clone.daemon.disk.restore(image);
+      byName.put(clone.name, clone);
+      clone.start();
+    }
+  }
+
+  /// Deletes a clone. The unpins that it has executed have left their pins on the original.
+  void destroy(String name) {
+    Host clone = byName.get(name);
+    if (clone != null) {
+      clone.killDaemon();
+      clone.daemon.disk.files.clear();
+      clone.agents.get(name).unpins.keySet().forEach(root -> world.convergence.abandon(name, root));
+      clone.killAgent(name);
+      byName.remove(name);
+    }
+  }
+
+  void destroyAll() {
+    List.copyOf(byName.keySet()).forEach(this::destroy);
+  }
+
+  /// Once both have been in contact for the detection time, only one of them may get work.
+  void workHandedOut(Host host) {
+    Host clone = byName.get(host.name);
+    Host original = world.hosts.get(host.name);
+    if (clone == null || original == null) {
+      return;
+    }
+    worked.put(host, world.scheduler.now());
+    long since =
+        Math.min(worked.getOrDefault(clone, 0L), worked.getOrDefault(original, 0L))
+            - Safety.DETECTION;
+    if (clone.isHealthySince(since)
+        && original.isHealthySince(since)
+        && world.servers.disturbedAt < since) {
+      // An exception would end as an internal error of the server that is responding.
+      world.scheduler.fail(new Violation("identity", host + " and its clone both receive work"));
+    }
+  }
+}
