@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import java.util.Map;
 import dev.pinfold.agent.pool.PoolMonitor;
 import dev.pinfold.agent.pool.ZfsDataset;
 import dev.pinfold.agent.protocol.Coordinator;
@@ -111,6 +112,7 @@ public final class Agent implements AutoCloseable {
   private final ConfirmationState confirmation = new ConfirmationState();
   private final Confirmer confirmer;
   private final Exporter exporter;
+ private final SpaceEstimator estimator;
   private final OtherPins otherPins;
 
   /// Orders the updates of the table's open state.
@@ -205,6 +207,8 @@ public final class Agent implements AutoCloseable {
     this.sizes =
         new SizeMeter(
             options, daemon, coordinator, table, outbox, watch, verified, verifier::requestChecks);
+    Restorer restorer = new Restorer(options.peer(), daemon.blocks(), coordinator, disk, damage);
+    this.estimator = new SpaceEstimator(daemon.blocks(), restorer, disk, watch, heartbeats::hurry);
     this.worker =
         new Worker(
             options.mayUnpin(),
@@ -220,7 +224,7 @@ public final class Agent implements AutoCloseable {
             damage,
             scrubber,
             filter,
-            new Restorer(options.peer(), daemon.blocks(), coordinator, disk, damage),
+            restorer,
             counters);
     this.swarm =
         new SwarmConnector(
@@ -274,7 +278,8 @@ public final class Agent implements AutoCloseable {
     producers.add(thread("scrubber", scrubber::runPasses));
     producers.add(thread("shared-damage", scrubber::runSearches));
     producers.add(thread("pin-sizes", sizes::run));
-    producers.add(thread("gateway", gateway::run));
+    producers.add(thread("estimates", estimator::run));
+ producers.add(thread("gateway", gateway::run));
     if (pool != null) {
       reporters.add(thread("pool", pool::run));
     }
@@ -431,6 +436,7 @@ public final class Agent implements AutoCloseable {
   private Heartbeat heartbeat() {
     // Read first, so that the result of a collection comes with the sizes after it.
     GarbageCollection collection = collector.last();
+ Map<String, Long> estimates = estimator.results();
     return new Heartbeat(
         options.peer(),
         options.name(),
@@ -446,7 +452,7 @@ public final class Agent implements AutoCloseable {
         gateway.state(),
         exporter.report(),
         pool == null ? null : pool.state(),
-        steadyClock.read());
+        steadyClock.read(), estimates);
   }
 
   private void instructed(Heartbeat sent, Heartbeat.Answer answer) {
@@ -459,7 +465,10 @@ public final class Agent implements AutoCloseable {
     if (others != null) {
       otherPins.offer(others);
     }
-    Export export = answer.export();
+    if (sent.estimates() != null) {
+ estimator.delivered(answer.estimates());
+}
+ Export export = answer.export();
     if (export != null) {
       exporter.start(export);
     }

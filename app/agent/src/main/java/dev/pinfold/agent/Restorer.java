@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import java.util.function.IntFunction;
 import dev.pinfold.agent.protocol.BackupSegment;
 import dev.pinfold.agent.protocol.Coordinator;
 import dev.pinfold.agent.space.DiskBudget;
@@ -78,9 +79,14 @@ final class Restorer {
     }
 
     int segments = segment.segments();
-    // A resumed restore or a repair needs less space than the whole content.
-    if (segments > 1 && !damage.has(run.item.cid()) && !blocks.has(run.item.cid())) {
-      disk.claimBytes(run, segment.pinBytes()).close();
+    // A restore that cannot finish must not fill the disk. A repair writes only damaged blocks.
+    if (segments > 1 && !damage.has(run.item.cid())) {
+      BackupSegment first = segment;
+      disk.claimAbsent(
+              run,
+              segment.pinBytes(),
+              room -> absentBytes(first, next -> download(run, next), room, run::touch))
+          .close();
     }
     try {
       long total = 0;
@@ -103,6 +109,35 @@ final class Restorer {
           Problem.of(Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The fetch was cancelled."),
           e);
     }
+  }
+
+  /// Returns the size of the backed-up blocks that the daemon lacks, or any size above `room`.
+  ///
+  /// @throws ProblemException if the backup cannot be read
+  long absentBytes(String cid, long room) {
+    IntFunction<@Nullable BackupSegment> read = next -> coordinator.backupSegment(peer, cid, next);
+    return absentBytes(coordinator.backupSegment(peer, cid, 0), read, room, () -> {});
+  }
+
+  /// @param read returns a segment by its number, or null to end the count
+  private long absentBytes(
+      BackupSegment first, IntFunction<@Nullable BackupSegment> read, long room, Runnable progress) {
+    long total = 0;
+    BackupSegment segment = first;
+    for (int next = 1; segment != null; next++) {
+      total += absentBytes(segment.car(), progress);
+      segment = next < first.segments() && total <= room ? read.apply(next) : null;
+    }
+    return total;
+  }
+
+  private long absentBytes(byte[] car, Runnable progress) {
+    return CarBlocks.size(
+        car,
+        block -> {
+          progress.run();
+          return !blocks.has(block.toString());
+        });
   }
 
   /// Releases the [#prefetch] permit.
@@ -148,7 +183,7 @@ final class Restorer {
     boolean repair = damage.has(run.item.cid());
     // A damaged segment may have no blocks left.
     if (!repair && bytes > 0) {
-      try (DiskBudget.Claim _ = disk.claimBytes(run, bytes)) {
+      try (DiskBudget.Claim _ = disk.claimAbsent(run, bytes, _ -> absentBytes(car, run::touch))) {
         blocks.importCar(car);
       }
     }

@@ -236,8 +236,7 @@ final class MemoryCoordinator implements Coordinator {
                   current ? null : neighbors,
                   verify,
                   checks,
-                  Set.of(),
-                  null,
+                  Set.of(), List.of(), null,
                   null,
                   otherPinsRequest);
           checks = Map.of();

@@ -1493,6 +1493,19 @@ paths:
                   verify:
                     type: boolean
                     description: Whether the agent must verify all of its pins now.
+                  estimate:
+                    type: array
+                    description: Pins that do not fit as a whole. The agent reports their absent bytes in `estimates`.
+                    items:
+                      type: object
+                      required: [cid, size_bytes, backup]
+                      properties:
+                        cid:
+                          $ref: "#/components/schemas/Cid"
+                        size_bytes: {type: integer}
+                        backup:
+                          type: boolean
+                          description: Whether to read the content backup, because no live peer has the pin.
                   check:
                     type: object
                     description: CIDs to check at the daemon now, with their pin modes.
@@ -5794,6 +5807,18 @@ components:
         checks_deletions:
           type: boolean
           description: Whether the agent checks its daemon before it deletes blocks. Otherwise it is given no garbage collection.
+        estimates:
+          type: array
+          description: The results of the last `estimate`. Present whenever the agent is ready for further questions.
+          items:
+            type: object
+            required: [cid, absent_bytes]
+            properties:
+              cid:
+                $ref: "#/components/schemas/Cid"
+              absent_bytes:
+                type: integer
+                description: An upper bound of the bytes that the daemon lacks, or -1 if the pin could not be read.
         clock:
           type: object
           required: [time, steady_ms]

@@ -76,10 +76,9 @@ final class RestoreSource {
     Pin pin = services.store().pin(cid);
     Placement placement = pin == null ? null : pin.placements().get(peer);
     // Only a placement with pending work has a due time.
-    if (pin == null
-        || placement == null
-        || placement.status().intent() != PinIntent.HELD
-        || placement.due() == null) {
+    boolean fetching =
+        placement != null && placement.status().intent() == PinIntent.HELD && placement.due() != null;
+    if (pin == null || !(fetching || services.work().estimates().isAsked(peer, cid))) {
       throw absent();
     }
     ArchivedPin copy = copyOf(pin);

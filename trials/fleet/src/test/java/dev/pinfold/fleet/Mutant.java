@@ -101,7 +101,7 @@ enum Mutant {
   /// The allocator ignores the size of a pin.
   ASSIGNED_WITHOUT_ROOM(Patch.returning("pins.hosts.PeerSpace", "fits", true)),
   /// The agent ignores the size that a root block declares.
-  UNGUARDED_FETCH(Patch.assuming("agent.space.DiskBudget", "claimDag", "of", 0L)),
+  UNGUARDED_FETCH(Patch.assuming("agent.space.DiskBudget", "neededBytes", "of", 0L)),
   /// Every peer belongs to every storage class.
   CLASS_IGNORED(Patch.returning("pins.Topology$Pool", "contains", true)),
   /// No bytes are billed to a storage class.

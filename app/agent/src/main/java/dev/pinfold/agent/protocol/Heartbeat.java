@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param export null for a peer without a daemon
 /// @param pool null for an agent without a dataset
 /// @param clock null for a peer without a host
+/// @param estimates the absent bytes by CID; null unless the agent is ready for further requests
 public record Heartbeat(
     String peer,
     String name,
@@ -35,7 +36,7 @@ public record Heartbeat(
     @Nullable Gateway gateway,
     Export.@Nullable Report export,
     @Nullable PoolState pool,
-    SteadyClock.@Nullable Reading clock) {
+    SteadyClock.@Nullable Reading clock, @Nullable Map<String, Long> estimates) {
 
   public Heartbeat {
     tags = Map.copyOf(tags);
@@ -98,13 +99,13 @@ public record Heartbeat(
       @Nullable Neighbors neighbors,
       boolean verify,
       Map<String, Boolean> checks,
-      Set<String> hashed,
+      Set<String> hashed, List<EstimateRequest> estimates,
       @Nullable ConfirmationRequest confirmation,
       @Nullable Export export,
       @Nullable OtherPinsRequest otherPins) {
 
     public Answer(Duration interval, @Nullable String collection, @Nullable String restore) {
-      this(interval, collection, restore, null, false, Map.of(), Set.of(), null, null, null);
+      this(interval, collection, restore, null, false, Map.of(), Set.of(), List.of(), null, null, null);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.pinfold.agent.protocol;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -75,6 +76,11 @@ final class Wire {
         listen.forEach(settings.put("no_fetch", gateway.noFetch()).putArray("listen")::add);
       }
     }
+    Map<String, Long> estimates = heartbeat.estimates();
+    if (estimates != null) {
+      ArrayNode results = node.putArray("estimates");
+      estimates.forEach((cid, bytes) -> results.addObject().put("cid", cid).put("absent_bytes", bytes));
+    }
     Export.Report export = heartbeat.export();
     if (export != null) {
       node.putObject("export").put("id", export.id()).put("error", export.error());
@@ -109,6 +115,10 @@ final class Wire {
     node.path("check")
         .properties()
         .forEach(check -> checks.put(check.getKey(), !check.getValue().asText().equals("direct")));
+    List<EstimateRequest> estimates = new ArrayList<>();
+    for (JsonNode request : node.path("estimate")) {
+      estimates.add(new EstimateRequest(text(request, "cid"), number(request, "size_bytes"), request.path("backup").asBoolean()));
+    }
     JsonNode confirmation = node.path("confirmation");
     return new Heartbeat.Answer(
         Duration.ofMillis(number(node, "interval_ms")),
@@ -117,7 +127,7 @@ final class Wire {
         node.has("swarm") ? neighbors(node.path("swarm")) : null,
         node.path("verify").asBoolean(),
         checks,
-        Set.copyOf(texts(node.path("hashed"))),
+        Set.copyOf(texts(node.path("hashed"))), estimates,
         confirmation.isObject()
             ? new Heartbeat.ConfirmationRequest(
                 number(confirmation, "id"), number(confirmation, "time"))

@@ -1,5 +1,7 @@
 package dev.pinfold.agent.space;
 
+import dev.pinfold.content.blocks.AbsentBytes;
+import java.util.function.LongUnaryOperator;
 import dev.pinfold.agent.pool.ZfsDataset;
 import dev.pinfold.agent.protocol.Heartbeat;
 import dev.pinfold.agent.session.AgentOptions;
@@ -82,6 +84,12 @@ public final class DiskBudget {
   /// The DAGs that ran out of space without having declared their size. Without this record, each
   /// garbage collection would let them fill the disk again.
   private final LinkedHashMap<Cid, Overrun> overruns = new LinkedHashMap<>();
+
+  /// The sizes of the DAGs that the server was told would fit.
+  private final LinkedHashMap<Cid, Long> sizes = new LinkedHashMap<>();
+
+  /// Passes when no fetch has ended for [#WAIT_MAX].
+  private Deadline recentlyEnded = Deadline.in(Duration.ZERO);
 
   private DiskMeter.@Nullable Reading reading;
   private Deadline fresh = Deadline.in(Duration.ZERO);
@@ -169,13 +177,16 @@ public final class DiskBudget {
         // It was admitted because its blocks seemed to be local.
         return free < freeAtStart - DiskMeter.BYTES_PER_INODE;
       }
-      return free < (isBounded() ? 0 : Math.clamp(freeAtStart - free, 0, step));
+      // The daemon's progress includes the blocks that it already had.
+      boolean asExpected = declared && freeAtStart - free <= expected;
+      return free < (isBounded() || asExpected ? 0 : Math.clamp(freeAtStart - free, 0, step));
     }
 
     @Override
     public void close() {
       synchronized (DiskBudget.this) {
         claims.remove(this);
+ recentlyEnded = Deadline.in(WAIT_MAX);
         unmeasured += Math.clamp(remaining(), DiskMeter.BYTES_PER_INODE, UNREPORTED_BYTES);
         if (estimate() <= 0) {
           wake.raise();
@@ -199,6 +210,76 @@ public final class DiskBudget {
     return admit(fetch, bytes, true);
   }
 
+  /// Admits a write of blocks that the daemon may already have. They are looked up only if the whole
+  /// write does not fit at once.
+  ///
+  /// @param absent maps the free space to the size of the absent blocks, or to any size above it
+  /// @throws ProblemException `disk_full`, `interrupted`, or a failure of `absent`
+  public Claim claimAbsent(Fetch fetch, long bytes, LongUnaryOperator absent) {
+    synchronized (this) {
+      if (current() == null || bytes <= estimate() - sum(Claim::claimed)) {
+        return admit(fetch, bytes, true);
+      }
+    }
+    remeasure();
+    return admitShrinking(fetch, absent.applyAsLong(freeBytes()), absent);
+  }
+
+  /// Admits a fetch whose blocks the running fetches may store while it waits for them.
+  private Claim admitShrinking(Fetch fetch, long first, LongUnaryOperator again) {
+    for (long needed = first; ; ) {
+      try {
+        return admit(fetch, needed, true);
+      } catch (ProblemException e) {
+        if (!DaemonProblem.is(e, ErrorCodes.DISK_FULL) || !awaitOthers(fetch)) {
+          throw e;
+        }
+        long next = again.applyAsLong(freeBytes());
+        if (next < 0 || next >= needed) {
+          throw e;
+        }
+        needed = next;
+      }
+    }
+  }
+
+  /// Waits a while for the running fetches that make progress. Returns false if no fetch has ended
+  /// recently, so that the daemon has no further blocks.
+  private synchronized boolean awaitOthers(Fetch fetch) {
+    Deadline waiting = Deadline.in(WAIT_MAX);
+    while (sum(Claim::claimed) > 0 && !waiting.passed()) {
+      await(POLL.toNanos());
+      fetch.touch();
+    }
+    return !recentlyEnded.passed();
+  }
+
+  /// Returns the free space outside the reserve, or a very large number if it is unknown.
+  public synchronized long freeBytes() {
+    DiskMeter.Reading now = current();
+    return now == null ? Long.MAX_VALUE / 2 : now.free();
+  }
+
+  /// Records that a DAG of this size fits because of the blocks that the daemon already has.
+  public synchronized void expect(Cid root, long bytes) {
+    sizes.putLast(root, bytes);
+    if (sizes.size() > OVERRUNS_MAX) {
+      sizes.pollFirstEntry();
+    }
+  }
+
+  /// Returns the bytes that a DAG needs, or [SizeHint#UNKNOWN].
+  private long neededBytes(Fetch fetch, Cid root, long free, long limit, Consumer<Damage> onCorrupt) {
+    long hint = SizeHint.of(daemon.blocks(), root, free, limit, fetch::touch, onCorrupt);
+    Long size;
+    synchronized (this) {
+      size = sizes.get(root);
+    }
+    return size == null || free <= 0 || (hint != SizeHint.UNKNOWN && hint <= free)
+        ? hint
+        : new AbsentBytes(daemon.blocks(), size, fetch::touch).of(root, free, free / 8);
+  }
+
   /// Admits the fetch of a DAG.
   ///
   /// @param onCorrupt receives the corrupt blocks that the estimate of its size reads
@@ -208,7 +289,7 @@ public final class DiskBudget {
     long hint =
         now == null
             ? SizeHint.UNKNOWN
-            : SizeHint.of(daemon.blocks(), root, now.free(), now.limit(), fetch::touch, onCorrupt);
+            : neededBytes(fetch, root, now.free(), now.limit(), onCorrupt);
     if (now != null && now.free() <= 0 && hint == SizeHint.UNKNOWN) {
       // A full peer fetches no root for the hint. If it has space again, the hint is read again.
       remeasure();
@@ -233,13 +314,16 @@ public final class DiskBudget {
           && overrun.neededBytes() > now.free()) {
         throw noSpace("an earlier attempt needed more than is free");
       }
-      Claim claim =
-          hint == SizeHint.UNKNOWN
-              ? admit(fetch, UNREPORTED_BYTES, false)
-              : admit(fetch, hint, true);
+      }
+    Claim claim =
+        now == null || hint == SizeHint.UNKNOWN
+            ? admit(fetch, UNREPORTED_BYTES, false)
+            : admitShrinking(
+                fetch, hint, free -> free <= 0 ? hint : neededBytes(fetch, root, free, now.limit(), onCorrupt));
+    synchronized (this) {
       claim.root = root;
-      return claim;
     }
+    return claim;
   }
 
   /// Reads a whole DAG, of which the hint has only sampled some blocks.

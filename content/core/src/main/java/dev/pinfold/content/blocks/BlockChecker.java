@@ -143,13 +143,13 @@ public final class BlockChecker {
   private List<Cid> links(Cid block, byte[] data) {
     try {
       // DAG-PB is by far the most common codec, and decoding it here saves a call per block.
-      return block.codec() == Cid.DAG_PB ? BlockLinks.ofDagPb(data) : linksFromDaemon(block);
+      return block.codec() == Cid.DAG_PB ? BlockLinks.ofDagPb(data) : linksFromDaemon(blocks, block);
     } catch (IOException _) {
-      return linksFromDaemon(block);
+      return linksFromDaemon(blocks, block);
     }
   }
 
-  private List<Cid> linksFromDaemon(Cid block) {
+  static List<Cid> linksFromDaemon(KuboBlocks blocks, Cid block) {
     try {
       return BlockLinks.ofDagCbor(blocks.readAsCbor(block));
     } catch (ProblemException e) {

@@ -1,5 +1,6 @@
 package dev.pinfold.content.car;
 
+import org.jspecify.annotations.Nullable;
 import dev.pinfold.model.Cid;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -37,22 +38,30 @@ public final class CarBlocks {
   ///
   /// @throws dev.pinfold.base.ProblemException `invalid_car`
   public static long size(byte[] file) {
-    return scan(file, _ -> false, (_, _) -> {});
+    return size(file, _ -> true);
   }
 
-  /// Copies only the selected blocks, and returns the size of all.
-  private static long scan(byte[] file, Predicate<Cid> selected, BiConsumer<Cid, byte[]> blocks) {
+  /// Returns the total size of the selected blocks in a file.
+  ///
+  /// @throws dev.pinfold.base.ProblemException `invalid_car`
+  public static long size(byte[] file, Predicate<Cid> selected) {
+    return scan(file, selected, null);
+  }
+
+  /// Returns the size of the selected blocks, and copies them if there is a consumer.
+  private static long scan(byte[] file, Predicate<Cid> selected, @Nullable BiConsumer<Cid, byte[]> blocks) {
     try {
       long total = 0;
       CarReader reader = CarReader.open(new ByteArrayInputStream(file));
       for (CarReader.Section section = reader.next(); section != null; section = reader.next()) {
         int length = (int) Math.min(section.bytes(), file.length);
-        if (selected.test(section.cid())) {
+        boolean counted = selected.test(section.cid());
+ if (counted && blocks != null) {
           blocks.accept(section.cid(), reader.data(length));
         } else {
           reader.skip(length);
         }
-        total += length;
+        total += counted ? length : 0;
       }
       return total;
     } catch (IOException e) {

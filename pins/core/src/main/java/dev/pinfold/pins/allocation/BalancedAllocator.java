@@ -1,5 +1,8 @@
 package dev.pinfold.pins.allocation;
 
+import java.util.stream.Stream;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.Cid;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -46,6 +49,9 @@ public final class BalancedAllocator implements Allocator {
 
   private final Set<String> deferred = new HashSet<>();
 
+  /// The command's pin if it is recursive, so that peers can have a part of its blocks.
+  private @Nullable Cid dag;
+
   public BalancedAllocator(Candidates candidates) {
     this(candidates, _ -> false, false);
   }
@@ -91,7 +97,8 @@ public final class BalancedAllocator implements Allocator {
   }
 
   @Override
-  public long bytesOf(Pin pin) {
+  public synchronized long bytesOf(Pin pin) {
+ dag = pin.mode() == PinMode.RECURSIVE ? pin.cid() : null;
     return PeerSpace.bytesOf(pin, candidates::space);
   }
 
@@ -108,7 +115,7 @@ public final class BalancedAllocator implements Allocator {
           ? allMembers(pool, demand, constraints)
           : allInTier(pool, demand, constraints);
     }
-    Selection selection = new Selection(candidates, demand, constraints, drawn, busy);
+    Selection selection = select(demand, constraints);
     Set<String> chosen = selection.choose();
     int count = chosen.size() + selection.lostCounted();
     if (demand.strict() && count < demand.min()) {
@@ -117,6 +124,11 @@ public final class BalancedAllocator implements Allocator {
             peer -> pool.allows(peer) && !demand.current().contains(peer), constraints.bytes());
       }
       throw notEnough(demand, selection.assigned(), selection.available());
+    }
+    Cid cid = dag;
+    if (count < demand.max() && cid != null && constraints.bytes() > 0) {
+      tooSmall(pool, demand, constraints)
+          .forEach(space -> space.requestEstimate(cid, constraints.bytes()));
     }
     if (count < demand.max() || candidates.topology().areAllDegraded(chosen)) {
       candidates.missAbsent(
@@ -135,10 +147,30 @@ public final class BalancedAllocator implements Allocator {
     for (String peer : chosen) {
       if (!demand.current().contains(peer) && drawn.add(peer) && !dryRun) {
         candidates.tree(constraints.storageClass()).enqueue(peer);
-        candidates.space(peer).reserve(constraints.bytes());
+        candidates.space(peer).reserve(neededBytes(peer, constraints));
       }
     }
     return ordered(demand, chosen, pool);
+  }
+
+  private Selection select(Demand demand, Constraints constraints) {
+    return new Selection(candidates, demand, constraints, drawn, busy, peer -> fits(peer, constraints));
+  }
+
+  private long neededBytes(String peer, Constraints constraints) {
+    return candidates.space(peer).neededBytes(dag, constraints.bytes());
+  }
+
+  private boolean fits(String peer, Constraints constraints) {
+    return candidates.space(peer).fits(neededBytes(peer, constraints));
+  }
+
+  /// Returns the disks of the peers that only lack the room for a new replica.
+  private Stream<PeerSpace> tooSmall(Topology.Pool pool, Demand demand, Constraints constraints) {
+    return pool.members().stream()
+        .filter(peer -> candidates.isAlive(peer) && candidates.topology().isActive(peer))
+        .filter(peer -> !demand.current().contains(peer) && !drawn.contains(peer) && !fits(peer, constraints))
+        .map(candidates::space);
   }
 
   /// Awaits the peers of a tier that are down or not active. A tier can be full permanently, so new
@@ -168,7 +200,7 @@ public final class BalancedAllocator implements Allocator {
             demand.min(),
             List.of(),
             false);
-    Selection selection = new Selection(candidates, least, constraints, drawn, busy);
+    Selection selection = select(least, constraints);
     List<String> usable = peers.stream().filter(selection::isUsable).toList();
     if (usable.size() < demand.min() || candidates.topology().areAllDegraded(usable)) {
       peers.addAll(allocate(least, constraints));

@@ -28,6 +28,7 @@ final class Selection {
   private final Allocator.Constraints constraints;
   private final Collection<String> drawn;
   private final Predicate<String> busy;
+ private final Predicate<String> fits;
   private final Topology.Pool pool;
   private final DomainTree tree;
 
@@ -42,12 +43,14 @@ final class Selection {
 
   /// @param drawn the peers that earlier attempts of the command have added
   /// @param busy selects the new peers to choose only if no other has as good a spread
+  /// @param fits selects the peers that have room for the blocks which they lack
   Selection(
       Candidates candidates,
       Allocator.Demand demand,
       Allocator.Constraints constraints,
       Collection<String> drawn,
-      Predicate<String> busy) {
+      Predicate<String> busy, Predicate<String> fits) {
+ this.fits = fits;
     this.candidates = candidates;
     this.demand = demand;
     this.constraints = constraints;
@@ -212,6 +215,6 @@ final class Selection {
   private boolean canReceive(String peer) {
     return tree.peers().contains(peer)
         && !demand.current().contains(peer)
-        && (drawn.contains(peer) || candidates.space(peer).fits(constraints.bytes()));
+        && (drawn.contains(peer) || fits.test(peer));
   }
 }

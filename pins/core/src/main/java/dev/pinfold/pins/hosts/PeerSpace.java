@@ -1,5 +1,11 @@
 package dev.pinfold.pins.hosts;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.Map;
+import java.util.List;
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.usage.PeerBytes;
@@ -24,6 +30,14 @@ public final class PeerSpace {
   /// How long the last sizes apply while a restarted agent has yet to measure its disk.
   private static final Duration UNMEASURED_FOR = Duration.ofMinutes(5);
 
+  /// How long an agent's estimate applies. A garbage collection can remove the blocks that it found.
+  private static final Duration ESTIMATED_FOR = Duration.ofSeconds(30);
+
+  /// The most pins that wait for an estimate of one peer.
+  public static final int UNESTIMATED_MAX = 1_000;
+
+  private record Estimate(long absentBytes, Instant at) {}
+
   /// The details that an agent reports about its disk.
   ///
   /// @param storageMax the daemon's limit
@@ -43,6 +57,8 @@ public final class PeerSpace {
   private @Nullable PeerBytes counted;
   private long pinnedAtReport;
   private long reserved;
+  private final Map<Cid, Estimate> estimates = new ConcurrentHashMap<>();
+  private final Set<Cid> unestimated = new LinkedHashSet<>();
 
   /// Returns the size for which a pin needs room, or 0 if it is unknown. A size that none of the
   /// pin's peers could store is false or outdated, so the next peer has to measure it.
@@ -61,6 +77,7 @@ public final class PeerSpace {
   /// Records the sizes in a heartbeat.
   public synchronized void report(
       long freeBytes, long repoBytes, @Nullable Disk details, Instant at) {
+    estimates.values().removeIf(one -> Duration.between(one.at(), at).abs().compareTo(ESTIMATED_FOR) > 0);
     if (freeBytes >= 0) {
       unmeasuredSince = null;
     } else if (free != UNKNOWN) {
@@ -83,6 +100,34 @@ public final class PeerSpace {
   /// Records that a pin did not fit into the free space.
   public synchronized void reject(Instant at) {
     rejected = at;
+  }
+
+  
+
+  /// Returns the bytes that a new replica needs: those that the daemon lacks if its agent has just
+  /// estimated them, and otherwise the whole size.
+  public long neededBytes(@Nullable Cid cid, long size) {
+    Estimate estimate = cid == null ? null : estimates.get(cid);
+    return estimate == null ? size : Math.min(size, estimate.absentBytes());
+  }
+
+  /// Records how many bytes of a pin the daemon lacks.
+  public void estimated(Cid cid, long absentBytes, Instant at) {
+    estimates.put(cid, new Estimate(absentBytes, at));
+  }
+
+  /// Notes a pin that does not fit as a whole, unless it could not fit with shared blocks either.
+  public synchronized void requestEstimate(Cid cid, long size) {
+    if (free > 0 && size <= capacityBytes() && unestimated.size() <= UNESTIMATED_MAX) {
+      unestimated.add(cid);
+    }
+  }
+
+  /// Removes and returns the noted pins. More than [#UNESTIMATED_MAX] mean that some were dropped.
+  public synchronized List<Cid> takeUnestimated() {
+    List<Cid> cids = List.copyOf(unestimated);
+    unestimated.clear();
+    return cids;
   }
 
   /// Returns whether a pin was recently [rejected][#reject], and no space has been freed since.

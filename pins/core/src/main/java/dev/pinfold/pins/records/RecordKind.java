@@ -153,6 +153,10 @@ public enum RecordKind {
       Transfer.omitted(
           "It lasts until the next heartbeat, and a waiting unpin repeats its request."),
       "PinChecks"),
+  PEER_ESTIMATES(
+      "peer-estimates",
+      Transfer.omitted("The next visit of a pin that lacks room repeats the question."),
+      "SpaceEstimates"),
   FLEET_SPACE(
       "fleet-space",
       Transfer.omitted("The new store has exact counters, and starts its own forecast and lease."),

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import dev.pinfold.pins.space.SpaceEstimates;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -72,6 +73,7 @@ public final class PeerWork {
   private final DeniedWork denied;
   private final OutsideWork outside;
   private final FleetSpace space;
+ private final SpaceEstimates estimates;
   private final SizeDisputes sizeDisputes;
   private final FetchLimits fetchLimits;
   private final RootMeasurements roots;
@@ -131,6 +133,7 @@ public final class PeerWork {
     this.space =
         new FleetSpace(peers.fleet(mark), store, writer, peers.registry(), wiring.health(), clock);
     this.outside = new OutsideWork(peers::confirmations);
+    this.estimates = new SpaceEstimates(store, writer, peers.registry(), peers.fleet(mark), reconciler.triggers()::visitAll, clock);
     this.denied = new DeniedWork(store, service::isDenied);
     this.clock = clock;
     this.filter = new ReportFilter(store, this::mayHaveLeftovers);
@@ -144,6 +147,11 @@ public final class PeerWork {
   /// Returns the rules for the peers outside a pin's storage classes.
   public OutsideWork outside() {
     return outside;
+  }
+
+  /// Returns the questions to agents about the blocks that their daemons lack.
+  public SpaceEstimates estimates() {
+    return estimates;
   }
 
   /// Returns the content backup, or null if this server has none.

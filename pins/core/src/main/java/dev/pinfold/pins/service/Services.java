@@ -142,7 +142,7 @@ public record Services(
         sessions::forget,
         work.restoreMark()::step,
         work.sizeDisputes()::step,
-        work.space()::step,
+        work.space()::step, work.estimates()::step,
         departures::step,
         new ClassChanges(
                 classes(),

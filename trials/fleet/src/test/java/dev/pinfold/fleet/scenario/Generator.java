@@ -112,6 +112,7 @@ public final class Generator {
           // Capacity.
           "disk|storage-max $p $size",
           "storage-max all $size; " + PIN + "; unpin $d",
+          "disk all 900; pin $owner c 1 1; wait 20; pin $owner f 1 1; wait 20; drain $p",
           // Correlated outages.
           "power-off $rack; wait $time; " + PIN + "; wait $time; start $rack",
           "partition $rack; wait 100; heal $rack",

@@ -24,9 +24,6 @@ import java.util.stream.Stream;
 
 /// The invariants that must come to hold once the faults have stopped.
 final class Convergence {
-  /// The length and the CID that precede each block in a CAR file.
-  private static final long CAR_FRAME = 38;
-
   private final World world;
 
   /// Replicas that Pinfold has forgotten through `peer rm`, a restore or a false `unpinned` report.
@@ -235,16 +232,11 @@ final class Convergence {
 
   private boolean canReceive(Host host, Block root) {
     return canFetch(host, root)
-        && host.space.room() >= neededRoom(root)
+        && host.space.room() >= host.space.missingBytes(root)
         && !seemsFull(host)
         && !host.pool.isDegraded()
         && !host.isReadOnly()
         && world.operator.isActive(host);
-  }
-
-  /// A restore from the content backup claims the size of its CAR files.
-  private long neededRoom(Block root) {
-    return root.dagBytes() + (world.swarm.provides(root) ? 0 : CAR_FRAME * root.dag().size());
   }
 
   /// A remote agent cannot measure the file system, so it reports no space after a failed write.

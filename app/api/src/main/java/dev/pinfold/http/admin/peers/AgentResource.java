@@ -2,6 +2,9 @@ package dev.pinfold.http.admin.peers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.http.json.JsonValue;
+import java.util.LinkedHashMap;
+import dev.pinfold.pins.space.SpaceEstimates;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -132,6 +135,8 @@ public final class AgentResource {
     String collection = collection(peer, heartbeat.collection());
     Heartbeat.Swarm swarm = heartbeat.swarm();
     PinChecks.Pending checks = work.takeChecks(peer);
+    List<SpaceEstimates.Question> questions =
+        body.has("estimates") ? work.estimates().heartbeat(peer, estimates(body)) : List.of();
     peers.mesh().report(peer, swarm.connected());
     exchange.json(
         Json.document(
@@ -146,7 +151,10 @@ public final class AgentResource {
               if (checks != null) {
                 checks(checks, json);
               }
-              if (export != null) {
+              if (!questions.isEmpty()) {
+ questions(questions, json);
+}
+ if (export != null) {
                 AgentBackupResource.write(export, json);
               }
               if (collection != null) {
@@ -196,6 +204,28 @@ public final class AgentResource {
 
   private static List<String> addresses(Peer peer) {
     return peer.ipfsAddresses().stream().sorted().limit(NEIGHBOR_ADDRESSES_MAX).toList();
+  }
+
+  private static Map<Cid, Long> estimates(Members heartbeat) {
+    Map<Cid, Long> results = new LinkedHashMap<>();
+    for (JsonValue value : heartbeat.object().required("estimates").asElements()) {
+      value.asObject().required("absent_bytes");
+      Members result = Members.of(value.asObject());
+      results.put(cid(result), result.number("absent_bytes", 0, -1, Long.MAX_VALUE));
+    }
+    return results;
+  }
+
+  private static void questions(List<SpaceEstimates.Question> questions, JsonWriter json) {
+    json.beginArray("estimate");
+    for (SpaceEstimates.Question question : questions) {
+      json.beginObject()
+          .text("cid", question.cid().toString())
+          .number("size_bytes", question.sizeBytes())
+          .bool("backup", question.backup())
+          .endObject();
+    }
+    json.endArray();
   }
 
   private static void checks(PinChecks.Pending checks, JsonWriter json) {

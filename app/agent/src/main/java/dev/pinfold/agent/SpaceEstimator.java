@@ -1,0 +1,134 @@
+package dev.pinfold.agent;
+
+import dev.pinfold.agent.protocol.EstimateRequest;
+import dev.pinfold.agent.session.DaemonMonitor;
+import dev.pinfold.agent.space.DiskBudget;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.AbsentBytes;
+import dev.pinfold.content.kubo.KuboBlocks;
+import dev.pinfold.model.Cid;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Tells the server how many bytes of a DAG the daemon lacks, if the whole DAG would not fit. It
+/// handles one batch of requests at a time. Thread-safe.
+final class SpaceEstimator {
+
+  private static final Logger LOG = System.getLogger(SpaceEstimator.class.getName());
+
+  /// The result for a DAG that could not be read.
+  private static final long UNKNOWN = -1;
+
+  /// The nodes of one DAG may use this fraction of the free space.
+  private static final int BUDGET_FRACTION = 64;
+
+  /// The nodes of all DAGs that did not fit may use this fraction of the free space.
+  private static final int WASTE_FRACTION = 8;
+
+  private final KuboBlocks blocks;
+  private final Restorer restorer;
+  private final DiskBudget disk;
+  private final DaemonMonitor watch;
+  private final Runnable onResults;
+
+  private List<EstimateRequest> batch = List.of();
+  private Map<String, Long> results = Map.of();
+
+  // The following fields are used only by the thread that estimates.
+  private long wastedBytes;
+  private long lastFreeBytes;
+
+  SpaceEstimator(
+      KuboBlocks blocks,
+      Restorer restorer,
+      DiskBudget disk,
+      DaemonMonitor watch,
+      Runnable onResults) {
+    this.blocks = blocks;
+    this.restorer = restorer;
+    this.disk = disk;
+    this.watch = watch;
+    this.onResults = onResults;
+  }
+
+  /// Returns the results for the next heartbeat, or null while a batch is running.
+  synchronized @Nullable Map<String, Long> results() {
+    return batch.isEmpty() ? results : null;
+  }
+
+  /// Records the response to a heartbeat that had [#results], and starts the next batch.
+  synchronized void delivered(List<EstimateRequest> next) {
+    results = Map.of();
+    batch = next;
+    notifyAll();
+  }
+
+  void run() throws InterruptedException {
+    while (true) {
+      Map<String, Long> found = new LinkedHashMap<>();
+      List<EstimateRequest> requests = awaitBatch();
+      try {
+        for (EstimateRequest request : requests) {
+          watch.awaitUp();
+          found.put(request.cid(), estimateOrUnknown(request));
+        }
+        // The server compares the results with the free space in the same heartbeat.
+        disk.remeasure();
+      } finally {
+        finish(found);
+      }
+      onResults.run();
+    }
+  }
+
+  private synchronized List<EstimateRequest> awaitBatch() throws InterruptedException {
+    while (batch.isEmpty()) {
+      wait();
+    }
+    return batch;
+  }
+
+  private synchronized void finish(Map<String, Long> found) {
+    results = found;
+    batch = List.of();
+  }
+
+  private long estimateOrUnknown(EstimateRequest request) throws InterruptedException {
+    try {
+      long free = disk.freeBytes();
+      return request.backup() ? restorer.absentBytes(request.cid(), free) : estimate(request, free);
+    } catch (ProblemException e) {
+      if (Thread.interrupted()) {
+        throw (InterruptedException) new InterruptedException().initCause(e);
+      }
+      LOG.log(Level.DEBUG, "cannot estimate the absent bytes: cid=" + request.cid(), e);
+      return UNKNOWN;
+    }
+  }
+
+  private long estimate(EstimateRequest request, long free) {
+    if (free > lastFreeBytes + wastedBytes / 2) {
+      // A garbage collection has run.
+      wastedBytes = 0;
+    }
+    lastFreeBytes = free;
+    Cid root = Cid.parse(request.cid());
+    AbsentBytes walk = new AbsentBytes(blocks, request.sizeBytes(), () -> {});
+    boolean mayFetch = wastedBytes <= free / WASTE_FRACTION;
+    long absent = Long.MAX_VALUE;
+    try {
+      absent = walk.of(root, mayFetch ? free : 0, free / BUDGET_FRACTION);
+    } finally {
+      if (absent <= free - walk.fetchedBytes()) {
+        disk.expect(root, request.sizeBytes());
+      } else {
+        wastedBytes += walk.fetchedBytes();
+      }
+    }
+    return absent;
+  }
+}

@@ -1,0 +1,281 @@
+package dev.pinfold.pins.space;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pinfold.base.Problem;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.hosts.PeerSpace;
+import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.requests.StoreFailures;
+import dev.pinfold.pins.work.PinWriter;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Finds room for pins that share blocks with a peer's content.
+///
+/// The server knows only the whole size of a pin. If a pin lacks a replica and does not fit on a
+/// peer, that peer's agent is asked how many bytes its daemon lacks, and the pin is allocated again
+/// with the result. The questions are in the registry, because the agent may use another server.
+///
+/// Further content never makes a pin fit, because it uses at least as much space as it shares. A
+/// pin that does not fit is therefore dropped, unless it fits without the peer's pending pins.
+///
+/// Thread-safe.
+public final class SpaceEstimates {
+
+  /// The most questions in one heartbeat response.
+  public static final int BATCH_MAX = 32;
+
+  /// A peer whose free space has not grown is asked about a pin at most this often.
+  private static final Duration REPEAT = Duration.ofMinutes(10);
+
+  private static final int REMEMBERED_MAX = 100_000;
+
+  /// Maps each CID to the peer's [Load#mark] at its last result, or to an empty string.
+  private static final String PINS = "pins";
+
+  /// Set if pins were dropped because the record was full.
+  private static final String OVERFLOWED = "overflowed";
+
+  /// Set once a pin has fitted.
+  private static final String USEFUL = "useful";
+
+  /// A question for an agent.
+  ///
+  /// @param backup whether no live peer has the pin, so that only the content backup can answer
+  public record Question(Cid cid, long sizeBytes, boolean backup) {}
+
+  private record Key(String peer, Cid cid) {}
+
+  private record Asked(long freeBytes, Instant at) {}
+
+  private record Load(long pinned, long pending) {
+    static Load of(PeerSpace space) {
+      return new Load(space.pinnedBytes(), space.pendingBytes());
+    }
+
+    String mark() {
+      return pinned + "+" + pending;
+    }
+  }
+
+  private final PinStore store;
+  private final PinWriter writer;
+  private final Registry registry;
+  private final FleetSpace.Fleet fleet;
+  private final Runnable visitAll;
+  private final Clock clock;
+  private final Cache<Key, Asked> asked = Caffeine.newBuilder().maximumSize(REMEMBERED_MAX).build();
+
+  /// The pinned bytes of each peer when this server sent it the running batch.
+  private final Map<String, Long> pinnedAtStart = new ConcurrentHashMap<>();
+
+  /// @param visitAll has the reconciler visit all pins
+  public SpaceEstimates(
+      PinStore store,
+      PinWriter writer,
+      Registry registry,
+      FleetSpace.Fleet fleet,
+      Runnable visitAll,
+      Clock clock) {
+    this.store = store;
+    this.writer = writer;
+    this.registry = registry;
+    this.fleet = fleet;
+    this.visitAll = visitAll;
+    this.clock = clock;
+  }
+
+  /// Stores the questions that allocations have noted. Returns false, because it leaves no work.
+  public boolean step() {
+    List<String> peers = fleet.peers().get();
+    pinnedAtStart.keySet().retainAll(Set.copyOf(peers));
+    for (String peer : peers) {
+      PeerSpace space = fleet.spaces().apply(peer);
+      List<Cid> noted = space.takeUnestimated();
+      List<Cid> due = noted.stream().filter(cid -> isDue(peer, cid, space)).toList();
+      if (!due.isEmpty()) {
+        store(peer, space, due, noted.size() > PeerSpace.UNESTIMATED_MAX);
+      }
+    }
+    return false;
+  }
+
+  private boolean isDue(String peer, Cid cid, PeerSpace space) {
+    Asked last = asked.getIfPresent(new Key(peer, cid));
+    return last == null
+        || space.freeBytes() - last.freeBytes() > space.capacityBytes() / 100
+        || Duration.between(last.at(), clock.instant()).abs().compareTo(REPEAT) >= 0;
+  }
+
+  private void store(String peer, PeerSpace space, List<Cid> cids, boolean overflowed) {
+    JsonNode stored =
+        update(
+            peer,
+            json -> {
+              ObjectNode pins = json.withObjectProperty(PINS);
+              for (Cid cid : cids) {
+                if (pins.size() < PeerSpace.UNESTIMATED_MAX || pins.has(cid.toString())) {
+                  pins.put(cid.toString(), "");
+                } else {
+                  json.put(OVERFLOWED, true);
+                }
+              }
+              if (overflowed) {
+                json.put(OVERFLOWED, true);
+              }
+            });
+    cids.stream()
+        .filter(cid -> stored.path(PINS).has(cid.toString()))
+        .forEach(cid -> remember(peer, cid, space));
+  }
+
+  private void remember(String peer, Cid cid, PeerSpace space) {
+    asked.put(new Key(peer, cid), new Asked(space.freeBytes(), clock.instant()));
+  }
+
+  /// Returns whether a peer has an open question about a pin.
+  public boolean isAsked(String peer, Cid cid) {
+    return read(peer).path(PINS).has(cid.toString());
+  }
+
+  /// Allocates the pins that fit according to an agent's results, and returns its next questions.
+  ///
+  /// @param results the absent bytes of each pin; negative if the agent could not read it
+  public List<Question> heartbeat(String peer, Map<Cid, Long> results) {
+    JsonNode record = read(peer);
+    if (record.isEmpty()) {
+      return List.of();
+    }
+    PeerSpace space = fleet.spaces().apply(peer);
+    List<Cid> answered =
+        results.keySet().stream().filter(cid -> isOpen(record, cid)).limit(BATCH_MAX).toList();
+    JsonNode open = answered.isEmpty() ? record : apply(peer, space, answered, results);
+    Load load = Load.of(space);
+    List<Cid> next =
+        open.path(PINS).properties().stream()
+            .filter(pin -> !pin.getValue().asText().equals(load.mark()))
+            .limit(BATCH_MAX)
+            .map(pin -> Cid.parse(pin.getKey()))
+            .toList();
+    List<Question> questions = new ArrayList<>();
+    List<Cid> obsolete = new ArrayList<>(next);
+    for (Pin pin : PinBatches.existing(store, next)) {
+      if (!pin.isReleased() && pin.size() > 0 && !pin.placements().containsKey(peer)) {
+        questions.add(new Question(pin.cid(), pin.size(), !hasLiveHolder(pin)));
+        obsolete.remove(pin.cid());
+      }
+    }
+    if (!obsolete.isEmpty()) {
+      update(peer, json -> obsolete.forEach(cid -> json.withObjectProperty(PINS).remove(cid.toString())));
+    }
+    pinnedAtStart.put(peer, load.pinned());
+    return questions;
+  }
+
+  private static boolean isOpen(JsonNode record, Cid cid) {
+    return record.path(PINS).has(cid.toString());
+  }
+
+  private boolean hasLiveHolder(Pin pin) {
+    return pin.placements().entrySet().stream()
+        .anyMatch(
+            each ->
+                each.getValue().status() == PlacementStatus.PINNED
+                    && fleet.available().test(each.getKey()));
+  }
+
+  /// Returns the record afterwards.
+  private JsonNode apply(String peer, PeerSpace space, List<Cid> cids, Map<Cid, Long> results) {
+    Load load = Load.of(space);
+    // The result does not include the blocks that arrived after the agent had looked for them.
+    long arrived = load.pending() + Math.max(0, load.pinned() - pinnedAtStart.getOrDefault(peer, 0L));
+    List<Cid> fitting = new ArrayList<>();
+    List<Cid> waiting = new ArrayList<>();
+    for (Cid cid : cids) {
+      long absent = results.getOrDefault(cid, -1L);
+      if (absent >= 0 && space.fits(absent)) {
+        space.estimated(cid, absent, clock.instant());
+        asked.invalidate(new Key(peer, cid));
+        fitting.add(cid);
+      } else if (absent >= 0 && arrived > 0 && absent - arrived <= space.unusedBytes()) {
+        waiting.add(cid);
+      } else if (absent >= 0) {
+        remember(peer, cid, space);
+      } else {
+        asked.invalidate(new Key(peer, cid));
+      }
+    }
+    assign(fitting);
+    // Without pending pins, the next result is final, and need not wait for a change.
+    String mark = load.pending() > 0 ? load.mark() : "";
+    return update(
+        peer,
+        json -> {
+          ObjectNode pins = json.withObjectProperty(PINS);
+          cids.forEach(cid -> pins.remove(cid.toString()));
+          waiting.forEach(cid -> pins.put(cid.toString(), mark));
+          if (!fitting.isEmpty()) {
+            json.put(USEFUL, true);
+          }
+        });
+  }
+
+  /// After a failure of the store, the questions stay open, and the agent repeats its results.
+  private void assign(List<Cid> cids) {
+    List<Submission> assignments =
+        cids.stream()
+            .map(cid -> Submission.of(new Command.Assign(cid, writer.allocator(), null, null)))
+            .toList();
+    for (Outcome outcome : writer.apply(assignments)) {
+      if (!(outcome instanceof Outcome.Refused(Problem problem))
+          || StoreFailures.isRetryable(problem)) {
+        outcome.orThrow();
+      }
+    }
+  }
+
+  private JsonNode read(String peer) {
+    return RecordJson.readOrEmpty(RecordKind.PEER_ESTIMATES.get(registry, peer));
+  }
+
+  /// Changes a record, and removes it after its last pin. The pins that it had to drop are then
+  /// searched again, as long as that finds room for some.
+  private JsonNode update(String peer, Consumer<ObjectNode> change) {
+    boolean[] searchAgain = {false};
+    byte @Nullable [] stored =
+        RecordKind.PEER_ESTIMATES.update(
+            registry,
+            peer,
+            old -> {
+              ObjectNode json = RecordJson.readOrEmpty(old);
+              change.accept(json);
+              boolean done = json.path(PINS).isEmpty();
+              searchAgain[0] = done && json.has(OVERFLOWED) && json.has(USEFUL);
+              return done ? null : RecordJson.write(json);
+            });
+    if (searchAgain[0]) {
+      visitAll.run();
+    }
+    return RecordJson.readOrEmpty(stored);
+  }
+}
