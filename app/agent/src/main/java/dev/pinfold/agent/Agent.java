@@ -1,6 +1,5 @@
 package dev.pinfold.agent;
 
-import java.util.Map;
 import dev.pinfold.agent.pool.PoolMonitor;
 import dev.pinfold.agent.pool.ZfsDataset;
 import dev.pinfold.agent.protocol.Coordinator;
@@ -44,6 +43,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -112,7 +112,7 @@ public final class Agent implements AutoCloseable {
   private final ConfirmationState confirmation = new ConfirmationState();
   private final Confirmer confirmer;
   private final Exporter exporter;
- private final SpaceEstimator estimator;
+  private final SpaceEstimator estimator;
   private final OtherPins otherPins;
 
   /// Orders the updates of the table's open state.
@@ -279,7 +279,7 @@ public final class Agent implements AutoCloseable {
     producers.add(thread("shared-damage", scrubber::runSearches));
     producers.add(thread("pin-sizes", sizes::run));
     producers.add(thread("estimates", estimator::run));
- producers.add(thread("gateway", gateway::run));
+    producers.add(thread("gateway", gateway::run));
     if (pool != null) {
       reporters.add(thread("pool", pool::run));
     }
@@ -436,7 +436,7 @@ public final class Agent implements AutoCloseable {
   private Heartbeat heartbeat() {
     // Read first, so that the result of a collection comes with the sizes after it.
     GarbageCollection collection = collector.last();
- Map<String, Long> estimates = estimator.results();
+    Map<String, Long> estimates = estimator.results();
     return new Heartbeat(
         options.peer(),
         options.name(),
@@ -452,7 +452,8 @@ public final class Agent implements AutoCloseable {
         gateway.state(),
         exporter.report(),
         pool == null ? null : pool.state(),
-        steadyClock.read(), estimates);
+        steadyClock.read(),
+        estimates);
   }
 
   private void instructed(Heartbeat sent, Heartbeat.Answer answer) {
@@ -466,9 +467,9 @@ public final class Agent implements AutoCloseable {
       otherPins.offer(others);
     }
     if (sent.estimates() != null) {
- estimator.delivered(answer.estimates());
-}
- Export export = answer.export();
+      estimator.delivered(answer.estimates());
+    }
+    Export export = answer.export();
     if (export != null) {
       exporter.start(export);
     }

@@ -182,7 +182,8 @@ public final class InstantPeer implements AutoCloseable {
         null,
         null,
         null,
-        null, null);
+        null,
+        null);
   }
 
   private void work() {

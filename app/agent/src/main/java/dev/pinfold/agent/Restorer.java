@@ -1,6 +1,5 @@
 package dev.pinfold.agent;
 
-import java.util.function.IntFunction;
 import dev.pinfold.agent.protocol.BackupSegment;
 import dev.pinfold.agent.protocol.Coordinator;
 import dev.pinfold.agent.space.DiskBudget;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -121,7 +121,10 @@ final class Restorer {
 
   /// @param read returns a segment by its number, or null to end the count
   private long absentBytes(
-      BackupSegment first, IntFunction<@Nullable BackupSegment> read, long room, Runnable progress) {
+      BackupSegment first,
+      IntFunction<@Nullable BackupSegment> read,
+      long room,
+      Runnable progress) {
     long total = 0;
     BackupSegment segment = first;
     for (int next = 1; segment != null; next++) {

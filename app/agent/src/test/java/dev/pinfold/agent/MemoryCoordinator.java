@@ -236,7 +236,9 @@ final class MemoryCoordinator implements Coordinator {
                   current ? null : neighbors,
                   verify,
                   checks,
-                  Set.of(), List.of(), null,
+                  Set.of(),
+                  List.of(),
+                  null,
                   null,
                   otherPinsRequest);
           checks = Map.of();

@@ -77,7 +77,9 @@ final class RestoreSource {
     Placement placement = pin == null ? null : pin.placements().get(peer);
     // Only a placement with pending work has a due time.
     boolean fetching =
-        placement != null && placement.status().intent() == PinIntent.HELD && placement.due() != null;
+        placement != null
+            && placement.status().intent() == PinIntent.HELD
+            && placement.due() != null;
     if (pin == null || !(fetching || services.work().estimates().isAsked(peer, cid))) {
       throw absent();
     }

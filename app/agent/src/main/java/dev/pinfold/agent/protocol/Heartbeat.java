@@ -36,7 +36,8 @@ public record Heartbeat(
     @Nullable Gateway gateway,
     Export.@Nullable Report export,
     @Nullable PoolState pool,
-    SteadyClock.@Nullable Reading clock, @Nullable Map<String, Long> estimates) {
+    SteadyClock.@Nullable Reading clock,
+    @Nullable Map<String, Long> estimates) {
 
   public Heartbeat {
     tags = Map.copyOf(tags);
@@ -99,13 +100,25 @@ public record Heartbeat(
       @Nullable Neighbors neighbors,
       boolean verify,
       Map<String, Boolean> checks,
-      Set<String> hashed, List<EstimateRequest> estimates,
+      Set<String> hashed,
+      List<EstimateRequest> estimates,
       @Nullable ConfirmationRequest confirmation,
       @Nullable Export export,
       @Nullable OtherPinsRequest otherPins) {
 
     public Answer(Duration interval, @Nullable String collection, @Nullable String restore) {
-      this(interval, collection, restore, null, false, Map.of(), Set.of(), List.of(), null, null, null);
+      this(
+          interval,
+          collection,
+          restore,
+          null,
+          false,
+          Map.of(),
+          Set.of(),
+          List.of(),
+          null,
+          null,
+          null);
     }
   }
 

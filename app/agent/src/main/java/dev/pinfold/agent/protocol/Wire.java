@@ -1,7 +1,7 @@
 package dev.pinfold.agent.protocol;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.SteadyClock;
@@ -79,7 +79,8 @@ final class Wire {
     Map<String, Long> estimates = heartbeat.estimates();
     if (estimates != null) {
       ArrayNode results = node.putArray("estimates");
-      estimates.forEach((cid, bytes) -> results.addObject().put("cid", cid).put("absent_bytes", bytes));
+      estimates.forEach(
+          (cid, bytes) -> results.addObject().put("cid", cid).put("absent_bytes", bytes));
     }
     Export.Report export = heartbeat.export();
     if (export != null) {
@@ -117,7 +118,11 @@ final class Wire {
         .forEach(check -> checks.put(check.getKey(), !check.getValue().asText().equals("direct")));
     List<EstimateRequest> estimates = new ArrayList<>();
     for (JsonNode request : node.path("estimate")) {
-      estimates.add(new EstimateRequest(text(request, "cid"), number(request, "size_bytes"), request.path("backup").asBoolean()));
+      estimates.add(
+          new EstimateRequest(
+              text(request, "cid"),
+              number(request, "size_bytes"),
+              request.path("backup").asBoolean()));
     }
     JsonNode confirmation = node.path("confirmation");
     return new Heartbeat.Answer(
@@ -127,7 +132,8 @@ final class Wire {
         node.has("swarm") ? neighbors(node.path("swarm")) : null,
         node.path("verify").asBoolean(),
         checks,
-        Set.copyOf(texts(node.path("hashed"))), estimates,
+        Set.copyOf(texts(node.path("hashed"))),
+        estimates,
         confirmation.isObject()
             ? new Heartbeat.ConfirmationRequest(
                 number(confirmation, "id"), number(confirmation, "time"))

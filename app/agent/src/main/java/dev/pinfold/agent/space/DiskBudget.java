@@ -1,7 +1,5 @@
 package dev.pinfold.agent.space;
 
-import dev.pinfold.content.blocks.AbsentBytes;
-import java.util.function.LongUnaryOperator;
 import dev.pinfold.agent.pool.ZfsDataset;
 import dev.pinfold.agent.protocol.Heartbeat;
 import dev.pinfold.agent.session.AgentOptions;
@@ -10,6 +8,7 @@ import dev.pinfold.agent.session.Signal;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.AbsentBytes;
 import dev.pinfold.content.blocks.BlockChecker.Damage;
 import dev.pinfold.content.blocks.SizeHint;
 import dev.pinfold.content.http.Deadline;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -186,7 +186,7 @@ public final class DiskBudget {
     public void close() {
       synchronized (DiskBudget.this) {
         claims.remove(this);
- recentlyEnded = Deadline.in(WAIT_MAX);
+        recentlyEnded = Deadline.in(WAIT_MAX);
         unmeasured += Math.clamp(remaining(), DiskMeter.BYTES_PER_INODE, UNREPORTED_BYTES);
         if (estimate() <= 0) {
           wake.raise();
@@ -210,7 +210,8 @@ public final class DiskBudget {
     return admit(fetch, bytes, true);
   }
 
-  /// Admits a write of blocks that the daemon may already have. They are looked up only if the whole
+  /// Admits a write of blocks that the daemon may already have. They are looked up only if the
+  /// whole
   /// write does not fit at once.
   ///
   /// @param absent maps the free space to the size of the absent blocks, or to any size above it
@@ -269,7 +270,8 @@ public final class DiskBudget {
   }
 
   /// Returns the bytes that a DAG needs, or [SizeHint#UNKNOWN].
-  private long neededBytes(Fetch fetch, Cid root, long free, long limit, Consumer<Damage> onCorrupt) {
+  private long neededBytes(
+      Fetch fetch, Cid root, long free, long limit, Consumer<Damage> onCorrupt) {
     long hint = SizeHint.of(daemon.blocks(), root, free, limit, fetch::touch, onCorrupt);
     Long size;
     synchronized (this) {
@@ -314,12 +316,14 @@ public final class DiskBudget {
           && overrun.neededBytes() > now.free()) {
         throw noSpace("an earlier attempt needed more than is free");
       }
-      }
+    }
     Claim claim =
         now == null || hint == SizeHint.UNKNOWN
             ? admit(fetch, UNREPORTED_BYTES, false)
             : admitShrinking(
-                fetch, hint, free -> free <= 0 ? hint : neededBytes(fetch, root, free, now.limit(), onCorrupt));
+                fetch,
+                hint,
+                free -> free <= 0 ? hint : neededBytes(fetch, root, free, now.limit(), onCorrupt));
     synchronized (this) {
       claim.root = root;
     }

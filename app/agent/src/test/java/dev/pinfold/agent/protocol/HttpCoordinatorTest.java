@@ -83,7 +83,8 @@ final class HttpCoordinatorTest {
             null,
             null,
             new SteadyClock.Reading(
-                Instant.ofEpochMilli(77), Duration.ofSeconds(9), Duration.ofSeconds(5)), null);
+                Instant.ofEpochMilli(77), Duration.ofSeconds(9), Duration.ofSeconds(5)),
+            null);
     assertEquals(
         new Heartbeat.Answer(Duration.ofMillis(2500), "gc-7", null),
         coordinator.heartbeat(heartbeat));

@@ -143,7 +143,9 @@ public final class BlockChecker {
   private List<Cid> links(Cid block, byte[] data) {
     try {
       // DAG-PB is by far the most common codec, and decoding it here saves a call per block.
-      return block.codec() == Cid.DAG_PB ? BlockLinks.ofDagPb(data) : linksFromDaemon(blocks, block);
+      return block.codec() == Cid.DAG_PB
+          ? BlockLinks.ofDagPb(data)
+          : linksFromDaemon(blocks, block);
     } catch (IOException _) {
       return linksFromDaemon(blocks, block);
     }

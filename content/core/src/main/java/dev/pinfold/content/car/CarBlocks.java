@@ -1,6 +1,5 @@
 package dev.pinfold.content.car;
 
-import org.jspecify.annotations.Nullable;
 import dev.pinfold.model.Cid;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Converts between blocks and CAR files that are in memory.
 public final class CarBlocks {
@@ -49,14 +49,15 @@ public final class CarBlocks {
   }
 
   /// Returns the size of the selected blocks, and copies them if there is a consumer.
-  private static long scan(byte[] file, Predicate<Cid> selected, @Nullable BiConsumer<Cid, byte[]> blocks) {
+  private static long scan(
+      byte[] file, Predicate<Cid> selected, @Nullable BiConsumer<Cid, byte[]> blocks) {
     try {
       long total = 0;
       CarReader reader = CarReader.open(new ByteArrayInputStream(file));
       for (CarReader.Section section = reader.next(); section != null; section = reader.next()) {
         int length = (int) Math.min(section.bytes(), file.length);
         boolean counted = selected.test(section.cid());
- if (counted && blocks != null) {
+        if (counted && blocks != null) {
           blocks.accept(section.cid(), reader.data(length));
         } else {
           reader.skip(length);

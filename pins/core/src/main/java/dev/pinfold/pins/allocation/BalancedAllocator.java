@@ -1,12 +1,11 @@
 package dev.pinfold.pins.allocation;
 
-import java.util.stream.Stream;
-import dev.pinfold.model.PinMode;
-import dev.pinfold.model.Cid;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.Tier;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Confirmations;
@@ -18,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Allocates peers like IPFS Cluster's balanced allocator, within a storage class. It spreads
@@ -98,7 +98,7 @@ public final class BalancedAllocator implements Allocator {
 
   @Override
   public synchronized long bytesOf(Pin pin) {
- dag = pin.mode() == PinMode.RECURSIVE ? pin.cid() : null;
+    dag = pin.mode() == PinMode.RECURSIVE ? pin.cid() : null;
     return PeerSpace.bytesOf(pin, candidates::space);
   }
 
@@ -154,7 +154,8 @@ public final class BalancedAllocator implements Allocator {
   }
 
   private Selection select(Demand demand, Constraints constraints) {
-    return new Selection(candidates, demand, constraints, drawn, busy, peer -> fits(peer, constraints));
+    return new Selection(
+        candidates, demand, constraints, drawn, busy, peer -> fits(peer, constraints));
   }
 
   private long neededBytes(String peer, Constraints constraints) {
@@ -169,7 +170,11 @@ public final class BalancedAllocator implements Allocator {
   private Stream<PeerSpace> tooSmall(Topology.Pool pool, Demand demand, Constraints constraints) {
     return pool.members().stream()
         .filter(peer -> candidates.isAlive(peer) && candidates.topology().isActive(peer))
-        .filter(peer -> !demand.current().contains(peer) && !drawn.contains(peer) && !fits(peer, constraints))
+        .filter(
+            peer ->
+                !demand.current().contains(peer)
+                    && !drawn.contains(peer)
+                    && !fits(peer, constraints))
         .map(candidates::space);
   }
 

@@ -28,7 +28,7 @@ final class Selection {
   private final Allocator.Constraints constraints;
   private final Collection<String> drawn;
   private final Predicate<String> busy;
- private final Predicate<String> fits;
+  private final Predicate<String> fits;
   private final Topology.Pool pool;
   private final DomainTree tree;
 
@@ -49,8 +49,9 @@ final class Selection {
       Allocator.Demand demand,
       Allocator.Constraints constraints,
       Collection<String> drawn,
-      Predicate<String> busy, Predicate<String> fits) {
- this.fits = fits;
+      Predicate<String> busy,
+      Predicate<String> fits) {
+    this.fits = fits;
     this.candidates = candidates;
     this.demand = demand;
     this.constraints = constraints;

@@ -1,16 +1,16 @@
 package dev.pinfold.pins.hosts;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.LinkedHashSet;
-import java.util.Set;
-import java.util.Map;
-import java.util.List;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.usage.PeerBytes;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,8 @@ public final class PeerSpace {
   /// How long the last sizes apply while a restarted agent has yet to measure its disk.
   private static final Duration UNMEASURED_FOR = Duration.ofMinutes(5);
 
-  /// How long an agent's estimate applies. A garbage collection can remove the blocks that it found.
+  /// How long an agent's estimate applies. A garbage collection can remove the blocks that it
+  /// found.
   private static final Duration ESTIMATED_FOR = Duration.ofSeconds(30);
 
   /// The most pins that wait for an estimate of one peer.
@@ -77,7 +78,9 @@ public final class PeerSpace {
   /// Records the sizes in a heartbeat.
   public synchronized void report(
       long freeBytes, long repoBytes, @Nullable Disk details, Instant at) {
-    estimates.values().removeIf(one -> Duration.between(one.at(), at).abs().compareTo(ESTIMATED_FOR) > 0);
+    estimates
+        .values()
+        .removeIf(one -> Duration.between(one.at(), at).abs().compareTo(ESTIMATED_FOR) > 0);
     if (freeBytes >= 0) {
       unmeasuredSince = null;
     } else if (free != UNKNOWN) {
@@ -101,8 +104,6 @@ public final class PeerSpace {
   public synchronized void reject(Instant at) {
     rejected = at;
   }
-
-  
 
   /// Returns the bytes that a new replica needs: those that the daemon lacks if its agent has just
   /// estimated them, and otherwise the whole size.

@@ -1,6 +1,5 @@
 package dev.pinfold.pins.service;
 
-import dev.pinfold.pins.space.SpaceEstimates;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -29,6 +28,7 @@ import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.rules.SurplusRule;
 import dev.pinfold.pins.space.FleetSpace;
+import dev.pinfold.pins.space.SpaceEstimates;
 import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.BackupTransfers;
 import dev.pinfold.pins.work.DeniedWork;
@@ -73,7 +73,7 @@ public final class PeerWork {
   private final DeniedWork denied;
   private final OutsideWork outside;
   private final FleetSpace space;
- private final SpaceEstimates estimates;
+  private final SpaceEstimates estimates;
   private final SizeDisputes sizeDisputes;
   private final FetchLimits fetchLimits;
   private final RootMeasurements roots;
@@ -133,7 +133,14 @@ public final class PeerWork {
     this.space =
         new FleetSpace(peers.fleet(mark), store, writer, peers.registry(), wiring.health(), clock);
     this.outside = new OutsideWork(peers::confirmations);
-    this.estimates = new SpaceEstimates(store, writer, peers.registry(), peers.fleet(mark), reconciler.triggers()::visitAll, clock);
+    this.estimates =
+        new SpaceEstimates(
+            store,
+            writer,
+            peers.registry(),
+            peers.fleet(mark),
+            reconciler.triggers()::visitAll,
+            clock);
     this.denied = new DeniedWork(store, service::isDenied);
     this.clock = clock;
     this.filter = new ReportFilter(store, this::mayHaveLeftovers);

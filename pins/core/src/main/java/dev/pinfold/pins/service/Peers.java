@@ -567,7 +567,7 @@ public final class Peers {
       RecordKind.PEER_GATEWAYS.remove(registry, id);
       RecordKind.PEER_COLLECTIONS.remove(registry, id);
       RecordKind.PEER_RECOUNTS.remove(registry, id);
- RecordKind.PEER_ESTIMATES.remove(registry, id);
+      RecordKind.PEER_ESTIMATES.remove(registry, id);
       RecordKind.PEER_CORRUPT_BLOCKS.remove(registry, id);
       modes.update(id, _ -> PeerModes.Setting.ACTIVE);
       forget(id);

@@ -142,7 +142,8 @@ public record Services(
         sessions::forget,
         work.restoreMark()::step,
         work.sizeDisputes()::step,
-        work.space()::step, work.estimates()::step,
+        work.space()::step,
+        work.estimates()::step,
         departures::step,
         new ClassChanges(
                 classes(),

@@ -186,7 +186,9 @@ public final class SpaceEstimates {
       }
     }
     if (!obsolete.isEmpty()) {
-      update(peer, json -> obsolete.forEach(cid -> json.withObjectProperty(PINS).remove(cid.toString())));
+      update(
+          peer,
+          json -> obsolete.forEach(cid -> json.withObjectProperty(PINS).remove(cid.toString())));
     }
     pinnedAtStart.put(peer, load.pinned());
     return questions;
@@ -208,7 +210,8 @@ public final class SpaceEstimates {
   private JsonNode apply(String peer, PeerSpace space, List<Cid> cids, Map<Cid, Long> results) {
     Load load = Load.of(space);
     // The result does not include the blocks that arrived after the agent had looked for them.
-    long arrived = load.pending() + Math.max(0, load.pinned() - pinnedAtStart.getOrDefault(peer, 0L));
+    long arrived =
+        load.pending() + Math.max(0, load.pinned() - pinnedAtStart.getOrDefault(peer, 0L));
     List<Cid> fitting = new ArrayList<>();
     List<Cid> waiting = new ArrayList<>();
     for (Cid cid : cids) {

@@ -2,9 +2,6 @@ package dev.pinfold.http.admin.peers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pinfold.http.json.JsonValue;
-import java.util.LinkedHashMap;
-import dev.pinfold.pins.space.SpaceEstimates;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -15,6 +12,7 @@ import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.admin.support.Ndjson;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.json.Json;
+import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
@@ -39,6 +37,7 @@ import dev.pinfold.pins.service.PeerWork;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinChecks;
 import dev.pinfold.pins.service.RestoreMark;
+import dev.pinfold.pins.space.SpaceEstimates;
 import dev.pinfold.pins.work.BackupTransfers;
 import java.time.Clock;
 import java.time.Duration;
@@ -47,6 +46,7 @@ import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -152,9 +152,9 @@ public final class AgentResource {
                 checks(checks, json);
               }
               if (!questions.isEmpty()) {
- questions(questions, json);
-}
- if (export != null) {
+                questions(questions, json);
+              }
+              if (export != null) {
                 AgentBackupResource.write(export, json);
               }
               if (collection != null) {
