@@ -29,7 +29,7 @@ public final class ContentBackup implements AutoCloseable {
   /// backfill waited for its rate limit; null if never
   /// @param scanning whether some pins have yet to be examined, so that the numbers are lower
   /// bounds
-  /// @param withoutExporter the waiting pins whose holders are all down or have older agents
+  /// @param withoutExporter the waiting pins whose holders are all down or cannot export
   /// @param unverifiable the pins with a hash function, codec or block size that the backup does
   /// not support
   /// @param lastError the last failure of a pin that is still not backed up, or null

@@ -60,7 +60,7 @@ public record AddressRule(
         .orElse(
             new Verdict(
                 null,
-                "the agent reports no gateway with an IP address and a fixed port; set Addresses.Gateway in Kubo, and upgrade an older agent"));
+                "the agent reports no gateway with an IP address and a fixed port; set Addresses.Gateway in Kubo"));
   }
 
   private Verdict judge(

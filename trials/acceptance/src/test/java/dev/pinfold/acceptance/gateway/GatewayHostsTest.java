@@ -156,12 +156,12 @@ class GatewayHostsTest {
   }
 
   @Test
-  void approvalMakesTheDaemonOfAnOlderAgentUsableUntilItIsDisabled() throws Exception {
+  void approvalMakesADaemonWithoutAReportedAddressUsableUntilItIsDisabled() throws Exception {
     try (Kubo kubo = Kubo.startWithGateway()) {
       String first = "/ipfs/" + kubo.add("first".getBytes(UTF_8), "--raw-leaves") + "?format=raw";
       String second = "/ipfs/" + kubo.add("second".getBytes(UTF_8), "--raw-leaves") + "?format=raw";
       heartbeat(server.admin(), "older", "");
-      assertState("older", "no_address", "older agent");
+      assertState("older", "no_address", "set Addresses.Gateway");
       served.gateway().get(first).expect(404);
       for (String url :
           List.of(
