@@ -22,7 +22,7 @@ class PublicApiTest {
 
   private static final Path REPOSITORY = Path.of("../..").toAbsolutePath().normalize();
 
-  /// The library modules of the latest release and their dependencies.
+  /// The library modules of the releases before 1.0.0, and their dependencies.
   private static final List<String> MODULES =
       List.of(
           "base",
@@ -36,6 +36,9 @@ class PublicApiTest {
           "pins/embedded",
           "feeds/core");
 
+  private static final List<String> MODULES_OF_VERSION_1 =
+      Stream.concat(MODULES.stream(), Stream.of("storage/zfs")).toList();
+
   @TempDir Path scratch;
 
   static List<Release> releases() {
@@ -44,14 +47,15 @@ class PublicApiTest {
             "5e3dcfee03150d59f1a48622fd923b57b2622b2e",
             List.of("base", "documents", "model", "pins")),
         new Release("e2df7b646fc82a4c59683f08e80d9222b571b5f5", MODULES),
-        new Release("a89aa0455b78c874509b52a1f736e2046b38d11c", MODULES));
+        new Release("a89aa0455b78c874509b52a1f736e2046b38d11c", MODULES),
+        new Release("9653f6858616e3310121e63bb4a46f1e7486edb7", MODULES_OF_VERSION_1));
   }
 
   @ParameterizedTest
   @MethodSource("releases")
   void onlyAcceptedBreaksExist(Release release) throws Exception {
     List<Path> classes =
-        Stream.concat(MODULES.stream(), Stream.of("storage/zfs"))
+        MODULES_OF_VERSION_1.stream()
             .map(module -> REPOSITORY.resolve(module + "/target/classes"))
             .toList();
     List<String> api = entries("public-api.txt").toList();

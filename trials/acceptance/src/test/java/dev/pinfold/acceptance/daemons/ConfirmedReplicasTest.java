@@ -20,8 +20,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// Damages hosts during their outages, and judges the result by the daemons' blocks.
 @Tag("daemons")
@@ -110,10 +108,8 @@ class ConfirmedReplicasTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void release_keeperHasAReleasedAgentAndLostItsPin_waitsForTheFetch(ReleasedBuild release)
-      throws Exception {
+  @Test
+  void release_keeperHasAReleasedAgentAndLostItsPin_waitsForTheFetch() throws Exception {
     try (ServerProcess server = serve()) {
       String cid = pinOnBoth(server);
       one.agent().kill();
@@ -121,8 +117,8 @@ class ConfirmedReplicasTest {
       one.daemon().run("repo", "gc");
       keepOnlyOnOne(server, cid);
       one.daemon().connect(two.daemon());
-      two.agent().restart(release);
-      one.agent().restart(release);
+      two.agent().restart(ReleasedBuild.R_9653F685);
+      one.agent().restart(ReleasedBuild.R_9653F685);
       assertReleaseLosesNothing(cid);
     }
   }

@@ -26,7 +26,7 @@ class KeyspaceRollbackTest {
   @TempDir Path data;
 
   @Test
-  void release_onTheCurrentSchema_refusesToStartAndChangesNothing() throws Exception {
+  void release_onTheCurrentSchema_startsOnlyIfItKnowsTheSchema() throws Exception {
     String[] options = SharedNode.options(KEYSPACE);
     String cid = Cids.of("keyspace rollback");
     PinfoldCommand.run(OnCql.command(KEYSPACE, "apply")).orFail();
@@ -35,6 +35,12 @@ class KeyspaceRollbackTest {
     }
 
     for (ReleasedBuild release : ReleasedBuild.values()) {
+      if (!release.isBeforeVersion1()) {
+        try (ServerProcess rolledBack = ServerProcess.start(release, LOG, data, options)) {
+          assertEquals(Set.of(cid), Pinset.of(rolledBack).cids());
+        }
+        continue;
+      }
       AssertionError rejected =
           assertThrows(
               AssertionError.class, () -> ServerProcess.start(release, LOG, data, options).close());

@@ -65,7 +65,7 @@ class PinRollbackTest {
       try (ServerProcess rolledBack = ServerProcess.start(release, LOG, data)) {
         assertEquals(ledger.keySet(), Pinset.of(rolledBack).cids());
         rolledBack.pinning(unlimited).get("/pins").expect(200);
-        rolledBack.pinning(limited).get("/pins").expect(401);
+        rolledBack.pinning(limited).get("/pins").expect(release.isBeforeVersion1() ? 401 : 200);
         JsonNode events =
             rolledBack.admin().get("/v1/pins/" + ledger.lastEntry().getKey() + "/events").json();
         assertEquals(List.of("", "", ""), events.findValuesAsText("details"));

@@ -39,7 +39,7 @@ public final class Program {
   }
 
   /// The command with its arguments, not yet started.
-  static ProcessBuilder of(List<String> arguments) {
+  static ProcessBuilder of(List<String> classes, List<String> arguments) {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -48,7 +48,7 @@ public final class Program {
                 "-XX:+UseSerialGC",
                 "-Xmx512m",
                 "--enable-native-access=ALL-UNNAMED"));
-    command.addAll(classes());
+    command.addAll(classes);
     command.add("dev.pinfold.cli.Pinfold");
     command.addAll(arguments);
     ProcessBuilder program = new ProcessBuilder(command);
@@ -64,7 +64,7 @@ public final class Program {
   static String run(String... arguments) throws IOException, InterruptedException {
     Path errors = Files.createTempFile("pinfold", ".err");
     try {
-      Process process = of(List.of(arguments)).redirectError(errors.toFile()).start();
+      Process process = of(classes(), List.of(arguments)).redirectError(errors.toFile()).start();
       process.getOutputStream().close();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       if (process.waitFor() != 0) {

@@ -42,13 +42,20 @@ final class Served implements AutoCloseable {
   /// @param environment what its process has besides
   static Served start(Path data, Map<String, String> environment, String... options)
       throws IOException, InterruptedException {
+    return start(Program.classes(), data, environment, options);
+  }
+
+  /// @param classes the JVM options that select the program, such as a release
+  static Served start(
+      List<String> classes, Path data, Map<String, String> environment, String... options)
+      throws IOException, InterruptedException {
     List<String> arguments = new ArrayList<>(List.of("serve", "--json", "--data", data.toString()));
     for (String api : List.of("cluster", "pinning", "admin")) {
       arguments.addAll(List.of("--" + api + "-listen", "127.0.0.1:0"));
     }
     arguments.addAll(List.of(options));
     Path log = Files.createTempFile("pinfold-serve", ".log");
-    ProcessBuilder program = Program.of(arguments).redirectError(log.toFile());
+    ProcessBuilder program = Program.of(classes, arguments).redirectError(log.toFile());
     program.environment().putAll(environment);
     Process process = program.start();
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);

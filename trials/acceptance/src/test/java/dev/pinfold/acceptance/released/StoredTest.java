@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.pinfold.acceptance.fixtures.ReleasedBuild;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import java.io.IOException;
@@ -61,6 +62,35 @@ class StoredTest {
   @Tag("backups")
   void serve_withTheNewFormat_answersAsTheReleaseDid() throws Exception {
     checkServer(5);
+  }
+
+  @Test
+  @Tag("backups")
+  void serve_storeOfVersion1_answersAsTheReleaseDid() throws Exception {
+    List<String> release = ReleasedBuild.R_9653F685.classes();
+    Map<String, String> tokens;
+    try (Served server = Served.start(release, directory, Map.of())) {
+      tokens = ServerMaker.fill(server);
+    }
+    SortedMap<String, JsonNode> released;
+    try (Served server = Served.start(release, directory, Map.of(), "--set", "heartbeat=1s")) {
+      released = ServerAnswers.of(server, tokens);
+    }
+
+    try (Served server = Served.start(directory, "--set", "heartbeat=1s")) {
+      SortedMap<String, JsonNode> today = ServerAnswers.of(server, tokens);
+      List<String> differences = new ArrayList<>();
+      released.forEach(
+          (question, answer) -> {
+            String lost = Answers.lost(answer, today.getOrDefault(question, JSON.missingNode()));
+            if (!lost.isEmpty()) {
+              differences.add(question + ": " + lost);
+            }
+          });
+      assertNone(differences);
+      GoingOn.check(server);
+    }
+    assertClean(directory.resolve("pins"));
   }
 
   private void checkServer(int format) throws Exception {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -51,7 +52,7 @@ class UpgradeTest {
   void upgrade_embeddedStore_keepsThePinsOnTheDaemon(ReleasedBuild release) throws Exception {
     ServerProcess old = runRelease(release);
 
-    upgrade(old, "--set=store-format=5");
+    upgrade(release, old, "--set=store-format=5");
 
     PinfoldCommand.run("db", "check", "--db=" + old.data().resolve("pins")).orFail();
   }
@@ -65,7 +66,7 @@ class UpgradeTest {
     ServerProcess old = runRelease(release, options);
 
     PinfoldCommand.run(OnCql.command(keyspace, "apply")).orFail();
-    upgrade(old, options);
+    upgrade(release, old, options);
 
     PinfoldCommand.run(OnCql.command(keyspace, "check", "--repair")).orFail();
     PinfoldCommand.run(OnCql.command(keyspace, "check")).orFail();
@@ -120,7 +121,8 @@ class UpgradeTest {
   }
 
   /// Upgrades the server and then the agent, and changes pins after each step.
-  private void upgrade(ServerProcess old, String... options) throws Exception {
+  private void upgrade(ReleasedBuild release, ServerProcess old, String... options)
+      throws Exception {
     List<String> addresses =
         Stream.of(old.cluster(), old.pinning(), old.admin())
             .map(api -> api.base().getAuthority())
@@ -128,7 +130,11 @@ class UpgradeTest {
     try (ServerProcess server =
         ServerProcess.start(LOG, old.data(), List.of(), addresses, List.of(options))) {
       checkStore(server);
-      replaceOldest(server);
+      if (release.isBeforeVersion1()) {
+        checkAgentIsRejected(release, server);
+      } else {
+        replaceOldest(server);
+      }
 
       AgentProcess agent = host.agent();
       agent.kill();
@@ -139,12 +145,32 @@ class UpgradeTest {
     }
   }
 
+  /// Leaves a pin and an unpin for the upgraded agent.
+  private void checkAgentIsRejected(ReleasedBuild release, ServerProcess server) throws Exception {
+    Set<String> held = Set.copyOf(ledger.keySet());
+    request(server);
+    Pinset.of(server).unpin(ledger.pollFirstEntry().getKey());
+
+    AgentProcess agent = host.agent();
+    agent.restart(release);
+    int logged = agent.log().length();
+    Await.until(
+        "the agent logs the upgrade step",
+        () -> agent.log().substring(logged),
+        log -> log.contains("upgrade Pinfold on its host and restart the agent"));
+    assertEquals(held, host.held());
+  }
+
   private void pin(ServerProcess server) throws Exception {
+    Pinset.of(server).awaitStatus(host.id(), request(server), "pinned");
+  }
+
+  private String request(ServerProcess server) throws Exception {
     String name = "file " + files++;
     String cid = host.add(name.getBytes(UTF_8));
     Pinset.of(server).pin(cid, "name", name);
     ledger.put(cid, name);
-    Pinset.of(server).awaitStatus(host.id(), cid, "pinned");
+    return cid;
   }
 
   private void replaceOldest(ServerProcess server) throws Exception {

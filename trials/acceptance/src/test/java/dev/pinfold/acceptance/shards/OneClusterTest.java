@@ -42,6 +42,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Operates a cluster that stores both pins and documents, with the commands of the manual. Each
 /// test starts with a cluster of the last release, and upgrades it one node at a time.
@@ -102,10 +104,11 @@ class OneClusterTest {
     pin(0);
   }
 
-  @Test
-  void rollback_ofEveryMemberToTheLastRelease_keepsPinsAndUniqueIndexes() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"R_A89AA045", "R_9653F685"})
+  void rollback_ofEveryMember_keepsPinsAndUniqueIndexes(ReleasedBuild release) throws Exception {
     for (int node = 0; node < 3; node++) {
-      serveReleased(ReleasedBuild.R_A89AA045, node, member(node, 0, 1, 2));
+      serveReleased(release, node, member(node, 0, 1, 2));
     }
     awaitHealthy();
     token = running.get(0).newOwner("alice");
@@ -114,7 +117,7 @@ class OneClusterTest {
     upgradeEveryMember();
     for (int node = 0; node < 3; node++) {
       stop(node);
-      serveReleased(ReleasedBuild.R_A89AA045, node, member(node, 0, 1, 2));
+      serveReleased(release, node, member(node, 0, 1, 2));
       awaitHealthy();
       pin(node);
     }
