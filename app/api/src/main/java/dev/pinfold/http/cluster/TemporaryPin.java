@@ -17,6 +17,15 @@ record TemporaryPin(KuboClient daemon, Cid root) {
   /// Release 1.0.0 appended a random suffix.
   private static final String NAME = "pinfold-upload";
 
+  /// The options with which `add` creates the temporary pins, if they [replace none][#isFree].
+  static final String ADD_OPTIONS = "pin=true&pin-name=" + NAME;
+
+  /// Returns whether the root has no pin, apart from a temporary one.
+  boolean isFree() {
+    String name = daemon.content().pinName(root.toString());
+    return name == null ? !daemon.holds(root.toString(), PinKind.DIRECT) : name.startsWith(NAME);
+  }
+
   /// Protects the local content, unless the root has a recursive pin.
   ///
   /// @param managed whether the daemon's agent manages the pin of this root

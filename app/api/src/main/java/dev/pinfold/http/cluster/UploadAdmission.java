@@ -111,6 +111,11 @@ public final class UploadAdmission implements AutoCloseable {
     }
   }
 
+  /// Records roots that the daemon is about to store. Returns whether it may pin them as it does.
+  boolean claim(List<Cid> roots) {
+    return upload.claim(roots);
+  }
+
   /// Requests pins for all [protected][#protect] roots, or for none.
   ///
   /// @param settings maps the settings of the owner's existing request, or the defaults, to the new

@@ -43,6 +43,14 @@ public record UploadCommand(Format format, String query, boolean pinned, boolean
     return new Added("", Cid.parse(cid.asText()), null, null, line);
   }
 
+  /// Returns whether the command can pin as it stores. With some options, `add` prints a CID of
+  /// version 0 as version 1, so it would pin a CID that the server does not know.
+  boolean canPinItsRoots() {
+    return format == Format.FILES
+        && !query.contains("cid-base=")
+        && !query.contains("upgrade-cidv0-in-output");
+  }
+
   /// Returns whether an item is the wrapping directory or, without one, is at the top level.
   boolean isRoot(Added item) {
     return item.cid() != null && (wrapped ? item.name().isEmpty() : !item.name().contains("/"));

@@ -26,12 +26,15 @@ import dev.pinfold.pins.service.Owner;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -42,12 +45,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The form and the daemon's response are both spooled, so the daemon never waits for the client
 /// while it holds its pin lock. A source that is already on disk is not copied again.
+///
 /// Content is stored unpinned, because a pin by `add` would replace a manual pin of the same CID.
-/// It
-/// is stored again if a garbage collection removes it before it is pinned. Not thread-safe.
+/// If a garbage collection removes it before it is pinned, it is stored again. Its roots are known
+/// by then, so `add` can pin them, which excludes further collections. Not thread-safe.
 final class UploadRun implements AutoCloseable {
 
   private static final int ATTEMPTS = 3;
+
+  private static final Duration STALL = Duration.ofSeconds(10);
+  private static final Duration STALL_PER_ENTRY = Duration.ofMillis(1);
   private static final int ROOT_NAME_CHARS_MAX = 1 << 20;
 
   // The memory for the buffers of an upload, and for a root without its name.
@@ -115,7 +122,7 @@ final class UploadRun implements AutoCloseable {
                 uploads, owner, source::isWanted, source.isStored() ? source.length() : 0)) {
       receive(admission);
       owner.get().checkMayWrite();
-      store();
+      storeUnpinned();
       readResponse(admission);
       if (command.pinned()) {
         protect(admission);
@@ -251,15 +258,63 @@ final class UploadRun implements AutoCloseable {
 
   // ---- from the spool to the daemon
 
-  private void store() {
-    String unpinned = command.format() == Format.CARS ? "pin-roots=false" : "pin=false";
+  /// Detects an `add` that has lost a directory's entries to a garbage collection. Kubo reads them
+  /// again after the last file, and then searches the network until the call times out.
+  private static final class StallDetector {
+    private final AtomicLong entries = new AtomicLong();
+    private volatile long progressed = System.nanoTime();
+    private volatile boolean stalled;
+
+    void progress() {
+      progressed = System.nanoTime();
+    }
+
+    void entry() {
+      progress();
+      entries.incrementAndGet();
+    }
+
+    boolean check() {
+      long limit = STALL.plus(STALL_PER_ENTRY.multipliedBy(entries.get())).toNanos();
+      if (entries.get() > 0 && System.nanoTime() - progressed > limit) {
+        stalled = true;
+      }
+      return stalled;
+    }
+  }
+
+  private void storeUnpinned() {
+    StallDetector stall = new StallDetector();
+    boolean watched = command.pinned() && command.format() == Format.FILES;
+    try {
+      store(unpinned(), stall, () -> source.isWanted() && !(watched && stall.check()));
+    } catch (ProblemException e) {
+      if (!stall.stalled) {
+        throw e;
+      }
+      // This yields the roots. Their measurement then fails, and the content is stored again.
+      storeAgain(unpinned() + "&only-hash=true");
+    }
+  }
+
+  private String unpinned() {
+    return command.format() == Format.CARS ? "pin-roots=false" : "pin=false";
+  }
+
+  private void storeAgain(String options) {
+    response.close();
+    response = uploads.spool().newFile(ownerNumber);
+    store(options, new StallDetector(), source::isWanted);
+  }
+
+  private void store(String options, StallDetector stall, BooleanSupplier wanted) {
     long seconds =
         TIMEOUT_SECONDS
             + (source.isStored() ? source.length() : form.size()) / BYTES_PER_SECOND_MIN
             + (source.isStored() ? source.filesMax() : converter.files()) / FILES_PER_SECOND_MIN;
     String query =
         (command.query().isEmpty() ? "" : command.query() + "&")
-            + unpinned
+            + options
             + "&timeout="
             + seconds
             + "s";
@@ -269,16 +324,19 @@ final class UploadRun implements AutoCloseable {
         source.isStored() ? new FormPipe(out -> source.convert(sent, this::forward, out)) : null) {
       uploads
           .daemon()
-          .content(source::isWanted)
+          .content(wanted)
           .store(
               command.format().command,
               query,
               sent.contentType(),
-              pipe == null ? form.read() : pipe,
+              new CountingStream(pipe == null ? form.read() : pipe, _ -> stall.progress()),
               line -> {
                 Added item = command.read(new String(line, UTF_8));
                 if (command.isRoot(item)) {
                   checkRootCount(++rootCount[0]);
+                  stall.progress();
+                } else if (item.cid() != null) {
+                  stall.entry();
                 }
                 response.writeLine(item.line());
               });
@@ -351,9 +409,10 @@ final class UploadRun implements AutoCloseable {
         }
       }
       uploads.daemon().content(source::isWanted).awaitCollection();
-      response.close();
-      response = uploads.spool().newFile(ownerNumber);
-      store();
+      storeAgain(
+          command.canPinItsRoots() && admission.claim(List.copyOf(rootCids))
+              ? TemporaryPin.ADD_OPTIONS
+              : unpinned());
     }
   }
 

@@ -214,17 +214,27 @@ public final class Uploads implements AutoCloseable {
     ///
     /// @param wanted false cancels the call
     void pin(List<Cid> complete, BooleanSupplier wanted) {
+      register(complete);
+      for (Cid root : complete) {
+        temporaryPin(root).add(() -> isAllocated(store.pin(root), localPeers(daemonId)), wanted);
+      }
+    }
+
+    /// See [UploadAdmission#claim].
+    boolean claim(List<Cid> expected) {
+      register(expected);
+      return expected.stream().allMatch(root -> temporaryPin(root).isFree());
+    }
+
+    private void register(List<Cid> added) {
       // The lock waits for a removal in progress. Later removals skip the roots in flight.
       pinning.readLock().lock();
       try {
-        complete.forEach(this::received);
+        added.forEach(this::received);
       } finally {
         pinning.readLock().unlock();
       }
-      for (Cid root : complete) {
-        recordRoot(root);
-        temporaryPin(root).add(() -> isAllocated(store.pin(root), localPeers(daemonId)), wanted);
-      }
+      added.forEach(this::recordRoot);
     }
 
     /// Requests pins for all roots or for none.

@@ -75,7 +75,16 @@ final class ContentCommands {
         new UploadCommand(
             format,
             Arguments.without(
-                query, "pin", "pin-roots", "pin-name", "silent", "class", "tier", "timeout"),
+                query,
+                "pin",
+                "pin-roots",
+                "pin-name",
+                "only-hash",
+                "n",
+                "silent",
+                "class",
+                "tier",
+                "timeout"),
             pinned,
             Arguments.flag(query, false, "wrap-with-directory", "w"));
     boolean silent = format == Format.FILES && Arguments.flag(query, false, "silent");

@@ -1,6 +1,8 @@
 package dev.pinfold.http.cluster;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -282,6 +285,85 @@ class UploadHandlerTest extends KuboFixture {
     assertTrue(checks.get() > 2);
     assertEquals(List.of(root), kubo.pins());
     assertTrue(kubo.hasBlock(child));
+  }
+
+  /// Runs a garbage collection before each measurement of a root.
+  private void collectBeforeEachPin(String root) {
+    deny(
+        path -> {
+          if (path.endsWith(root)) {
+            assertDoesNotThrow(() -> kubo.run("repo", "gc"));
+          }
+          return false;
+        });
+  }
+
+  @Test
+  void add_duringRepeatedCollections_pinsAsItStoresAgain() throws IOException {
+    byte[] content = random(300_001);
+    String root = kubo.add(content, "--only-hash");
+    collectBeforeEachPin(root);
+
+    added("", new Multipart().file("a", content));
+
+    assertEquals(List.of(root), kubo.pins());
+    assertArrayEquals(content, kubo.pipe(new byte[0], "--offline", "cat", root));
+    cluster.ask("DELETE", "/pins/" + root);
+    cluster.cleanUpUploads();
+    assertEquals(List.of(), kubo.pins());
+  }
+
+  @Test
+  void add_storedAgainAfterACollection_keepsAManualPin() throws IOException {
+    byte[] content = random(300_002);
+    String root = kubo.add(content);
+    kubo.run("pin", "add", "--name=mine", "-r=false", root);
+    String before = kubo.run("pin", "ls", "--names");
+    collectBeforeEachPin(root);
+
+    assertEquals(503, cluster.add("", new Multipart().file("a", content)).status());
+
+    cluster.cleanUpUploads();
+    assertEquals(before, kubo.run("pin", "ls", "--names"));
+    kubo.run("pin", "rm", root);
+  }
+
+  @Test
+  void addFolder_collectionBetweenItsFiles_storesItAgain() throws IOException {
+    byte[] content = "x".repeat(100).getBytes(UTF_8);
+    String first = kubo.add(content, "--only-hash");
+    // The daemon reads a few kilobytes ahead.
+    byte[] last = new byte[20_000];
+    last[last.length - 1] = (byte) 0xA7;
+    AtomicInteger collections = new AtomicInteger();
+    DaemonRelay.Tap collectBeforeTheLastByte =
+        (chunk, _, daemon) -> {
+          int at = collections.get() == 0 ? chunk.indexOf(0xA7) : -1;
+          daemon.write(chunk.substring(0, Math.max(0, at)).getBytes(ISO_8859_1));
+          if (at >= 0) {
+            for (int polls = 0; !kubo.hasBlock(first); polls++) {
+              assertTrue(polls < 500, "the first file was not stored");
+              LockSupport.parkNanos(20_000_000);
+            }
+            kubo.run("repo", "gc");
+            collections.incrementAndGet();
+          }
+          daemon.write(chunk.substring(Math.max(0, at)).getBytes(ISO_8859_1));
+        };
+    try (DaemonRelay relay = new DaemonRelay(kubo.api(), collectBeforeTheLastByte)) {
+      cluster.close();
+      cluster = new TestCluster(directory.resolve("relayed"), relay.api());
+      cluster.live("peer-1", "ipfs-1");
+
+      List<JsonObject> items =
+          added("wrap-with-directory=true", new Multipart().file("a", content).file("b", last));
+
+      String root = texts(items, "cid").getLast();
+      assertEquals(1, collections.get());
+      assertEquals(List.of("a", "b", ""), texts(items, "name"));
+      assertEquals(List.of(root), kubo.pins());
+      assertArrayEquals(content, kubo.pipe(new byte[0], "--offline", "cat", root + "/a"));
+    }
   }
 
   // ---- admission
