@@ -23,6 +23,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -38,6 +40,7 @@ public final class Collecting {
 
   private static final Duration LOOK_FIRST = Duration.ofMillis(50);
   private static final Duration LOOK_LAST = Duration.ofSeconds(2);
+  private static final Duration PAUSE_POLL = Duration.ofMillis(500);
   private static final Duration SIGN_EVERY = Duration.ofSeconds(20);
 
   private final Peers peers;
@@ -103,22 +106,31 @@ public final class Collecting {
     try (GuardedCollection collection = new GuardedCollection(known.kubo())) {
       protect(collection);
       collections.requireResumed();
-      long[] checked = {System.nanoTime()};
-      collection.collect(
-          cid -> {
-            freed.add(cid);
-            if (System.nanoTime() - checked[0] > LOOK_LAST.toNanos()) {
-              checked[0] = System.nanoTime();
-              // The exception cancels the call.
-              collections.requireResumed();
-            }
-          });
+      runUntilPaused(() -> collection.collect(freed::add));
     } catch (InterruptedException e) {
       throw interrupted(e);
     } finally {
       known.collectionLock().unlock();
     }
     return new Freed(identity.id(), identity.name(), new Outcome(freed.size(), freed, ""));
+  }
+
+  /// Kubo sends nothing while it marks blocks, so another thread has to wait for the call.
+  private void runUntilPaused(Runnable call) throws InterruptedException {
+    FutureTask<Void> result = new FutureTask<>(call, null);
+    Thread thread = Thread.startVirtualThread(result);
+    try {
+      while (!thread.join(PAUSE_POLL)) {
+        collections.requireResumed();
+      }
+      result.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+    } finally {
+      // The guards must stay until the call has ended.
+      thread.interrupt();
+      thread.join();
+    }
   }
 
   private void protect(GuardedCollection collection) throws InterruptedException {

@@ -14,12 +14,15 @@ import dev.pinfold.pins.service.GarbageCollections.Outcome;
 import dev.pinfold.pins.service.GarbageCollections.Told;
 import dev.pinfold.pins.space.CollectionGate;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -181,6 +184,34 @@ class CollectingTest extends KuboFixture {
     assertEquals(CollectionGate.PAUSED, error(peers, "p1"));
     assertEquals(CollectionGate.PAUSED, error(peers, "id"));
     assertTrue(kubo.hasBlock(garbage));
+  }
+
+  @Test
+  void pauseCancelsTheServersOwnCollectionBeforeItsFirstDeletion() throws Exception {
+    CountDownLatch cancelled = new CountDownLatch(1);
+    DaemonRelay.Tap pauseDuringTheCall =
+        (chunk, client, daemon) -> {
+          if (chunk.contains("/repo/gc")) {
+            // Like a daemon that is marking blocks, the relay does not respond.
+            new CollectionGate(cluster.registry).pause(cluster.clock.instant());
+            client.transferTo(OutputStream.nullOutputStream());
+            cancelled.countDown();
+          } else {
+            daemon.write(chunk.getBytes(StandardCharsets.ISO_8859_1));
+          }
+        };
+    try (DaemonRelay relay = new DaemonRelay(kubo.api(), pauseDuringTheCall)) {
+      cluster.close();
+      cluster = new TestCluster(directory.resolve("relayed"), relay.api());
+      String wanted = kubo.add("wanted".getBytes(StandardCharsets.UTF_8));
+      agent("p1", FREED);
+      assertEquals(200, cluster.ask("POST", "/pins/" + wanted).status());
+
+      assertEquals(CollectionGate.PAUSED, error(collect(""), "id"));
+
+      assertTrue(cancelled.await(1, TimeUnit.MINUTES));
+      assertEquals(List.of(), kubo.pins());
+    }
   }
 
   // ---- several servers, and time
