@@ -139,7 +139,7 @@ public record Services(
         clock,
         new ClockWatch(peers, work, sweeps, settings, clock)::step,
         () -> audit.forget(confirmedClock().now()),
-        sessions::forget,
+        () -> confirmedClock().isConfirmed() && sessions.forget(),
         work.restoreMark()::step,
         work.sizeDisputes()::step,
         work.space()::step,

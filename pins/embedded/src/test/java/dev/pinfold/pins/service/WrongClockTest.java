@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -112,6 +113,18 @@ class WrongClockTest {
 
     clock.jump(YEAR.negated());
     assertEquals(1, run(Duration.ZERO));
+  }
+
+  @Test
+  void sessionWorksAgainAfterAJumpIsCorrected() {
+    byte[] token = new byte[32];
+    String secret = server.sessions().begin(token);
+    clock.jump(YEAR);
+    run(MINUTE);
+
+    clock.jump(YEAR.negated());
+
+    assertArrayEquals(token, server.sessions().token(secret));
   }
 
   @Test
