@@ -39,6 +39,7 @@ import dev.pinfold.pins.service.PinChecks;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.space.SpaceEstimates;
 import dev.pinfold.pins.work.BackupTransfers;
+import dev.pinfold.pins.work.OtherPinRequests;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -160,13 +161,24 @@ public final class AgentResource {
               if (collection != null) {
                 json.text("gc", collection);
               }
-              otherPins.print(peer, json);
+              printOtherPins(peer, json);
               RestoreMark.Restore restore = work.restoreMark().last();
               if (restore != null) {
                 json.text("restore", restore.id());
               }
               json.endObject();
             }));
+  }
+
+  private void printOtherPins(String peer, JsonWriter json) {
+    OtherPinRequests.Request request = otherPins.get(peer);
+    if (request != null && request.result() == null) {
+      json.beginObject("other_pins")
+          .text("id", request.id())
+          .text("after", request.after())
+          .texts("remove", request.remove())
+          .endObject();
+    }
   }
 
   /// Returns the id of the collection that a peer should run. An operator's request comes first.

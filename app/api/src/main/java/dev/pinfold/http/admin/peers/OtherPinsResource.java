@@ -1,8 +1,5 @@
 package dev.pinfold.http.admin.peers;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.Backoff;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
@@ -25,6 +22,9 @@ import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.space.CollectionGate;
+import dev.pinfold.pins.work.OtherPinRequests;
+import dev.pinfold.pins.work.OtherPinRequests.Request;
+import dev.pinfold.pins.work.OtherPinRequests.Result;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -59,9 +59,8 @@ public record OtherPinsResource(Services services, Audit audit) {
   private void list(Peer peer, ItemSink sink) {
     String after = "";
     while (true) {
-      JsonNode result = ask(peer, after, List.of(), sink);
-      SortedMap<String, String> page = new TreeMap<>();
-      result.path("pins").properties().forEach(p -> page.put(p.getKey(), p.getValue().asText()));
+      Result result = ask(peer, after, List.of(), sink);
+      SortedMap<String, String> page = result.pins();
       page.forEach(
           (cid, mode) -> {
             if (!isManaged(peer, cid)) {
@@ -70,7 +69,7 @@ public record OtherPinsResource(Services services, Audit audit) {
                       json -> json.beginObject().text("cid", cid).text("mode", mode).endObject()));
             }
           });
-      if (!result.path("more").asBoolean()) {
+      if (!result.more()) {
         return;
       }
       if (page.isEmpty() || page.lastKey().compareTo(after) <= 0) {
@@ -126,8 +125,8 @@ public record OtherPinsResource(Services services, Audit audit) {
         WhenEmpty.EMPTY_BODY,
         sink -> {
           if (!removable.isEmpty()) {
-            JsonNode reasons = ask(peer, "", removable, sink).path("kept");
-            removable.forEach(cid -> kept.put(cid, reasons.path(cid).textValue()));
+            Map<String, String> reasons = ask(peer, "", removable, sink).kept();
+            removable.forEach(cid -> kept.put(cid, reasons.get(cid)));
           }
           for (Cid cid : cids) {
             sink.item(
@@ -166,16 +165,16 @@ public record OtherPinsResource(Services services, Audit audit) {
   }
 
   /// Sends a request to the agent, and waits for its result.
-  private JsonNode ask(Peer peer, String after, List<String> remove, ItemSink sink) {
+  private Result ask(Peer peer, String after, List<String> remove, ItemSink sink) {
     String id = requests().open(peer.id(), after, remove);
     if (id == null) {
       throw unavailable("another request for this peer's other pins is running; retry later");
     }
     try {
       services.work().requestHeartbeat(peer.id());
-      JsonNode result = await(peer, id, sink);
-      if (result.hasNonNull("error")) {
-        throw unavailable("the peer's agent has failed: " + result.path("error").asText());
+      Result result = await(peer, id, sink);
+      if (!result.error().isEmpty()) {
+        throw unavailable("the peer's agent has failed: " + result.error());
       }
       return result;
     } catch (InterruptedException e) {
@@ -189,19 +188,20 @@ public record OtherPinsResource(Services services, Audit audit) {
     }
   }
 
-  private JsonNode await(Peer peer, String id, ItemSink sink) throws InterruptedException {
+  private Result await(Peer peer, String id, ItemSink sink) throws InterruptedException {
     Backoff backoff = new Backoff(POLL_FIRST, POLL_LAST);
     long written = System.nanoTime();
     while (true) {
-      JsonNode request = requests().find(peer.id(), id);
-      if (request == null) {
+      Request request = requests().get(peer.id());
+      if (request == null || !request.id().equals(id)) {
         throw unavailable(
             "the peer's agent did not respond in "
                 + OtherPinRequests.TIMEOUT.toMinutes()
                 + " minutes");
       }
-      if (request.has("result")) {
-        return request.path("result");
+      Result result = request.result();
+      if (result != null) {
+        return result;
       }
       available(peer.id());
       if (System.nanoTime() - written > KEEP_ALIVE.toNanos()) {
@@ -217,14 +217,12 @@ public record OtherPinsResource(Services services, Audit audit) {
   public void report(Exchange exchange) {
     String peer = PeersResource.known(exchange, services.peers());
     Members body = Members.body(exchange);
-    String error = body.text("error", "", ERROR_CHARS_MAX);
-    ObjectNode result =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("more", body.bool("more", false))
-            .put("error", error.isEmpty() ? null : error);
-    texts(body, "pins", PAGE_MAX).forEach(result.putObject("pins")::put);
-    texts(body, "kept", REMOVALS_MAX).forEach(result.putObject("kept")::put);
+    Result result =
+        new Result(
+            new TreeMap<>(texts(body, "pins", PAGE_MAX)),
+            body.bool("more", false),
+            texts(body, "kept", REMOVALS_MAX),
+            body.text("error", "", ERROR_CHARS_MAX));
     requests().answer(peer, body.required("id", ID_CHARS_MAX), result);
     exchange.json(Json.document(json -> json.beginObject().endObject()));
   }
