@@ -85,7 +85,7 @@ public final class DiskBudget {
   /// garbage collection would let them fill the disk again.
   private final LinkedHashMap<Cid, Overrun> overruns = new LinkedHashMap<>();
 
-  /// The sizes of the DAGs that the server was told would fit.
+  /// The sizes of the DAGs that the agent has reported as fitting.
   private final LinkedHashMap<Cid, Long> sizes = new LinkedHashMap<>();
 
   /// Passes when no fetch has ended for [#WAIT_MAX].

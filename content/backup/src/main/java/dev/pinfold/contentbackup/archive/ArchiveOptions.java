@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
 ///
 /// @param identity the cluster's id, which its restored copies share
 /// @param server this server's name in the lease, which is the same after a restart
-/// @param keep the retention period of content that is no longer covered
+/// @param keep the retention period of content outside the coverage
 /// @param verifyRate the bytes per second that are read back, or 0 for none
 /// @param segmentBytes the size limit for the blocks of one object; a larger block gets its own
 /// object

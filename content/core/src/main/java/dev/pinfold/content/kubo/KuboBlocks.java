@@ -80,11 +80,7 @@ public final class KuboBlocks {
         call,
         deadline,
         line -> {
-          String error = line.path("Err").asText();
-          if (!error.isEmpty()) {
-            throw KuboClient.failure(call, "The IPFS daemon cannot list its blocks.", error);
-          }
-          blocks.accept(line.path("Ref").asText());
+          blocks.accept(KuboClient.ref(call, line));
           deadline.extend();
         });
   }

@@ -449,15 +449,16 @@ public final class KuboClient implements AutoCloseable {
             .with("recursive", "true")
             .with("unique", "true")
             .args(parents);
-    rpc.lines(
-        call,
-        deadline,
-        line -> {
-          String error = line.path("Err").asText();
-          if (!error.isEmpty()) {
-            throw failure(call, "The IPFS daemon cannot read all blocks.", error);
-          }
-        });
+    rpc.lines(call, deadline, line -> ref(call, line));
+  }
+
+  /// Returns the CID in a line of `refs` or `refs/local`, or throws the line's error.
+  static String ref(RpcCall call, JsonNode line) {
+    String error = line.path("Err").asText();
+    if (!error.isEmpty()) {
+      throw failure(call, "The IPFS daemon cannot read all blocks.", error);
+    }
+    return line.path("Ref").asText();
   }
 
   /// Closes all connections to an IPFS peer.

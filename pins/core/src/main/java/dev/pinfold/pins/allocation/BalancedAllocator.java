@@ -166,7 +166,7 @@ public final class BalancedAllocator implements Allocator {
     return candidates.space(peer).fits(neededBytes(peer, constraints));
   }
 
-  /// Returns the disks of the peers that only lack the room for a new replica.
+  /// Returns the disks of the peers that only lack the space for a new replica.
   private Stream<PeerSpace> tooSmall(Topology.Pool pool, Demand demand, Constraints constraints) {
     return pool.members().stream()
         .filter(peer -> candidates.isAlive(peer) && candidates.topology().isActive(peer))

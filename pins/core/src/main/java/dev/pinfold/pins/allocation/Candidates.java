@@ -132,7 +132,7 @@ public final class Candidates {
     missing.accept(missed);
   }
 
-  /// Records that a request was refused although some peers would have room with an empty disk.
+  /// Records that a request was refused although some peers would accept it with an empty disk.
   /// That
   /// starts their scheduled garbage collection.
   void refuse(Predicate<String> useful, long bytes) {

@@ -43,7 +43,7 @@ final class Selection {
 
   /// @param drawn the peers that earlier attempts of the command have added
   /// @param busy selects the new peers to choose only if no other has as good a spread
-  /// @param fits selects the peers that have room for the blocks which they lack
+  /// @param fits selects the peers that have space for the blocks which they lack
   Selection(
       Candidates candidates,
       Allocator.Demand demand,
