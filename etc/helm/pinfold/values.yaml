@@ -5,7 +5,6 @@ members: 1
 
 # Pinfold configuration keys in dotted form, such as "replication.max: 2". They override the keys that the chart sets.
 config:
-  reallocate-after: 30m
   gc.watermark: 80
 
 server:

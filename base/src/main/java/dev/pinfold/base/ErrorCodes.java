@@ -362,6 +362,7 @@ public final class ErrorCodes {
   public static final String PATH_CONFLICT = "path_conflict";
   public static final String PATH_NOT_FOUND = "path_not_found";
   public static final String PEER_AMBIGUOUS = "peer_ambiguous";
+  public static final String PEER_DUPLICATE = "peer_duplicate";
   public static final String PEER_ENROLLED = "peer_enrolled";
   public static final String PEER_NOT_FOUND = "peer_not_found";
   public static final String PEER_REMOVED = "peer_removed";

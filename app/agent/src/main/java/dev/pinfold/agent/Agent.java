@@ -17,6 +17,7 @@ import dev.pinfold.agent.session.Heartbeats;
 import dev.pinfold.agent.session.Outbox;
 import dev.pinfold.agent.session.ServerOutageLog;
 import dev.pinfold.agent.space.DiskBudget;
+import dev.pinfold.agent.space.WriteMonitor;
 import dev.pinfold.agent.verify.Canaries;
 import dev.pinfold.agent.verify.ConfirmationState;
 import dev.pinfold.agent.verify.Confirmer;
@@ -30,6 +31,7 @@ import dev.pinfold.agent.verify.Verification;
 import dev.pinfold.agent.verify.VerifiedBuckets;
 import dev.pinfold.agent.verify.Verifier;
 import dev.pinfold.base.Backoff;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.SteadyClock;
 import dev.pinfold.base.Threads;
 import dev.pinfold.content.http.Deadline;
@@ -93,6 +95,7 @@ public final class Agent implements AutoCloseable {
   private final Outbox outbox;
   private final DaemonMonitor watch;
   private final DiskBudget disk;
+  private final WriteMonitor writes;
   private final @Nullable PoolMonitor pool;
   private final GatewayReporter gateway;
   private final GarbageCollector collector;
@@ -149,6 +152,7 @@ public final class Agent implements AutoCloseable {
             new DiskSync(daemon, options.disk().directory()),
             dataset,
             confirmation,
+            this::describe,
             options.times().probe());
     this.clock = clock;
     this.steadyClock = new SteadyClock(clock);
@@ -178,6 +182,7 @@ public final class Agent implements AutoCloseable {
         new GatewayReporter(
             daemon, watch, times.probe().multipliedBy(PROBES_PER_GATEWAY_CHECK), heartbeats::hurry);
     this.disk = new DiskBudget(options, daemon, watch, dataset);
+    this.writes = new WriteMonitor(daemon, watch, times.probe(), heartbeats::hurry);
     this.pool =
         dataset == null ? null : new PoolMonitor(dataset, watch, times.probe(), heartbeats::hurry);
     CollectionCheck check =
@@ -219,6 +224,7 @@ public final class Agent implements AutoCloseable {
             watch,
             sizes,
             disk,
+            writes,
             canaries,
             stopped,
             damage,
@@ -265,6 +271,7 @@ public final class Agent implements AutoCloseable {
     reporters.add(thread("supervisor", supervisor::run));
     producers.add(thread("watch", watch::run));
     producers.add(thread("repository-size", disk::run));
+    producers.add(thread("writes", () -> writes.run(coordinator::sync)));
     producers.add(thread("collector", collector::run));
     producers.add(thread("other-pins", () -> otherPins.run(this::verifyAll)));
     producers.add(thread("swarm", swarm::run));
@@ -393,6 +400,10 @@ public final class Agent implements AutoCloseable {
     }
   }
 
+  private String describe(ProblemException failure) {
+    return writes.describe(failure);
+  }
+
   private void execute(Run run) {
     worker.execute(run);
   }
@@ -437,6 +448,7 @@ public final class Agent implements AutoCloseable {
     // Read first, so that the result of a collection comes with the sizes after it.
     GarbageCollection collection = collector.last();
     Map<String, Long> estimates = estimator.results();
+    Heartbeat.Disk details = disk.details();
     return new Heartbeat(
         options.peer(),
         options.name(),
@@ -448,7 +460,7 @@ public final class Agent implements AutoCloseable {
         collection,
         swarm.state(),
         confirmation.progress(),
-        disk.details(),
+        details == null ? null : details.withWriteError(writes.error()),
         gateway.state(),
         exporter.report(),
         pool == null ? null : pool.state(),

@@ -7,6 +7,7 @@ import dev.pinfold.agent.session.Counter;
 import dev.pinfold.agent.session.DaemonMonitor;
 import dev.pinfold.agent.session.Outbox;
 import dev.pinfold.agent.space.DiskBudget;
+import dev.pinfold.agent.space.WriteMonitor;
 import dev.pinfold.agent.verify.Canaries;
 import dev.pinfold.agent.verify.DamageLedger;
 import dev.pinfold.agent.verify.PinFilter;
@@ -69,6 +70,7 @@ final class Worker {
   private final DaemonMonitor watch;
   private final SizeMeter sizes;
   private final DiskBudget disk;
+  private final WriteMonitor writes;
   private final Canaries canaries;
   private final StoppedFetches stopped;
   private final DamageLedger damage;
@@ -88,6 +90,7 @@ final class Worker {
       DaemonMonitor watch,
       SizeMeter sizes,
       DiskBudget disk,
+      WriteMonitor writes,
       Canaries canaries,
       StoppedFetches stopped,
       DamageLedger damage,
@@ -107,6 +110,7 @@ final class Worker {
     this.watch = watch;
     this.sizes = sizes;
     this.disk = disk;
+    this.writes = writes;
     this.canaries = canaries;
     this.stopped = stopped;
     this.damage = damage;
@@ -374,7 +378,7 @@ final class Worker {
     boolean stalled =
         stop == Run.Stop.STALLED
             || (fetching && DaemonProblem.is(failure, ErrorCodes.DAEMON_TIMEOUT));
-    String reason = stalled ? run.describe() : DaemonProblem.text(failure);
+    String reason = stalled ? run.describe() : writes.describe(failure);
     if (stalled && run.task.restoreFailed) {
       reason += "; the content backup could not be read";
     }

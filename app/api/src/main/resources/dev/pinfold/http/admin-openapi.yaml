@@ -1430,7 +1430,8 @@ paths:
       description: |-
         The first heartbeat registers the peer. If the session differs from the previous one, all unfinished
         work that was leased to the agent becomes due again. After a peer is removed, its session gets 409
-        `peer_removed`, and a new session registers it again.
+        `peer_removed`, and a new session registers it again. If two agents run for one peer, one of them gets
+        409 `peer_duplicate`.
       requestBody:
         required: true
         content:
@@ -5853,6 +5854,7 @@ components:
             reserve_bytes: {type: integer, minimum: 0}
             file_system: {type: boolean}
             inodes_percent: {type: integer, minimum: 0, maximum: 100}
+            write_error: {type: [string, "null"], description: Why the disk rejects writes. The peer then gets no new pins.}
         pool:
           $ref: "#/components/schemas/PeerPool"
         gateway:

@@ -39,9 +39,9 @@ public final class Topology {
 
   /// A known peer.
   ///
-  /// @param active whether its mode and its ZFS pool allow new replicas
+  /// @param active whether its mode and its storage allow new replicas
   /// @param full whether it has run out of disk space
-  /// @param degraded whether its ZFS pool has lost redundancy
+  /// @param degraded whether its ZFS pool has lost redundancy, or its disk rejects writes
   public record Node(
       Map<String, String> tags, boolean active, boolean draining, boolean full, boolean degraded) {
 
@@ -103,7 +103,7 @@ public final class Topology {
     return node != null && node.active();
   }
 
-  /// Returns whether any peer has a degraded ZFS pool.
+  /// Returns whether any peer has degraded storage.
   public boolean hasDegraded() {
     return hasDegraded;
   }
@@ -113,7 +113,7 @@ public final class Topology {
     return node != null && node.degraded();
   }
 
-  /// Returns whether there are replicas, and all of them are on degraded ZFS pools.
+  /// Returns whether there are replicas, and all of them are on degraded storage.
   public boolean areAllDegraded(Collection<String> peers) {
     return hasDegraded && !peers.isEmpty() && peers.stream().allMatch(this::isDegraded);
   }

@@ -28,11 +28,12 @@ class ArchitectureTest {
   void rulesKnowNothingButPins() {
     classes()
         .that()
-        .resideInAPackage(PINS + ".rules")
+        .resideInAnyPackage(PINS + ".rules", PINS + ".assessment")
         .should()
         .onlyDependOnClassesThat(
             resideInAnyPackage(
                 PINS,
+                PINS + ".assessment",
                 PINS + ".rules",
                 "dev.pinfold.model",
                 "dev.pinfold.base",

@@ -62,6 +62,19 @@ public final class Kubo implements Closeable {
     return start(kubo);
   }
 
+  /// Starts a daemon with the identity of this one, and an empty repository.
+  public Kubo startClone() throws IOException {
+    Kubo clone = new Kubo(0);
+    clone.createRepository();
+    File file = clone.repository.resolve("config").toFile();
+    ObjectNode config = (ObjectNode) JSON.readTree(file);
+    config.set("Identity", JSON.readTree(repository.resolve("config").toFile()).get("Identity"));
+    JSON.writeValue(file, config);
+    clone.id = id;
+    clone.daemon.run("Daemon is ready", clone.command("daemon"));
+    return clone;
+  }
+
   private static Kubo start(Kubo kubo) throws IOException {
     kubo.createRepository();
     kubo.daemon.run("Daemon is ready", kubo.command("daemon"));

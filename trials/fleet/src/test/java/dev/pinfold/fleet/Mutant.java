@@ -140,6 +140,12 @@ enum Mutant {
   UNCHECKED_COLLECTION(Patch.skip("agent.CollectionCheck", "check")),
   /// A collection protects only the content that is placed on its peer.
   UNPROTECTED_LAST_BLOCKS(Patch.returning("pins.space.ProtectedPins", "isAtRisk", false)),
+  /// A failed write of the daemon is retried on the same peer.
+  DISK_FAULT_RETRIED(Patch.returning("content.kubo.DaemonProblem", "isStorageError", false)),
+  /// Each change of a peer's session counts as a restart of its agent.
+  CLONE_ADMITTED(Patch.skip("pins.hosts.AgentSessions", "admit")),
+  /// An outage of the store counts as silence of the peers.
+  OUTAGE_BLAMES_PEERS(Patch.returning("pins.hosts.LivenessHorizon", "advance", false)),
   /// A jump of the clock counts as elapsed time.
   JUMP_UNNOTICED(Patch.returning("base.SteadyClock", "agree", true)),
   /// An empty destination becomes the content backup.

@@ -74,7 +74,18 @@ public record Heartbeat(
   ///
   /// @param fileSystem whether the file system was measured
   /// @param inodesPercent the used share of the inodes outside the reserve
-  public record Disk(long storageMax, long reserveBytes, boolean fileSystem, int inodesPercent) {}
+  /// @param writeError why the disk rejects writes, or null
+  public record Disk(
+      long storageMax,
+      long reserveBytes,
+      boolean fileSystem,
+      int inodesPercent,
+      @Nullable String writeError) {
+
+    public Disk withWriteError(@Nullable String error) {
+      return new Disk(storageMax, reserveBytes, fileSystem, inodesPercent, error);
+    }
+  }
 
   /// The number of CIDs in each phase of the agent's work.
   ///

@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
@@ -64,6 +65,9 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   private final ServerFailover servers;
   private final @Nullable String token;
   private final Duration timeout;
+
+  /// The session of each peer's last heartbeat, which its other requests name.
+  private final Map<String, String> sessions = new ConcurrentHashMap<>();
 
   /// Older servers reject the `per_group` parameter.
   private volatile boolean fairQueues;
@@ -106,6 +110,7 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
 
   @Override
   public Heartbeat.Answer heartbeat(Heartbeat heartbeat) {
+    sessions.put(heartbeat.peer(), heartbeat.session());
     Request request =
         request("PUT", heartbeat.peer(), "")
             .with("Content-Type", "application/json")
@@ -353,6 +358,7 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
 
   private Request request(String method, String peer, String rest) {
     return new Request(method, "/v1/peers/" + PathSegment.of(peer) + rest)
+        .with("X-Pinfold-Session", sessions.get(peer))
         .with("Authorization", token == null ? null : "Bearer " + token);
   }
 

@@ -56,7 +56,8 @@ final class Wire {
           .put("storage_max", disk.storageMax())
           .put("reserve_bytes", disk.reserveBytes())
           .put("file_system", disk.fileSystem())
-          .put("inodes_percent", disk.inodesPercent());
+          .put("inodes_percent", disk.inodesPercent())
+          .put("write_error", disk.writeError());
     }
     SteadyClock.Reading clock = heartbeat.clock();
     if (clock != null) {

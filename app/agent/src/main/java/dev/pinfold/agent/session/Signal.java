@@ -18,6 +18,12 @@ public final class Signal {
     raised.drainPermits();
   }
 
+  /// Waits for a signal. Returns immediately if signalled since the last wait.
+  public void await() throws InterruptedException {
+    raised.acquire();
+    raised.drainPermits();
+  }
+
   /// Waits for a signal or the timeout. Returns immediately if signalled since the last wait.
   public void await(Duration time) throws InterruptedException {
     if (raised.tryAcquire(time.toNanos(), TimeUnit.NANOSECONDS)) {

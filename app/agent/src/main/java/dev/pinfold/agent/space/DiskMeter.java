@@ -80,7 +80,7 @@ final class DiskMeter {
         free,
         repo.repoBytes(),
         size - reserve,
-        new Heartbeat.Disk(repo.storageBytesMax(), reserve, disk != null, inodesPercent));
+        new Heartbeat.Disk(repo.storageBytesMax(), reserve, disk != null, inodesPercent, null));
   }
 
   private long reserveOf(long size) {

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Syncs the daemon's disk before each batch that reports a replica, so that a reported replica
@@ -40,20 +41,24 @@ public final class SyncingCoordinator implements Coordinator {
   private final DiskSync disk;
   private final @Nullable ZfsDataset dataset;
   private final ConfirmationState confirmation;
+  private final Function<ProblemException, String> describe;
   private final Duration backoff;
   private final Seldom throttle = new Seldom();
 
   /// @param dataset if not null, its pool is synced instead of `disk`
+  /// @param describe returns the error to report for a failed sync
   public SyncingCoordinator(
       Coordinator server,
       DiskSync disk,
       @Nullable ZfsDataset dataset,
       ConfirmationState confirmation,
+      Function<ProblemException, String> describe,
       Duration backoff) {
     this.server = server;
     this.disk = disk;
     this.dataset = dataset;
     this.confirmation = confirmation;
+    this.describe = describe;
     this.backoff = backoff;
   }
 
@@ -75,7 +80,7 @@ public final class SyncingCoordinator implements Coordinator {
       if (!DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED)) {
         throw e;
       }
-      String reason = DaemonProblem.text(e);
+      String reason = describe.apply(e);
       throttle.say(
           "sync", more -> LOG.log(Level.WARNING, "cannot sync new replicas: " + reason + more));
       return batch.stream().map(each -> each.isPinned() ? each.asFailed(reason) : each).toList();
@@ -90,7 +95,7 @@ public final class SyncingCoordinator implements Coordinator {
   }
 
   /// See [DiskSync#sync]. A ZFS pool that cannot write is awaited, and the heartbeats report it.
-  boolean sync() {
+  public boolean sync() {
     if (dataset == null) {
       return disk.sync();
     }

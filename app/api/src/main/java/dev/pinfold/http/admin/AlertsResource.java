@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Parameters;
@@ -160,6 +161,14 @@ record AlertsResource(
     List<Peer> all = services.peers().all();
     if (all.isEmpty()) {
       alerts.add(new Alert("peers", "no_peers", "", ""));
+    }
+    for (String peer : services.peers().sessions().duplicated()) {
+      alerts.add(
+          new Alert(
+              "peers",
+              ErrorCodes.PEER_DUPLICATE,
+              peer,
+              "two agents use this peer ID, as after the cloning of a host; the log of the rejected one has the error peer_duplicate"));
     }
     for (Peer peer : all) {
       PoolReport pool = services.peers().space(peer.id()).pool();

@@ -152,8 +152,8 @@ public final class ServerSettings {
       ping = PING_DEFAULT;
     }
     keys.put("heartbeat", DurationText.print(ping));
-    if (!json.flag("cluster.disable_repinning")) {
-      keys.put("reallocate-after", DurationText.print(ping.multipliedBy(3)));
-    }
+    keys.put(
+        "reallocate-after",
+        json.flag("cluster.disable_repinning") ? "0s" : DurationText.print(ping.multipliedBy(3)));
   }
 }

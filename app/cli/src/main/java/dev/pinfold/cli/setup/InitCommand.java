@@ -133,12 +133,10 @@ public final class InitCommand implements Callable<Integer> {
     }
   }
 
-  /// Returns the settings that are off by default, because older configurations lack them.
+  /// Returns the settings for daemons that only Pinfold uses. Scheduled garbage collection is off
+  /// by default, because it also deletes the unpinned blocks of other programs.
   static Map<String, String> selfHealing() {
-    Map<String, String> keys = new LinkedHashMap<>();
-    keys.put("reallocate-after", "30m");
-    keys.put("gc.watermark", "80");
-    return keys;
+    return new LinkedHashMap<>(Map.of("gc.watermark", "80"));
   }
 
   /// Returns the file with the CLI's credentials for the cluster API, or null if it needs none.

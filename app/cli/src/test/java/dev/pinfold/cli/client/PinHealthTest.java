@@ -195,7 +195,12 @@ class PinHealthTest {
     call("GET", "/v1/pins?health=unavailable&cursor=x", "", 400);
     call("GET", "/v1/peers/unknown/last-replicas", "", 404);
 
-    CommandRun removal = server.run("peer", "rm", "a");
+    CommandRun unconfirmed = server.run("peer", "rm", "a");
+    assertEquals(2, unconfirmed.code());
+    assertTrue(unconfirmed.err().contains("--yes"), unconfirmed.err());
+    assertEquals("a", get("/v1/peers/a").path("id").asText());
+
+    CommandRun removal = server.run("peer", "rm", "a", "--yes");
     assertEquals(0, removal.code());
     assertTrue(removal.err().contains("the last replica of 1 pin"), removal.err());
     while (get("/v1/pins/" + SINGLE).path("placements").has("a")) {

@@ -106,6 +106,8 @@ export default {
   'alert.pins_under_replicated': 'some pins have too few replicas.',
   'alert.pins_misplaced': 'there have been misplaced pins for over an hour.',
   'alert.peer_silent': 'the agent has stopped sending heartbeats.',
+  'alert.peer_duplicate': 'two agents use this peer ID.',
+  'alert.disk_unwritable': 'its disk rejects writes.',
   'alert.peer_full': 'less than 5% of its storage is free.',
   'alert.peer_nearly_full': 'at least 85% of its storage is used.',
   'alert.peer_garbage': 'its storage is filled with garbage.',

@@ -106,6 +106,8 @@ export default {
   'alert.pins_under_replicated': 'у некоторых пинов не хватает реплик.',
   'alert.pins_misplaced': 'уже больше часа есть неверно размещённые пины.',
   'alert.peer_silent': 'агент не выходит на связь.',
+  'alert.peer_duplicate': 'два агента используют этот идентификатор узла.',
+  'alert.disk_unwritable': 'диск отклоняет запись.',
   'alert.peer_full': 'в хранилище свободно менее 5 % места.',
   'alert.peer_nearly_full': 'хранилище заполнено не менее чем на 85 %.',
   'alert.peer_garbage': 'хранилище заполнено мусором.',

@@ -5,6 +5,8 @@ import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.ServiceSettings;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /// Reads the keys for replication factors, allocation, heartbeats and retries.
 final class BehaviourConfig {
@@ -19,6 +21,9 @@ final class BehaviourConfig {
     }
     Duration heartbeat = reader.get(Settings.HEARTBEAT);
     Duration reallocateAfter = reader.get(Settings.REALLOCATE_AFTER);
+    if (!reader.isSet(Settings.REALLOCATE_AFTER)) {
+      reallocateAfter = Collections.max(List.of(reallocateAfter, heartbeat.multipliedBy(3)));
+    }
     if (reader.sound(Settings.HEARTBEAT, Settings.REALLOCATE_AFTER)
         && !reallocateAfter.isZero()
         && reallocateAfter.compareTo(heartbeat.multipliedBy(3)) < 0) {

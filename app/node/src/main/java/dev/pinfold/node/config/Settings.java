@@ -337,9 +337,9 @@ final class Settings {
       KEYS.define(
           "reallocate-after",
           ValueTypes.duration(Duration.ZERO, DAY.multipliedBy(365)),
-          "0s",
+          "30m",
           "How long a peer may be down before its pins are reallocated to other peers. 0s"
-              + " disables reallocation.");
+              + " disables reallocation. The default is at least three heartbeats.");
   static final Setting<Long> GC_WATERMARK =
       KEYS.define(
           "gc.watermark",

@@ -2,6 +2,7 @@ package dev.pinfold.node.config;
 
 import dev.pinfold.node.config.value.Setting;
 import dev.pinfold.volumes.spec.KeySource;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -94,6 +95,11 @@ public final class SharedSettings {
     if (started.shards() != null && !started.shards().steering().balances()) {
       values.put(ShardsSettings.BALANCE.path(), false);
     }
+    // Members of all versions take the absence of this key for 0s, which is no longer its default.
+    Duration reallocateAfter = started.service().reallocateAfter();
+    values.compute(
+        Settings.REALLOCATE_AFTER.path(),
+        (_, _) -> reallocateAfter.isZero() ? null : reallocateAfter);
     return values;
   }
 

@@ -50,6 +50,13 @@ class BehaviourConfigTest {
   }
 
   @Test
+  void reallocationIsOnByDefaultWithAnyHeartbeat() {
+    assertEquals(Duration.ofMinutes(30), DEFAULTS.service().reallocateAfter());
+    assertEquals(Duration.ofHours(3), parse("heartbeat: 1h").service().reallocateAfter());
+    assertEquals(Duration.ZERO, parse("reallocate-after: 0s").service().reallocateAfter());
+  }
+
+  @Test
   void namesMistakes() {
     assertMistake(
         "replication.max: 2 is less than replication.min, 3 (pinfold.yaml, line 1)",

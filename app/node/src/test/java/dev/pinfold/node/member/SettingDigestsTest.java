@@ -138,6 +138,7 @@ class SettingDigestsTest {
         """
         classes: {eu: {tags: {region: eu}, replication: {min: 2}, allocate-by: [rack]}}
         backup.keep-bases: 2x1d
+        reallocate-after: 0s
         webhooks: {allowed-networks: [127.0.0.0/8], retries: [1m], queue-max: 2000}
         pinning: {highest-priority: high, anonymous: true}
         feeds.copy: {to: clickhouse, url: "http://127.0.0.1:7"}

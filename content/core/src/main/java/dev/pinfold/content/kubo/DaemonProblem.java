@@ -24,6 +24,12 @@ public final class DaemonProblem {
 
   private static final Pattern MISSING_BLOCK = Pattern.compile("could not find (\\w{8,})");
 
+  /// Go's form of a failed operation on a file, such as `open /repo/x: read-only file system`, and
+  /// the corresponding error of the command `sync`.
+  private static final Pattern FILE_ERROR =
+      Pattern.compile(
+          "\\b(open|mkdir|read|write|sync|syncing|close|rename|stat|remove) [^:]*/[^:]*: [a-z/ -]+$");
+
   private DaemonProblem() {}
 
   /// Describes a call that was cancelled, or whose connection to the daemon failed.
@@ -69,6 +75,13 @@ public final class DaemonProblem {
   public static boolean isDiskFull(ProblemException failure) {
     String said = text(failure);
     return said.endsWith("no space left on device") || said.endsWith("disk quota exceeded");
+  }
+
+  /// Returns whether the daemon's file system has failed for another reason than a lack of space.
+  public static boolean isStorageError(ProblemException failure) {
+    return is(failure, ErrorCodes.DAEMON_FAILED)
+        && !isDiskFull(failure)
+        && FILE_ERROR.matcher(KuboRpc.withoutQuotations(text(failure))).find();
   }
 
   /// Returns whether a failure has the given code.

@@ -10,6 +10,8 @@ public enum Cause {
   TOO_LARGE,
   /// The daemon has failed to write because its file system is full.
   DISK_FULL,
+  /// The peer's disk has failed to read or write, for another reason than a lack of space.
+  DISK_FAULT,
   /// The replica has a block that could not be repaired.
   DAMAGED,
   /// The content exceeds the byte quota of all its owners.
@@ -43,6 +45,9 @@ public enum Cause {
     if (error.startsWith("the replica is damaged")) {
       return DAMAGED;
     }
+    if (error.startsWith("the peer's disk has failed")) {
+      return DISK_FAULT;
+    }
     if (error.endsWith("no space left on device") || error.endsWith("disk quota exceeded")) {
       return DISK_FULL;
     }
@@ -54,8 +59,13 @@ public enum Cause {
     return this == NO_SPACE || this == TOO_LARGE || this == DISK_FULL;
   }
 
+  /// Returns whether the placement waits for its peer's disk, and so never uses up its attempts.
+  public boolean awaitsDisk() {
+    return isLackOfSpace() || this == DISK_FAULT;
+  }
+
   /// Returns whether the failure lies with the peer, so that another peer can succeed at once.
   public boolean isPeerFault() {
-    return isLackOfSpace() || this == DAMAGED;
+    return awaitsDisk() || this == DAMAGED;
   }
 }

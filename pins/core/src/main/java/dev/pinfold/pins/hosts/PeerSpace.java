@@ -44,7 +44,13 @@ public final class PeerSpace {
   /// @param storageMax the daemon's limit
   /// @param fileSystem whether the agent can measure the daemon's file system
   /// @param inodesPercent the used share of the inodes outside the reserve
-  public record Disk(long storageMax, long reserveBytes, boolean fileSystem, int inodesPercent) {}
+  /// @param writeError why the disk rejects writes, or an empty string
+  public record Disk(
+      long storageMax,
+      long reserveBytes,
+      boolean fileSystem,
+      int inodesPercent,
+      String writeError) {}
 
   private volatile long free = UNKNOWN;
   private volatile long room = UNKNOWN;
@@ -261,9 +267,18 @@ public final class PeerSpace {
     return pool;
   }
 
-  /// Returns the health of the peer's ZFS pool. A peer without one counts as online.
-  public PoolReport.Health poolHealth() {
+  /// Returns why the peer's disk rejects writes, or an empty string.
+  public synchronized String writeError() {
+    return disk == null ? "" : disk.writeError();
+  }
+
+  /// Returns the health of the peer's storage, which is that of its ZFS pool if it has one. A disk
+  /// that rejects writes is degraded: its replicas are readable, but at risk.
+  public PoolReport.Health health() {
     PoolReport report = pool;
-    return report == null ? PoolReport.Health.ONLINE : report.health();
+    PoolReport.Health health = report == null ? PoolReport.Health.ONLINE : report.health();
+    return health == PoolReport.Health.FAULTED || writeError().isEmpty()
+        ? health
+        : PoolReport.Health.DEGRADED;
   }
 }

@@ -153,6 +153,10 @@ public enum RecordKind {
       Transfer.omitted(
           "It lasts until the next heartbeat, and a waiting unpin repeats its request."),
       "PinChecks"),
+  PEER_SESSIONS(
+      "peer-sessions",
+      Transfer.omitted("The next heartbeats of two agents reveal them again."),
+      "AgentSessions"),
   PEER_ESTIMATES(
       "peer-estimates",
       Transfer.omitted("The next visit of a pin that lacks room repeats the question."),

@@ -16,6 +16,7 @@ import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.assessment.Cause;
 import dev.pinfold.pins.rules.PlacementRules.Retry;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -212,7 +213,8 @@ public final class PinRules {
     }
     Pin after = pin.with(placements, PlacementRules.status(pin, placements), now, version);
     after = SizeRules.measured(after, told, now, version);
-    if (OverQuota.hasStopped(after) && (OverQuota.hasFailed(after) || !NoSpace.isError(error))) {
+    if (OverQuota.hasStopped(after)
+        && (OverQuota.hasFailed(after) || !Cause.of(error).awaitsDisk())) {
       // A substitute would only fetch the same excess. A full peer needs one, because it would
       // never send the second report.
       return changed(pin, after, events);
@@ -239,7 +241,7 @@ public final class PinRules {
             ? PlacementStatus.FAILED
             : PlacementStatus.UNPIN_FAILED;
     Instant due = error.equals(DENIED) ? null : retries.next(now, placement.attempts() + 1);
-    if (due == null && NoSpace.isError(error)) {
+    if (due == null && Cause.of(error).awaitsDisk()) {
       due = now.plus(retries.longest());
     }
     return placement.failed(failed, error, now, due);

@@ -9,8 +9,8 @@ import java.time.Instant;
 /// Detects clock jumps and process stalls, such as those of a suspended or migrated virtual
 /// machine.
 ///
-/// After a forward jump or a stall, peers get the same grace period as after a restart. After a
-/// backward jump, work that was scheduled by the wrong clock becomes due immediately.
+/// After a backward jump, work that was scheduled by the wrong clock becomes due immediately. A
+/// forward jump or a stall is only logged, because [Peers] does not count it against a peer.
 ///
 /// Not thread-safe. It must be called more often than peers send heartbeats.
 public final class ClockWatch {
@@ -53,7 +53,6 @@ public final class ClockWatch {
           "the server stalled or the clock jumped from {0} to {1}",
           last,
           now);
-      peers.resume();
     }
     last = now;
     return false;

@@ -161,7 +161,7 @@ public final class Housekeeping implements AutoCloseable {
     if (now.isBefore(refreshed)
         || !now.isBefore(refreshed.plus(settings.heartbeat().dividedBy(2)))) {
       refreshed = now;
-      peers.refresh();
+      peers.poll();
       sweeps.repeatDue();
     }
     sweeps.findLost();

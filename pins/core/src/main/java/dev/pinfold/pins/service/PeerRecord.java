@@ -68,7 +68,8 @@ final class PeerRecord {
           .put("storage_max", disk.storageMax())
           .put("reserve_bytes", disk.reserveBytes())
           .put("file_system", disk.fileSystem())
-          .put("inodes_percent", disk.inodesPercent());
+          .put("inodes_percent", disk.inodesPercent())
+          .put("write_error", disk.writeError());
     }
     if (pool != null) {
       pool.encode(json.putObject(POOL));
@@ -117,7 +118,8 @@ final class PeerRecord {
             disk.path("storage_max").asLong(),
             disk.path("reserve_bytes").asLong(),
             disk.path("file_system").asBoolean(),
-            disk.path("inodes_percent").asInt());
+            disk.path("inodes_percent").asInt(),
+            disk.path("write_error").asText());
   }
 
   static @Nullable PoolReport pool(byte[] json) {

@@ -218,7 +218,7 @@ public final class PeerWork {
     Peer before = peers.find(told.id());
     PoolReport pool = report.pool();
     PoolReport last = peers.space(told.id()).pool();
-    PoolReport.Health poolBefore = peers.space(told.id()).poolHealth();
+    PoolReport.Health healthBefore = peers.space(told.id()).health();
     // The request precedes the new counters in the store, so that a crash cannot lose it.
     if (before != null && pool != null && pool.hasNewErrors(last)) {
       peers
@@ -231,9 +231,8 @@ public final class PeerWork {
       reconciler.triggers().joined(told.id());
     } else if (before != null && !before.tags().equals(told.tags())) {
       reconciler.triggers().retagged(told.id());
-    } else if (pool != null
-        && pool.health() == PoolReport.Health.DEGRADED
-        && poolBefore != pool.health()) {
+    } else if (healthBefore != PoolReport.Health.DEGRADED
+        && peers.space(told.id()).health() == PoolReport.Health.DEGRADED) {
       reconciler.triggers().visitPeer(told.id());
     }
     outside.heard(told.id());

@@ -17,9 +17,11 @@ import dev.pinfold.pins.allocation.BalancedAllocator;
 import dev.pinfold.pins.allocation.Candidates;
 import dev.pinfold.pins.allocation.Candidates.Absence;
 import dev.pinfold.pins.allocation.JoinGracePeriod;
+import dev.pinfold.pins.hosts.AgentSessions;
 import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.hosts.HostState;
 import dev.pinfold.pins.hosts.HostStates;
+import dev.pinfold.pins.hosts.LivenessHorizon;
 import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.hosts.PeerModes;
 import dev.pinfold.pins.hosts.PeerSpace;
@@ -29,6 +31,7 @@ import dev.pinfold.pins.reconcile.FleetState;
 import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.requests.StoreFailures;
 import dev.pinfold.pins.space.FleetSpace;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -72,6 +75,8 @@ public final class Peers {
   private final JoinGracePeriod gracePeriod;
   private final PinChecks checks;
   private final PeerModes modes;
+  private final AgentSessions sessions;
+  private final LivenessHorizon horizon;
   private final ConcurrentSkipListMap<String, Peer> peers = new ConcurrentSkipListMap<>();
   private final Map<String, Instant> kept = new HashMap<>();
 
@@ -120,6 +125,8 @@ public final class Peers {
     this.checks = new PinChecks(registry);
     this.awaited = new AwaitedPeers(registry, this::isOver);
     this.modes = new PeerModes(registry);
+    this.sessions = new AgentSessions(registry, silence(), clock);
+    this.horizon = new LivenessHorizon(settings.heartbeat());
     this.started = clock.instant();
     RecordKind.PEERS
         .list(registry, "", PEERS_MAX)
@@ -158,11 +165,28 @@ public final class Peers {
     return peers.values().stream().map(Peer::seen).max(Instant::compareTo).orElse(Instant.EPOCH);
   }
 
-  /// Gives peers time to be heard again, after a while in which the server did nothing.
-  synchronized void resume() {
-    expect();
-    started = clock.instant();
-    changes++;
+  /// Reads the heartbeats that other servers received, and advances the [LivenessHorizon]. After an
+  /// interruption, the peers that were alive before it get the grace period of a restart.
+  void poll() {
+    Instant start = now();
+    try {
+      refresh();
+    } catch (RuntimeException e) {
+      horizon.storeFailed();
+      throw e;
+    }
+    synchronized (this) {
+      Instant end = now();
+      if (horizon.advance(start, end)) {
+        expected =
+            peers.values().stream()
+                .filter(peer -> isAlive(peer, end))
+                .map(Peer::id)
+                .collect(Collectors.toUnmodifiableSet());
+        started = end;
+      }
+      changes++;
+    }
   }
 
   /// Restarts the time in which the peers from before a restart count as alive. A server calls this
@@ -300,13 +324,28 @@ public final class Peers {
   /// @param session identifies the start of the agent
   /// @return whether the peer is new
   /// @throws ProblemException `too_many_peers`, `invalid_peer`, and `peer_removed` if the peer was
-  ///     removed and its agent has not been started again since
+  ///     removed and its agent has not been started again since; `peer_duplicate`
   public boolean heartbeat(Peer told, String session) {
     return heartbeat(told, HostReport.ofSession(session));
   }
 
   synchronized boolean heartbeat(Peer told, HostReport report) {
     requireId(told.id());
+    try {
+      Peer known = peers.get(told.id());
+      if (known != null) {
+        sessions.admit(known, hosts.of(known).session(), isAlive(known), report.session());
+      }
+      return accept(told, report);
+    } catch (ProblemException e) {
+      if (StoreFailures.isRetryable(e.problem())) {
+        horizon.storeFailed();
+      }
+      throw e;
+    }
+  }
+
+  private synchronized boolean accept(Peer told, HostReport report) {
     Instant now = clock.instant();
     Transition next = transition(told.seen(now), report);
     if (!next.state().isEquivalent(hosts.of(told))) {
@@ -347,8 +386,8 @@ public final class Peers {
           peer.id(), before == null || isAlive(before, now) ? now : heard(before));
     }
     hosts.put(peer, state);
+    PoolReport.Health healthBefore = space(peer.id()).health();
     reportSpace(peer, report.disk());
-    PoolReport.Health poolBefore = space(peer.id()).poolHealth();
     space(peer.id()).reportPool(report.pool());
     peers.put(peer.id(), peer);
     changes++;
@@ -360,7 +399,7 @@ public final class Peers {
             && before.ipfsId().equals(peer.ipfsId())
             && before.error().equals(peer.error())
             && Long.signum(before.freeBytes()) == Long.signum(peer.freeBytes())
-            && poolBefore == space(peer.id()).poolHealth()
+            && healthBefore == space(peer.id()).health()
             && state.isEquivalent(previous);
     if (!same || last == null || Duration.between(last, now).abs().compareTo(keepEvery()) > 0) {
       // If the write fails, the next heartbeat repeats it.
@@ -423,6 +462,11 @@ public final class Peers {
     Peer before = peers.get(peer.id());
     boolean interrupted = before != null && !isWell(before, now);
     return new Transition(peer.error(), state.next(peer, report, daemon, interrupted, silence()));
+  }
+
+  /// Returns the sessions of the peers' agents.
+  public AgentSessions sessions() {
+    return sessions;
   }
 
   /// Returns whether a peer is down because its daemon belongs to another peer.
@@ -569,6 +613,7 @@ public final class Peers {
       RecordKind.PEER_RECOUNTS.remove(registry, id);
       RecordKind.PEER_ESTIMATES.remove(registry, id);
       RecordKind.PEER_CORRUPT_BLOCKS.remove(registry, id);
+      sessions.remove(id);
       modes.update(id, _ -> PeerModes.Setting.ACTIVE);
       forget(id);
       changes++;
@@ -638,7 +683,7 @@ public final class Peers {
   }
 
   private boolean isAlive(Peer peer, Instant now) {
-    return !heard(peer).plus(silence()).isBefore(now);
+    return !heard(peer).plus(silence()).isBefore(horizon.limit(now));
   }
 
   /// Returns when the outage of a peer's daemon began, or null if its agent last reported it as up.
@@ -673,7 +718,7 @@ public final class Peers {
     return !peers.containsKey(id)
         || (isAvailable(id)
             && mode(id) == PeerMode.ACTIVE
-            && space(id).poolHealth() == PoolReport.Health.ONLINE
+            && space(id).health() == PoolReport.Health.ONLINE
             && (!absence.full() || space(id).fits(absence.bytes())));
   }
 
@@ -729,7 +774,7 @@ public final class Peers {
   private boolean isLost(Peer peer, Instant now) {
     // While the agent is alive, a heartbeat must confirm that the daemon is still down. The daemon
     // may have recovered while the server was stopped.
-    return lostAt(peer).isBefore(isAlive(peer, now) ? peer.seen() : now);
+    return lostAt(peer).isBefore(isAlive(peer, now) ? peer.seen() : horizon.limit(now));
   }
 
   /// Returns the last instant at which a peer keeps its pins, unless it reports a live daemon.
@@ -799,15 +844,15 @@ public final class Peers {
       if (mode == PeerMode.MAINTENANCE && deadline.isBefore(until)) {
         until = deadline;
       }
-      PoolReport.Health pool = space(peer.id()).poolHealth();
+      PoolReport.Health storage = space(peer.id()).health();
       nodes.put(
           peer.id(),
           new Topology.Node(
               peer.tags(),
-              mode == PeerMode.ACTIVE && pool == PoolReport.Health.ONLINE,
+              mode == PeerMode.ACTIVE && storage == PoolReport.Health.ONLINE,
               mode == PeerMode.DRAINING,
               space(peer.id()).isFull(),
-              pool == PoolReport.Health.DEGRADED));
+              storage == PoolReport.Health.DEGRADED));
       boolean lives = isAlive(peer, now);
       if (!lives) {
         outages.put(peer.id(), "the peer's agent has sent no heartbeat since " + peer.seen());
@@ -819,9 +864,10 @@ public final class Peers {
       boolean lost = isLost(peer, now);
       keeping.put(peer.id(), !lost);
       if (lives || !lost) {
-        // The peer's state cannot change before this time without a heartbeat.
+        // The peer's state cannot change before this time without a heartbeat. Past that time,
+        // it changes only with the horizon.
         Instant next = lives ? heard(peer).plus(silence()) : lostAt(peer);
-        until = next.isBefore(until) ? next : until;
+        until = next.isBefore(until) && !next.isBefore(now) ? next : until;
       }
     }
     awaited.forgetReturned();

@@ -28,7 +28,7 @@ public record ServiceSettings(
           -1,
           List.of(),
           Duration.ofSeconds(10),
-          Duration.ZERO,
+          Duration.ofMinutes(30),
           Duration.ofMinutes(5),
           Duration.ofDays(7));
 

@@ -14,9 +14,10 @@ public final class SpaceAlerts {
   private static final String NEARLY_FULL = "peer_nearly_full";
   private static final String FULL = "peer_full";
   private static final String GARBAGE = "peer_garbage";
+  private static final String UNWRITABLE = "disk_unwritable";
   private static final String FILLING = "fleet_filling";
 
-  public static final List<String> NAMES = List.of(NEARLY_FULL, FULL, GARBAGE, FILLING);
+  public static final List<String> NAMES = List.of(NEARLY_FULL, FULL, GARBAGE, UNWRITABLE, FILLING);
 
   private static final int NEARLY_FULL_PERCENT = 85;
   private static final int FULL_PERCENT = 95;
@@ -32,6 +33,12 @@ public final class SpaceAlerts {
 
   static List<Firing> ofPeer(String peer, PeerSpace space, CollectionScheduler collections) {
     List<Firing> alerts = new ArrayList<>();
+    String error = space.writeError();
+    if (!error.isEmpty()) {
+      alerts.add(
+          new Firing(
+              UNWRITABLE, peer, "its disk rejects writes, so it gets no new pins: " + error));
+    }
     int used = space.usedPercent();
     if (used >= NEARLY_FULL_PERCENT) {
       PeerSpace.Disk disk = space.disk();

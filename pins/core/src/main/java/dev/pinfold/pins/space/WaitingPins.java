@@ -7,9 +7,9 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.assessment.Cause;
 import dev.pinfold.pins.assessment.Replicas;
 import dev.pinfold.pins.hosts.PeerSpace;
-import dev.pinfold.pins.rules.NoSpace;
 import dev.pinfold.pins.work.PinWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Requeues the placements that failed for lack of space when their peer has more. Without this,
-/// they would wait for their backoff. Used by one thread.
+/// Requeues the placements that wait for their peer's disk when it has more space, or accepts
+/// writes again. Without this, they would wait for their backoff. Used by one thread.
 final class WaitingPins {
   private static final int PAGE = 500;
 
@@ -48,7 +48,7 @@ final class WaitingPins {
     lowest.keySet().retainAll(Set.copyOf(peers));
     for (String peer : peers) {
       PeerSpace space = fleet.spaces().apply(peer);
-      long free = space.freeBytes();
+      long free = space.writeError().isEmpty() ? space.freeBytes() : 0;
       long low = lowest.getOrDefault(peer, 0L);
       boolean gained = free - low > space.capacityBytes() / 100;
       if (gained && store.placementCounts(peer).getOrDefault(PlacementStatus.FAILED, 0L) > 0) {
@@ -116,6 +116,6 @@ final class WaitingPins {
   }
 
   private static boolean isWaiting(@Nullable Placement placement) {
-    return placement != null && NoSpace.hasFailed(placement) && placement.due() != null;
+    return placement != null && Cause.of(placement.error()).awaitsDisk() && placement.due() != null;
   }
 }

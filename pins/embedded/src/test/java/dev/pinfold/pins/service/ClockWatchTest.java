@@ -30,6 +30,7 @@ class ClockWatchTest {
     stage.sweep();
     owner = stage.owners.create("o", Quota.UNLIMITED);
     watch = watch();
+    step();
   }
 
   private ClockWatch watch() {
@@ -41,9 +42,14 @@ class ClockWatchTest {
     stage.close();
   }
 
+  private void step() {
+    watch.step();
+    stage.peers.poll();
+  }
+
   private void pass(Duration time) {
     stage.clock.advance(time);
-    watch.step();
+    step();
     stage.sweeps.findLost();
     stage.sweep();
   }
@@ -90,14 +96,14 @@ class ClockWatchTest {
     assertEquals(List.of(1), work());
     stage.tell(Stage.cid(1), "a", Observation.PINNED);
     stage.clock.advance(DAY);
-    watch.step();
+    step();
     assertTrue(stage.peers.all().stream().noneMatch(stage.peers::isLost));
     assertTrue(stage.peers.all().stream().allMatch(stage.peers::isAlive));
 
     // Who is silent afterwards is missed as ever.
     for (int i = 0; i < 40; i++) {
       stage.clock.advance(Duration.ofSeconds(10));
-      watch.step();
+      step();
     }
     assertTrue(stage.peers.all().stream().allMatch(stage.peers::isLost));
   }

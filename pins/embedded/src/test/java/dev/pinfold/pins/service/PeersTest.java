@@ -81,7 +81,18 @@ class PeersTest {
 
   @Test
   void withoutATimeNobodyIsLost() {
-    Peers patient = new Peers(stage.registry, ServiceSettings.DEFAULT, stage.clock);
+    Peers patient =
+        new Peers(
+            stage.registry,
+            new ServiceSettings(
+                1,
+                1,
+                List.of(),
+                Duration.ofSeconds(10),
+                Duration.ZERO,
+                Duration.ofMinutes(1),
+                Duration.ofDays(1)),
+            stage.clock);
     patient.heartbeat(Stage.peer("a", 1), "session");
     advance(Duration.ofDays(1_000));
     Peer peer = Objects.requireNonNull(patient.find("a"));

@@ -1,12 +1,15 @@
 package dev.pinfold.acceptance.daemons;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.pinfold.acceptance.fixtures.AgentProcess;
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.Pinset;
+import dev.pinfold.systems.Kubo;
 import dev.pinfold.systems.Scale;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +45,8 @@ class MixedFaultsTest {
     LOST_PINS,
     MANUAL_PIN,
     SNAPSHOT,
+    CLONE,
+    READ_ONLY_DISK,
     VANISHED_BACKUP,
     STALLED_SERVER,
     POWER_FAILURE,
@@ -108,6 +113,8 @@ class MixedFaultsTest {
       case LOST_PINS -> losePins(host);
       case MANUAL_PIN -> uploadBesideManualPin();
       case SNAPSHOT -> rollBackTakedown();
+      case CLONE -> runClone(host);
+      case READ_ONLY_DISK -> rejectWrites(host);
       case VANISHED_BACKUP -> hideBackup();
       case STALLED_SERVER -> stallServer();
       case POWER_FAILURE -> failPower();
@@ -184,6 +191,34 @@ class MixedFaultsTest {
     }
   }
 
+  /// The clone can reach the content, so any work that it receives leaves a pin.
+  private void runClone(SmallHost host) throws Exception {
+    fleet.verify();
+    try (Kubo clone = host.daemon().startClone();
+        AgentProcess _ = AgentProcess.start(host.name, fleet.server.admin().base(), clone.api())) {
+      fleet.awaitAlert("peer_duplicate");
+      for (int i = 0; i < 3; i++) {
+        String content = fleet.newFile();
+        clone.add(content.getBytes(UTF_8), "--cid-version=1");
+        assertFalse(clone.isPinned(fleet.pin(content, host.ipfs.id())), "the clone has a new pin");
+      }
+    }
+  }
+
+  /// New pins prefer the host, and have to reach the others.
+  private void rejectWrites(SmallHost host) throws Exception {
+    fleet.verify();
+    // A full host would get no pin, and so never write.
+    awaitCollection(host);
+    host.setReadOnly(true);
+    fleet.pin(fleet.newFile(), host.ipfs.id());
+    fleet.awaitAlert("disk_unwritable");
+    String later = fleet.pin(fleet.newFile(), host.ipfs.id());
+    assertFalse(Pinset.of(fleet.server).allocations(later).contains(host.ipfs.id()));
+    host.setReadOnly(false);
+    fleet.awaitNoAlert("disk_unwritable");
+  }
+
   private void hideBackup() throws Exception {
     if (!fleet.hasBackup()) {
       return;
@@ -244,9 +279,6 @@ class MixedFaultsTest {
     fleet.awaitAlert("clock_unconfirmed");
     fleet.verify();
     fleet.setClockAhead(0);
-    Await.until(
-        "the server has the correct date",
-        () -> fleet.server.admin().get("/v1/alerts").body(),
-        alerts -> !alerts.contains("clock_unconfirmed"));
+    fleet.awaitNoAlert("clock_unconfirmed");
   }
 }

@@ -142,11 +142,16 @@ final class MixedFleet {
 
   /// Pins content from the client's daemon, and deletes it there once it is reported as pinned.
   String pin(String content) throws Exception {
+    return pin(content, "");
+  }
+
+  /// Like [#pin(String)], on a preferred peer.
+  String pin(String content, String peer) throws Exception {
     String cid = origin.add(content.getBytes(UTF_8));
     for (SmallHost host : hosts) {
       connectToOrigin(host);
     }
-    accept("the pin", "/pins/" + cid + "?expire-in=" + EXPIRY, "");
+    accept("the pin", "/pins/" + cid + "?expire-in=" + EXPIRY + "&user-allocations=" + peer, "");
     awaitPinned(cid, content);
     Http.at(origin.daemon().api()).post("/api/v0/repo/gc").expect(200);
     return cid;
@@ -201,6 +206,14 @@ final class MixedFleet {
         "an alert mentions " + text,
         () -> server.admin().untilAnswered("GET", "/v1/alerts").json().path("alerts"),
         (JsonNode alerts) -> alerts.toString().contains(text));
+  }
+
+  /// Waits until no firing alert mentions a text.
+  void awaitNoAlert(String text) throws Exception {
+    Await.until(
+        "no alert mentions " + text,
+        () -> server.admin().get("/v1/alerts").body(),
+        alerts -> !alerts.contains(text));
   }
 
   /// Waits until every byte of the wanted content can be read from enough daemons, and the removed

@@ -123,6 +123,16 @@ final class SmallHost {
     mount();
   }
 
+  /// Makes the running daemon's block directory read-only, or writable again.
+  void setReadOnly(boolean readOnly) throws Exception {
+    Path blocks = daemon().repository().resolve("blocks");
+    if (readOnly) {
+      run("mount", "-o", "bind,ro", blocks, blocks);
+    } else {
+      run("umount", "--lazy", blocks);
+    }
+  }
+
   /// Deletes the pin database of the stopped daemon.
   void deletePins() throws Exception {
     run("rm", "-r", daemon().repository().resolve("datastore"));

@@ -13,18 +13,21 @@ import org.junit.jupiter.api.Test;
 /// The commands, routes, metrics and configuration keys of every release still exist.
 class ListingTest {
 
-  /// The server rejects agents that do not confirm their replicas. Those of 1.0.0 send the field.
-  private static final List<String> CONFIRMATION =
-      List.of("new: http admin PUT /v1/peers/{peer} body needs .confirmation");
+  /// Lost replicas are replaced by default, and the server rejects agents that do not confirm their
+  /// replicas. Those of 1.0.0 send the field.
+  private static final List<String> ACCEPTED =
+      List.of(
+          "gone: config reallocate-after defaults to 0s",
+          "new: http admin PUT /v1/peers/{peer} body needs .confirmation");
 
   @Test
   void whatWasReleasedIsThere() throws Exception {
     SortedSet<String> today = Listing.all();
     assertAll(
         () -> assertBreaks("5e3dcfe", Resources.lines("corrected.txt"), today),
-        () -> assertBreaks("e2df7b64", CONFIRMATION, today),
-        () -> assertBreaks("a89aa045", CONFIRMATION, today),
-        () -> assertBreaks("9653f685", CONFIRMATION, today));
+        () -> assertBreaks("e2df7b64", ACCEPTED, today),
+        () -> assertBreaks("a89aa045", ACCEPTED, today),
+        () -> assertBreaks("9653f685", ACCEPTED, today));
   }
 
   private static void assertBreaks(String release, List<String> accepted, Set<String> today)

@@ -156,7 +156,7 @@ public final class RpcHandler {
   }
 
   private void runOnGuard(String command) throws InterruptedException {
-    if (hasLabel("gc") || hasLabel("purge") || hasLabel("upload")) {
+    if (Stream.of("gc", "purge", "upload", "probe").anyMatch(this::hasLabel)) {
       runOnCollectionGuard(command);
       return;
     }

@@ -76,6 +76,11 @@ public final class Generator {
           "corrupt $p $block",
           "unreadable $p $block; scrub $p; wait $time; heal $p",
           "fill-disk $p 0|150|400; wait $time; heal $p",
+          "read-only $p blocks|all; " + PIN + "; wait $time; wait $time; remount $p",
+          "read-only $p blocks|all; move $c $p; wait $time; unpin $d",
+          "clone $p; wait $time; "
+              + PIN
+              + "; wait 45|100; move $c $p; wait $time; destroy-clone $p",
           "slow-disk $p 1|5|20",
           "daemon-gc $p",
           "pin-by-hand $p $c",
@@ -95,6 +100,7 @@ public final class Generator {
           "pin alice|bob $c $factor; pin bob $c $factor; report p1 $c pinned|over-quota|huge|tiny",
           // Servers.
           "failover 0|5|60|150",
+          "store-outage hang|fail 5|20|70|150",
           "clock 90|3600|259200|-90|-259200; wait $time; wait $time; clock 0",
           "expire $c 200|86400; clock 90|3600|259200; wait $time; wait 45|100; clock 0",
           "expire $c 86400; clock 259200; failover 0|5|150; wait 45|100; clock 0",
@@ -250,7 +256,7 @@ public final class Generator {
 
   private List<String> setUp() {
     List<String> steps =
-        expand("set reallocate-after 0|40|40|60; set servers 1|1|1|2; set attempts 2|1000|1000");
+        expand("set reallocate-after -1|0|40|40|60; set servers 1|1|1|2; set attempts 2|1000|1000");
     steps.addAll(expand("set upload-host 0|1; quota carol $quota"));
     if (operated) {
       steps.addAll(expand("set racks 0|1|1; set gc-watermark 0|50|80; set transfers 1|128"));

@@ -49,7 +49,7 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
   private final int serverChoice;
   private final RpcHandler.Listener listener;
 
-  /// Whether the server rejected the last heartbeat because the peer was removed.
+  /// Whether the server rejected the last heartbeat until the agent restarts.
   boolean removed;
 
   /// When the agent first received the ID of its latest garbage collection.
@@ -149,7 +149,7 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
           if (request.method().equals("GET")) {
             pipe.cancelOnDisconnect();
           }
-          MemoryTransport response = server.handle(request.method(), target, body);
+          MemoryTransport response = server.handle(request, body.getBytes(UTF_8));
           String answer = response.body();
           world.scheduler.trace(
               () ->
@@ -178,7 +178,7 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
     pipe.serve(
         server.process(),
         () -> {
-          MemoryTransport response = server.handle(request.method(), request.target(), body);
+          MemoryTransport response = server.handle(request, body);
           world.scheduler.markActive();
           world.scheduler.trace(() -> name() + " " + request.target() + " -> " + response.status());
           if (!host.partitioned && !host.dropsResponses) {

@@ -66,14 +66,18 @@ final class Servers {
       SimulatedProcess process, Services services, Api api, UsageLedger ledger, Uploads uploads) {
     /// Serves a request on the current thread, which must belong to this server's process.
     MemoryTransport handle(String method, String target, String body) {
-      return handle(method, target, body.getBytes(StandardCharsets.UTF_8));
+      return handle(new Request(method, target), body.getBytes(StandardCharsets.UTF_8));
     }
 
-    MemoryTransport handle(String method, String target, byte[] body) {
-      MemoryTransport exchange = new MemoryTransport(method, target).send(body).finish();
+    MemoryTransport handle(Request request, byte[] body) {
+      MemoryTransport exchange = new MemoryTransport(request.method(), request.target());
+      request.headers().stream()
+          .filter(header -> header.name().startsWith("X-"))
+          .forEach(header -> exchange.with(header.name(), header.value()));
+      exchange.send(body).finish();
       api.handle(exchange);
       if (exchange.status() == 500 || exchange.aborted()) {
-        throw new IllegalStateException(method + " " + target + " failed: " + exchange.body());
+        throw new IllegalStateException(request.target() + " failed: " + exchange.body());
       }
       return exchange;
     }

@@ -253,6 +253,7 @@ public final class AgentResource {
     if (peers.hasOutdatedAgent(peer)) {
       throw Heartbeat.outdatedAgent();
     }
+    peers.sessions().check(peer, exchange.header(PeersResource.SESSION_HEADER));
     return peer;
   }
 

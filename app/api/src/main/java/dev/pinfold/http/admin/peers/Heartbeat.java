@@ -102,7 +102,8 @@ record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, Swarm sw
         fields.number("storage_max", 0, 0, Long.MAX_VALUE),
         fields.number("reserve_bytes", 0, 0, Long.MAX_VALUE),
         fields.bool("file_system", false),
-        (int) fields.number("inodes_percent", 0, 0, 100));
+        (int) fields.number("inodes_percent", 0, 0, 100),
+        limited(fields.text("write_error", "", Integer.MAX_VALUE)));
   }
 
   private static Swarm swarm(JsonObject body) {
@@ -120,9 +121,11 @@ record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, Swarm sw
 
   private static String error(Members members, String otherwise) {
     String error = members.text("error", "", Integer.MAX_VALUE);
-    return error.isEmpty()
-        ? otherwise
-        : error.substring(0, Math.min(ERROR_CHARS_MAX, error.length()));
+    return error.isEmpty() ? otherwise : limited(error);
+  }
+
+  private static String limited(String error) {
+    return error.substring(0, Math.min(ERROR_CHARS_MAX, error.length()));
   }
 
   private static @Nullable Told collection(JsonObject body) {

@@ -25,6 +25,9 @@ import java.util.Objects;
 /// Serves the routes that show and remove IPFS peers.
 public final class PeersResource {
 
+  /// Names the session of an agent.
+  static final String SESSION_HEADER = "X-Pinfold-Session";
+
   private final Peers peers;
   private final Sweeps sweeps;
   private final PinStore store;
@@ -50,6 +53,10 @@ public final class PeersResource {
     String id = id(exchange);
     if (peers.find(id) == null) {
       throw notFound(id);
+    }
+    String session = exchange.header(SESSION_HEADER);
+    if (session != null) {
+      peers.sessions().check(id, session);
     }
     return id;
   }

@@ -241,8 +241,8 @@ public final class PeerCommand {
         "",
         "Example:",
         "  pinfold peer rm ams1",
-        "Reports the number of pins whose last replica is on the peer. If there are any, it asks"
-            + " for confirmation on a terminal. \"pinfold peer drain\" copies them away first."
+        "Reports the number of pins whose last replica is on the peer. If there are any, it needs"
+            + " --yes, or a confirmation on a terminal. \"pinfold peer drain\" copies them away first."
       })
   static final class Rm implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
@@ -278,7 +278,7 @@ public final class PeerCommand {
         if (e.problem().kind() == Problem.Kind.CANCELLED) {
           throw e;
         }
-        // Older servers lack the route, and the removal must work without it.
+        // A confirmed removal must work even if the count fails.
         common.output().note("cannot count the peer's last replicas: " + e.problem().message());
         return false;
       }
@@ -294,12 +294,13 @@ public final class PeerCommand {
       return exact && count == 0;
     }
 
-    /// Asks on a terminal, and returns true without one.
+    /// Asks on a terminal, and fails without one.
     @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null again without a terminal.
     private boolean confirm(String name) {
       Console console = System.console();
       if (console == null || !console.isTerminal()) {
-        return true;
+        throw common.usage(
+            "removing the peer can lose content; run \"pinfold peer drain\" first, or add --yes");
       }
       common.output().flush();
       String answer = console.readLine("Content may be lost. Remove peer %s? [y/N] ", name);

@@ -1,0 +1,195 @@
+package dev.pinfold.pins.hosts;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Admits one agent per peer, so that the clone of a host cannot take that host's pins.
+///
+/// A new session displaces the current one, because it is usually a restart. If the displaced
+/// session then sends a heartbeat, two agents are running, and the older one is admitted again.
+/// Once the admitted agent has run for the liveness timeout, the other is rejected until it
+/// restarts.
+///
+/// Thread-safe.
+public final class AgentSessions {
+
+  private static final int DISPLACED_MAX = 16;
+
+  /// An agent that has never had a response retries at least every ten seconds.
+  private static final Duration ALERT_MIN = Duration.ofSeconds(30);
+
+  /// @param older whether this session was running before the current one
+  private record Displaced(String session, Instant at, boolean older) {}
+
+  /// @param displaced the least recently heard session first
+  /// @param rejected when a heartbeat was last rejected
+  private record State(String current, List<Displaced> displaced, Instant rejected) {
+
+    @Nullable Displaced find(String session) {
+      return displaced.stream().filter(one -> one.session.equals(session)).findAny().orElse(null);
+    }
+
+    /// Returns the displaced sessions without one session, and with another at the end.
+    List<Displaced> replace(String removed, Displaced added) {
+      List<Displaced> list = new ArrayList<>(displaced);
+      list.removeIf(one -> one.session.equals(removed));
+      list.add(added);
+      return list.subList(Math.max(0, list.size() - DISPLACED_MAX), list.size());
+    }
+  }
+
+  private final Registry registry;
+  private final Duration silence;
+  private final Clock clock;
+
+  /// The state of each peer as of its last heartbeat on this server.
+  private final Map<String, State> states = new ConcurrentHashMap<>();
+
+  /// @param silence the time without heartbeats after which a peer is down
+  public AgentSessions(Registry registry, Duration silence, Clock clock) {
+    this.registry = registry;
+    this.silence = silence;
+    this.clock = clock;
+  }
+
+  /// Checks the session of a known peer's heartbeat.
+  ///
+  /// @param peer the peer as of its last accepted heartbeat
+  /// @param last the session of that heartbeat
+  /// @param alive whether that heartbeat is recent
+  /// @throws ProblemException `peer_duplicate`
+  public void admit(PeerView peer, String last, boolean alive, String session) {
+    State state = decode(RecordKind.PEER_SESSIONS.get(registry, peer.id()), last);
+    if (!next(state, peer, alive, session).equals(state)) {
+      byte[] record =
+          RecordKind.PEER_SESSIONS.update(
+              registry, peer.id(), old -> encode(next(decode(old, last), peer, alive, session)));
+      state = decode(record, last);
+    }
+    states.put(peer.id(), state);
+    if (!state.current.equals(session)) {
+      throw duplicate(peer.id());
+    }
+  }
+
+  private State next(State state, PeerView peer, boolean alive, String session) {
+    if (state.current.equals(session)) {
+      return state;
+    }
+    Instant now = clock.instant();
+    Displaced known = state.find(session);
+    // A late heartbeat of a stopped agent can displace its successor, but only until the timeout.
+    if (known == null
+        || (!peer.seen().isAfter(known.at.plus(silence)) && (known.older || !alive))) {
+      List<Displaced> others = state.replace(session, new Displaced(state.current, now, true));
+      if (known != null) {
+        // The sessions that started after the returning one cannot displace it again.
+        others.replaceAll(
+            one ->
+                one.at.isBefore(known.at) && !one.session.equals(state.current)
+                    ? one
+                    : new Displaced(one.session, one.at, false));
+      }
+      return new State(session, others, state.rejected);
+    }
+    return isWithin(state.rejected, silence.dividedBy(3))
+        ? state
+        : new State(state.current, state.replace(session, known), now);
+  }
+
+  /// Checks the session of any other request of an agent, without reading the store.
+  ///
+  /// @param session null if the request names none. It may then come from either of two agents
+  /// @throws ProblemException `peer_duplicate`
+  public void check(String peer, @Nullable String session) {
+    State state = states.get(peer);
+    if (state != null && (session == null ? isDuplicated(state) : state.find(session) != null)) {
+      throw duplicate(peer);
+    }
+  }
+
+  /// Returns the peers for which a second agent is sending heartbeats.
+  public List<String> duplicated() {
+    List<String> peers = new ArrayList<>();
+    RecordKind.PEER_SESSIONS.forEach(
+        registry,
+        (peer, record) -> {
+          if (isDuplicated(decode(record, ""))) {
+            peers.add(peer);
+          }
+        });
+    return peers;
+  }
+
+  /// Deletes the sessions of a removed peer.
+  public void remove(String peer) {
+    RecordKind.PEER_SESSIONS.remove(registry, peer);
+    states.remove(peer);
+  }
+
+  private boolean isDuplicated(State state) {
+    return isWithin(state.rejected, silence) || isWithin(state.rejected, ALERT_MIN);
+  }
+
+  private boolean isWithin(Instant time, Duration period) {
+    return Duration.between(time, clock.instant()).abs().compareTo(period) <= 0;
+  }
+
+  private static ProblemException duplicate(String peer) {
+    return new ProblemException(
+        Problem.of(
+                Problem.Kind.CONFLICT,
+                ErrorCodes.PEER_DUPLICATE,
+                "another agent is using this peer ID; give a cloned host a new IPFS identity and"
+                    + " peer ID, or stop the other agent and restart this one")
+            .with("peer", peer));
+  }
+
+  private static byte[] encode(State state) {
+    ObjectNode json =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("current", state.current)
+            .put("rejected", state.rejected.toEpochMilli());
+    ArrayNode list = json.putArray("displaced");
+    for (Displaced one : state.displaced) {
+      list.addObject()
+          .put("session", one.session)
+          .put("at", one.at.toEpochMilli())
+          .put("older", one.older);
+    }
+    return RecordJson.write(json);
+  }
+
+  /// @param first the current session of a peer without a record
+  private static State decode(byte @Nullable [] record, String first) {
+    ObjectNode json = RecordJson.readOrEmpty(record);
+    return new State(
+        json.path("current").asText(first),
+        json.path("displaced")
+            .valueStream()
+            .map(
+                one ->
+                    new Displaced(
+                        one.path("session").asText(),
+                        Instant.ofEpochMilli(one.path("at").asLong()),
+                        one.path("older").asBoolean()))
+            .toList(),
+        Instant.ofEpochMilli(json.path("rejected").asLong()));
+  }
+}
