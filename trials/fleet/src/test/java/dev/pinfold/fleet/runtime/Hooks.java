@@ -198,6 +198,11 @@ public final class Hooks {
     return within(unit.toNanos(time), semaphore::acquire);
   }
 
+  @Replaces("Thread.join")
+  public static boolean join(Thread thread, Duration time) throws InterruptedException {
+    return within(time.toNanos(), thread::join);
+  }
+
   @Replaces("CountDownLatch.await")
   public static boolean await(CountDownLatch latch, long time, TimeUnit unit)
       throws InterruptedException {
