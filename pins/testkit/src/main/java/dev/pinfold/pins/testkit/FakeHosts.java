@@ -244,6 +244,10 @@ final class FakeHosts implements AutoCloseable {
     }
     try {
       List<Pin> work = services.work().work(id, PeerWork.WORK_MAX, Duration.ZERO);
+      if (work.isEmpty()) {
+        // The server requests a heartbeat with an empty response, and an agent then polls again.
+        work = services.work().work(id, PeerWork.WORK_MAX, Duration.ZERO);
+      }
       services.work().acknowledge(work.stream().map(pin -> execute(id, pin)).toList());
     } catch (InterruptedException e) {
       throw new AssertionError(e);
