@@ -14,6 +14,7 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.health.PinHealth;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -34,10 +35,20 @@ final class StoreOutages {
 
   /// Returns whether a call can use the store, after waiting for the end of a pause.
   boolean awaitStore() {
-    if (hanging) {
+    if (hanging && world.scheduler.now() < end && !isLoadingCache()) {
       world.scheduler.sleep(end - world.scheduler.now());
     }
     return world.scheduler.now() >= end;
+  }
+
+  /// A cache loads under a monitor of the JDK, which the scheduler cannot see. Such a call
+  /// therefore fails instead of waiting.
+  private static boolean isLoadingCache() {
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames.anyMatch(
+                    frame -> frame.getClassName().equals(ConcurrentHashMap.class.getName())));
   }
 
   void requireStore() {
