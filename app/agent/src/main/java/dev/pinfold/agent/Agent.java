@@ -282,7 +282,7 @@ public final class Agent implements AutoCloseable {
     producers.add(thread("disk-sync", confirmer::syncRepeatedly));
     producers.add(thread("fetcher", this::takeWork));
     producers.add(thread("scrub-state", this::scrub));
-    producers.add(thread("scrubber", scrubber::runPasses));
+    producers.add(thread("scrubber", () -> scrubber.runPasses(this::isWorkingOn)));
     producers.add(thread("shared-damage", scrubber::runSearches));
     producers.add(thread("pin-sizes", sizes::run));
     producers.add(thread("estimates", estimator::run));
@@ -330,6 +330,7 @@ public final class Agent implements AutoCloseable {
                       filter)
                   .observedBy(otherPins.denialCheck(verified::invalidate)));
       if (result.adopted() > 0) {
+        scrubber.expectUnhashed();
         sizes.requestScan();
       }
       lastVerification = clock.instant();
@@ -343,7 +344,11 @@ public final class Agent implements AutoCloseable {
   }
 
   private boolean isBusy(String cid) {
-    return table.has(cid) || outbox.has(cid) || scrubber.isDamaged(cid);
+    return isWorkingOn(cid) || scrubber.isDamaged(cid);
+  }
+
+  private boolean isWorkingOn(String cid) {
+    return table.has(cid) || outbox.has(cid);
   }
 
   private boolean isAdoptable(Placement placement) {

@@ -154,7 +154,8 @@ public final class InstantPeer implements AutoCloseable {
       }
       if (!answer.checks().isEmpty()) {
         coordinator.drift(
-            peer, answer.checks().keySet().stream().map(cid -> new Drift(cid, true)).toList());
+            peer,
+            answer.checks().keySet().stream().map(cid -> Drift.checked(cid, 0, true)).toList());
       }
       if (work.getState() == Thread.State.NEW) {
         // Work can be requested only after a heartbeat has registered the peer.
@@ -257,7 +258,8 @@ public final class InstantPeer implements AutoCloseable {
           yield Acknowledgement.of(item, State.FAILED, "simulated failure");
         }
         pinned.increment();
-        yield new Acknowledgement(item.cid(), item.epoch(), State.PINNED, null, PIN_BYTES);
+        yield new Acknowledgement(
+            item.cid(), item.epoch(), State.PINNED, null, PIN_BYTES, item.check(), false);
       }
       case UNPIN -> {
         unpinned.increment();

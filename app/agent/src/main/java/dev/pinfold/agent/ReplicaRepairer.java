@@ -78,10 +78,14 @@ final class ReplicaRepairer {
         // A corrupt block would make `pin/add` fail or follow a wrong link.
         before = new Pass(run);
         before.repair(false);
+        // Without a pin, the replica is now only incomplete.
+        markIntact(cid);
+        run.hashed = before.all;
       }
       fetch.run();
+      run.hashed = false;
     }
-    if (!isNeeded(run)) {
+    if (before == null && !isNeeded(run)) {
       return;
     }
     Pass pass = before != null && before.resume() ? before : new Pass(run);
@@ -97,6 +101,10 @@ final class ReplicaRepairer {
       pass = new Pass(run);
     }
     pass.conclude();
+    markIntact(cid);
+  }
+
+  private void markIntact(String cid) {
     if (ledger.markIntact(cid)) {
       LOG.log(Level.INFO, "repaired a damaged replica: cid=" + cid);
     }

@@ -42,7 +42,7 @@ final class Run implements DiskBudget.Fetch {
   private volatile @Nullable Thread thread;
   private boolean ended;
 
-  /// Whether the run has hashed all blocks and found them intact. Used by the run's thread.
+  /// Whether the run has hashed all local blocks and found them intact. Used by the run's thread.
   boolean hashed;
 
   /// The bytes that the daemon has reported during a fetch. Used by the run's thread.

@@ -122,6 +122,7 @@ final class Worker {
 
   void execute(Run run) {
     Stage next = null;
+    run.hashed = false;
     try {
       next = step(run);
       if (next == null) {
@@ -407,6 +408,9 @@ final class Worker {
         new Acknowledgement(item.cid(), item.epoch(), State.PINNED, null, size, run.hashed, false));
     counters.count(Counter.PINNED);
     canaries.add(item.cid(), item.recursive());
+    if (!run.hashed) {
+      scrubber.expectUnhashed();
+    }
     if (size == null) {
       sizes.add(item.cid(), item.epoch(), item.recursive());
     }
@@ -427,7 +431,10 @@ final class Worker {
 
   private void failed(Run run, String reason) {
     WorkItem item = run.item;
-    report(run, Acknowledgement.of(item, State.FAILED, reason));
+    boolean intact = run.hashed && !damage.has(item.cid());
+    report(
+        run,
+        new Acknowledgement(item.cid(), item.epoch(), State.FAILED, reason, null, intact, false));
     counters.count(Counter.FAILED);
     String action = run.stage == Stage.UNPIN ? "unpin" : "pin";
     String line =

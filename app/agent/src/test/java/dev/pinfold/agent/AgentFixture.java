@@ -120,14 +120,13 @@ abstract class AgentFixture {
   }
 
   Agent agent(Limits limits, AgentOptions.Times times, KuboTimeouts timeouts) {
+    return agent(AgentOptions.of("peer-1").with(limits).with(times), timeouts);
+  }
+
+  Agent agent(AgentOptions options, KuboTimeouts timeouts) {
     KuboClient client = new KuboClient(proxy.api(), timeouts);
     Agent agent =
-        new Agent(
-            AgentOptions.of("peer-1").with(limits).with(times),
-            client,
-            server,
-            Clock.systemUTC(),
-            new SplittableRandom(started.size()));
+        new Agent(options, client, server, Clock.systemUTC(), new SplittableRandom(started.size()));
     started.add(client);
     started.add(agent);
     agent.start();

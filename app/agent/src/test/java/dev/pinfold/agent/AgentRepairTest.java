@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.agent.protocol.Acknowledgement;
 import dev.pinfold.agent.protocol.Placement.Status;
+import dev.pinfold.agent.protocol.ScrubState;
 import dev.pinfold.agent.protocol.WorkItem;
+import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.agent.verify.Canaries;
 import dev.pinfold.agent.verify.DamageLedger;
 import dev.pinfold.content.blocks.BlockReplacer;
@@ -21,9 +23,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -124,6 +128,67 @@ final class AgentRepairTest extends AgentFixture {
     assertEquals(Status.PINNED, server.status(unrelated));
     assertArrayEquals(WRONG, Files.readAllBytes(file));
     assertTrue(pins().contains(existing));
+  }
+
+  @Test
+  void incompleteReplicaWhoseCorruptBlockHasRecovered_isNoLongerReportedAsDamaged()
+      throws IOException {
+    String leaf = local();
+    byte[] intact = read(leaf);
+    String root = parentOf(leaf, absent());
+    Path file = Files.write(file(leaf), WRONG);
+    agent(LIMITS, STALL);
+    awaitDamaged(wantChecked(root));
+
+    Files.write(file, intact);
+    server.retry(root);
+    await(root, Status.FAILED);
+
+    Acknowledgement report = server.last(root);
+    assertFalse(report.error().contains("damaged"), report.error());
+    assertTrue(report.hashed());
+  }
+
+  @Test
+  void adoptedPins_areHashedOnceBeforeTheNextScrub() throws IOException {
+    String leaf = local();
+    String intact = parentOf(leaf);
+    String broken = local();
+    String corrupt = parentOf(broken);
+    for (String root : List.of(intact, corrupt)) {
+      daemon.pinAdd(root, true, _ -> {});
+      want(root);
+    }
+    Files.write(file(broken), WRONG);
+    List<String> reads = new CopyOnWriteArrayList<>();
+    proxy.script(
+        "block/get",
+        exchange -> {
+          reads.add(exchange.args().getFirst());
+          proxy.forward(exchange);
+        });
+    Instant verified = Instant.now().plus(Duration.ofDays(1));
+    server.scrubState =
+        new ScrubState(false, verified, false, null, 0, 0, 0, List.of(), List.of(), List.of());
+    agent(
+        new AgentOptions(
+            "peer-1",
+            "peer-1",
+            "test",
+            Map.of(),
+            LIMITS,
+            times(STALL, Duration.ZERO),
+            true,
+            new AgentOptions.Scrub(Duration.ofMillis(500), 1 << 30),
+            AgentOptions.Disk.DEFAULT),
+        KuboTimeouts.DEFAULT.withPinStall(STALL));
+
+    awaitDamaged(corrupt);
+    Await.until(
+        "the hash is reported",
+        () ->
+            server.drifts().stream().anyMatch(each -> each.cid().equals(intact) && each.hashed()));
+    assertEquals(1, Collections.frequency(reads, leaf), reads.toString());
   }
 
   @Test

@@ -11,6 +11,7 @@ import dev.pinfold.agent.protocol.OtherPinsRequest;
 import dev.pinfold.agent.protocol.Placement;
 import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.agent.protocol.ProtectedPins;
+import dev.pinfold.agent.protocol.ScrubState;
 import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -40,6 +41,7 @@ final class MemoryCoordinator implements Coordinator {
     Status status;
     boolean leased;
     long size;
+    boolean hashed;
     final List<String> texts = new ArrayList<>();
     @Nullable Acknowledgement last;
     final List<State> states = new ArrayList<>();
@@ -70,6 +72,8 @@ final class MemoryCoordinator implements Coordinator {
 
   /// The buckets of each request for placements.
   final List<BitSet> listedBuckets = new CopyOnWriteArrayList<>();
+
+  volatile @Nullable ScrubState scrubState;
 
   volatile boolean hasDigests = true;
   volatile long digestStart = 17;
@@ -344,6 +348,7 @@ final class MemoryCoordinator implements Coordinator {
       entry.texts.add(ack.error());
     }
     entry.last = ack;
+    entry.hashed |= ack.isPinned() && ack.hashed();
     entry.states.add(ack.state());
     switch (ack.state()) {
       case PINNING -> entry.status = Status.PINNING;
@@ -376,7 +381,8 @@ final class MemoryCoordinator implements Coordinator {
                       entry.status,
                       entry.item.recursive(),
                       measure,
-                      entry.item.check()));
+                      entry.item.check(),
+                      entry.status == Status.PINNED && entry.item.recursive() && !entry.hashed));
             }
           }
           return new Placement.Page(page, null);
@@ -433,9 +439,17 @@ final class MemoryCoordinator implements Coordinator {
     otherPinsResults.put(result.id(), result);
   }
 
+  @Override
+  public @Nullable ScrubState scrub(String peer, @Nullable ScrubState report) {
+    return scrubState;
+  }
+
   private Drift.Answer settle(Drift drift) {
     drifts.add(drift);
     Entry entry = entries.get(drift.cid());
+    if (entry != null) {
+      entry.hashed |= drift.hashed();
+    }
     if (!drift.held() && entry != null && entry.status == Status.PINNED) {
       entry.item = WorkItem.pin(drift.cid(), entry.item.epoch() + 1);
       entry.status = Status.QUEUED;

@@ -1511,6 +1511,10 @@ paths:
                     type: object
                     description: CIDs to check at the daemon now, with their pin modes.
                     additionalProperties: {enum: [recursive, direct]}
+                  hashed:
+                    type: array
+                    description: The CIDs in `check` of which only the pin and the root block need a check.
+                    items: {type: string}
         default:
           $ref: "#/components/responses/Problem"
     delete:
@@ -1913,7 +1917,7 @@ paths:
                   description: The size of the pinned content in bytes. It may follow in a second `pinned` line.
                 hashed:
                   type: boolean
-                  description: With `pinned`, whether all blocks have just matched their hashes.
+                  description: Whether all blocks have just matched their hashes. With `failed`, it covers the blocks that the daemon has.
                 synced:
                   type: boolean
                   description: With `pinned`, whether the replica is on disk.
@@ -2261,6 +2265,9 @@ paths:
                       check:
                         type: boolean
                         description: Whether to hash all blocks before the replica is confirmed or reported as held.
+                      unhashed:
+                        type: boolean
+                        description: Whether this pinned DAG has no stored hash.
                   - type: object
                     required: [next]
                     properties:
@@ -6170,7 +6177,7 @@ components:
         hashed:
           type: [string, "null"]
           format: date-time
-          description: When the peer last reported that all blocks match their hashes, apart from the scrub.
+          description: When the peer last reported that all blocks match their hashes. The scrub reports only the first hash.
         synced:
           type: [string, "null"]
           format: date-time

@@ -57,6 +57,11 @@ public interface Allocator {
     return null;
   }
 
+  /// Returns the peer whose running fetch an assignment with this allocator cancels, or null.
+  default @Nullable String interruptedPeer() {
+    return null;
+  }
+
   /// Returns whether a request or an acknowledgement with this allocator may change the current
   /// pin. Stores evaluate this precondition atomically with the write.
   default boolean appliesTo(Pin pin) {

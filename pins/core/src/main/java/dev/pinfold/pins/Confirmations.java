@@ -57,24 +57,25 @@ public final class Confirmations {
     return host != null && host.confirmed();
   }
 
-  /// Returns whether a live peer has reported a replica after `decided` and since its last outage.
-  /// The report that led to the decision does not count, because its blocks may not have been
-  /// hashed.
-  public boolean isFresh(String peer, Instant observed, Instant decided, Instant now) {
+  /// Returns whether a live peer has made a report since its last outage, and not before
+  /// `earliest`.
+  public boolean isFresh(String peer, Instant reported, Instant earliest, Instant now) {
     Host host = hosts.get(peer);
     return host != null
-        && observed.isAfter(decided)
-        && !isAhead(observed, now)
-        && !observed.isBefore(host.since());
+        && (!reported.isBefore(earliest) || isAhead(earliest, now))
+        && !isAhead(reported, now)
+        && !reported.isBefore(host.since());
   }
 
   /// Returns whether a live peer has written a replica to disk, and was still up after `decided`.
-  public boolean isDurable(String peer, Instant observed, Instant decided, Instant now) {
+  ///
+  /// @param unsynced when the replica was reported, or [Instant#EPOCH] if it was synced before that
+  public boolean isDurable(String peer, Instant unsynced, Instant decided, Instant now) {
     Host host = hosts.get(peer);
     return host != null
         && !isAhead(host.synced(), now)
         && host.synced().isAfter(decided)
-        && host.synced().isAfter(isAhead(observed, now) ? host.since() : observed);
+        && host.synced().isAfter(isAhead(unsynced, now) ? host.since() : unsynced);
   }
 
   /// Returns whether a time was recorded by a clock that was later set back. That starts a new

@@ -11,6 +11,7 @@ enum Mutant {
   UNCONFIRMED_REPLICAS(
       Patch.assuming("pins.Confirmations", "hasConfirmedAll", "confirmed", 1),
       Patch.returning("pins.Confirmations", "isFresh", true),
+      Patch.returning("pins.assessment.Assessment", "isHashed", true),
       Patch.returning("pins.Confirmations", "isDurable", true)),
   /// The agent confirms replicas without looking at them.
   BLIND_CONFIRMATION(Patch.returning("agent.verify.Confirmer", "isPresent", true)),
@@ -18,6 +19,10 @@ enum Mutant {
   UNSYNCED_COPY(Patch.returning("pins.Confirmations", "isDurable", true)),
   /// The remaining replicas are not hashed before an unpin.
   UNHASHED_KEEPER(Patch.returning("pins.assessment.Assessment", "isHashed", true)),
+  /// A new copy is hashed again before the unpin that it justifies.
+  STORED_HASH_IGNORED(Patch.returning("agent.verify.Scrubber", "suspects", true)),
+  /// A damaged replica stays damaged after another pin has restored its blocks.
+  DAMAGE_OUTLIVES_REPAIR(Patch.skip("agent.verify.Scrubber", "recheckDoubtful")),
   /// The agent reports a sync without running it.
   NO_SYNC(Patch.returning("content.kubo.DiskSync", "sync", true)),
   /// The latest pins are not hashed after a reboot.
@@ -30,11 +35,24 @@ enum Mutant {
   /// A replaced root is released before its successor's replicas are on disk.
   EARLY_REPLACEMENT(Patch.assuming("pins.assessment.Assessment", "isSafe", "isDurable", 1)),
   /// A replaced root is released before its successor's replicas are confirmed.
-  UNCONFIRMED_SUCCESSOR(Patch.assuming("pins.assessment.Assessment", "isSafe", "has", 1)),
+  UNCONFIRMED_SUCCESSOR(
+      Patch.assuming("pins.assessment.Assessment", "isSafe", "has", 1),
+      Patch.returning("pins.assessment.Assessment", "isHashed", true)),
   /// A replaced root is released before any peer has read all blocks of its successor.
   UNREAD_SUCCESSOR(
-      Patch.returning("pins.assessment.Assessment", "isUnread", false),
+      Patch.returning("pins.requests.Retentions", "awaitsHash", false),
+      Patch.returning("pins.assessment.Assessment", "isHashed", true),
       Patch.skip("agent.SizeMeter", "checkForDamage")),
+  /// A replaced root is released although its successor was not hashed since the replacement.
+  UNHASHED_SUCCESSOR(Patch.returning("pins.assessment.Assessment", "isHashed", true)),
+  /// An upload's temporary pin is removed although no replica was hashed since the upload.
+  UNHASHED_UPLOAD(Patch.returning("pins.assessment.Assessment", "isHashed", true)),
+  /// A block that an upload has replaced on a remote daemon counts before it is on disk.
+  UNSYNCED_REPLACED_BLOCK(Patch.skip("agent.verify.SyncingCoordinator", "awaitWriteback")),
+  /// A draining peer is safe to remove while it is still searching for content.
+  FETCH_OUTLIVES_DRAIN(Patch.returning("pins.reconcile.DrainRule", "isRunning", false)),
+  /// The conversions to direct pins that were skipped after a restore are not repeated.
+  HELD_CONVERSION_LOST(Patch.returning("pins.reconcile.SweepTriggers", "checkDirectPins", true)),
   /// The agent does not report a replica that it cannot measure.
   UNMEASURED_DAMAGE_IGNORED(Patch.skip("agent.SizeMeter", "checkForDamage")),
   /// Two peers on one daemon count as two replicas.
@@ -89,7 +107,9 @@ enum Mutant {
       Patch.returning("pins.Confirmations", "isAhead", false),
       Patch.returning("pins.service.Peers", "predatesSetBack", false)),
   /// The confirmations in a backup stay valid after a restore.
-  RESTORED_CONFIRMATIONS(Patch.skip("pins.service.Peers", "withdrawConfirmations")),
+  RESTORED_CONFIRMATIONS(
+      Patch.skip("pins.service.Peers", "withdrawConfirmations"),
+      Patch.returning("pins.assessment.Assessment", "isHashed", true)),
   /// A waiting request is pinned after its CID was denied.
   DENIED_WHILE_WAITING(Patch.returning("pins.work.DeniedWork", "isWaiting", false)),
   /// A dry run omits a removed pin that a daemon still has.
@@ -100,6 +120,10 @@ enum Mutant {
   PURGE_OMITS_UPLOADS(Patch.assuming("http.cluster.Uploads", "temporaryPins", "isEmpty", 1)),
   /// The allocator ignores the size of a pin.
   ASSIGNED_WITHOUT_ROOM(Patch.returning("pins.hosts.PeerSpace", "fits", true)),
+  /// A replica needs room for its whole size, although the daemon has some of its blocks.
+  WHOLE_SIZE_NEEDED(Patch.skip("pins.hosts.PeerSpace", "requestEstimate")),
+  /// A restore also claims room for the blocks that the daemon has.
+  RESTORE_CLAIMS_ALL(Patch.returning("content.kubo.KuboBlocks", "has", false)),
   /// The agent ignores the size that a root block declares.
   UNGUARDED_FETCH(Patch.assuming("agent.space.DiskBudget", "neededBytes", "of", 0L)),
   /// Every peer belongs to every storage class.

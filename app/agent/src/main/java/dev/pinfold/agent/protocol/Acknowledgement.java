@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// @param epoch the epoch of the work item
 /// @param error the reason for [State#FAILED], or the progress for [State#PINNING]; otherwise null
 /// @param sizeBytes the size of the pinned DAG, including linked blocks; null if unknown
-/// @param hashed whether all blocks of the pinned replica have just matched their hashes
+/// @param hashed whether all blocks of the pinned replica, or the local ones of a failed fetch,
+///     have just matched their hashes
 /// @param synced whether the pinned replica is on disk
 public record Acknowledgement(
     String cid,

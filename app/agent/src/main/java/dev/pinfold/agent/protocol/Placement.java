@@ -9,11 +9,17 @@ import org.jspecify.annotations.Nullable;
 /// @param measureEpoch the epoch with which to report the size, if the server lacks it; otherwise
 ///     null
 /// @param check whether to hash all blocks before the replica is confirmed or reported as held
+/// @param unhashed whether the server knows of no hash of this pinned DAG
 public record Placement(
-    String cid, Status status, boolean recursive, @Nullable Long measureEpoch, boolean check) {
+    String cid,
+    Status status,
+    boolean recursive,
+    @Nullable Long measureEpoch,
+    boolean check,
+    boolean unhashed) {
 
   public Placement(String cid, Status status, boolean recursive) {
-    this(cid, status, recursive, null, false);
+    this(cid, status, recursive, null, false, false);
   }
 
   /// The state of a placement. Only [#PINNED] means that the daemon has the pin.

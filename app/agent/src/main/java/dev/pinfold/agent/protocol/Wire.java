@@ -286,7 +286,8 @@ final class Wire {
             each,
             recursive(node),
             measureEpoch(node),
-            node.path("check").asBoolean());
+            node.path("check").asBoolean(),
+            node.path("unhashed").asBoolean());
       }
     }
     throw unknown("status", status);

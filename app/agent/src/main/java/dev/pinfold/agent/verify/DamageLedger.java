@@ -32,9 +32,13 @@ public final class DamageLedger {
   private long findingsSearched;
   private long repaired;
 
+  /// Whether a replica may have become intact without its own repair.
+  private boolean recovered;
+
   /// Adds the damage that earlier sessions found.
   synchronized void load(ScrubState stored) {
     replicas.addAll(stored.damaged());
+    recovered = true;
     repaired += stored.repaired();
     stored.corrupt().forEach(block -> addBlock(Cid.parse(block), Damage.Kind.CORRUPT, true));
   }
@@ -81,7 +85,14 @@ public final class DamageLedger {
   }
 
   public synchronized void forgetBlock(Cid block) {
-    blocks.remove(raw(block));
+    recovered |= blocks.remove(raw(block)) != null;
+  }
+
+  /// Returns the damaged replicas once after a restart, and whenever a block has recovered.
+  synchronized List<String> takeDoubtful() {
+    List<String> doubtful = recovered ? storedReplicas() : List.of();
+    recovered = false;
+    return doubtful;
   }
 
   /// Records that a block is missing. It cannot harm a new pin, which fetches it, so it is kept

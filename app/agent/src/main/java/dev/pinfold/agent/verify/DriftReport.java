@@ -54,7 +54,8 @@ final class DriftReport {
       }
       Long epoch = answers.get(i).measureEpoch();
       if (epoch != null) {
-        onConfirmed.accept(new Placement(drift.cid(), Placement.Status.PINNED, true, epoch, false));
+        onConfirmed.accept(
+            new Placement(drift.cid(), Placement.Status.PINNED, true, epoch, false, false));
       }
       switch (action) {
         case QUEUED -> {

@@ -22,11 +22,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,8 @@ public final class Scrubber {
   /// The interval between checkpoints.
   private static final Duration SYNC = Duration.ofSeconds(30);
 
-  /// The first pass waits for this long, because a new peer is busy fetching.
+  /// The first pass waits for this long, because a new peer is busy fetching. It is also the
+  /// interval at which new replicas without a hash are read.
   private static final Duration FIRST_PASS = Duration.ofHours(1);
 
   /// A smaller block counts as this size toward the rate, because it costs a disk seek too.
@@ -70,21 +72,27 @@ public final class Scrubber {
   private final DamageLedger ledger;
   private final Runnable onMissingRoot;
   private final Clock clock;
-  private final Instant started;
+
   private final Duration poll;
   private final AtomicLong pins = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
   private final CountDownLatch loaded = new CountDownLatch(1);
   private final Seldom throttle = new Seldom();
 
-  /// The damaged replicas of earlier sessions that this one has yet to read.
-  private final Queue<String> inherited = new ConcurrentLinkedQueue<>();
+  /// The damaged replicas that may have become intact. Used only by [#runPasses].
+  private final Set<String> doubtful = new LinkedHashSet<>();
 
   /// The server's last response. Written under the lock, which orders the reports.
   private volatile @Nullable ScrubState stored;
 
   /// The corrupt blocks of the last report. Older servers do not return them.
   private volatile List<String> reportedBlocks = List.of();
+
+  /// Whether some replicas may never have been hashed.
+  private final AtomicBoolean unhashed = new AtomicBoolean(true);
+
+  /// The agent's start, or the end of the last [#hashUnhashed]. Used only by [#runPasses].
+  private Instant lastScan;
 
   /// Used only by [#runPasses].
   private long nextReadNanos = System.nanoTime();
@@ -107,7 +115,7 @@ public final class Scrubber {
     this.poll = options.times().probe().multipliedBy(PROBES_PER_POLL);
     this.onMissingRoot = onMissingRoot;
     this.clock = clock;
-    this.started = clock.instant();
+    this.lastScan = clock.instant();
   }
 
   /// Waits until the damage that earlier sessions found is known.
@@ -202,32 +210,54 @@ public final class Scrubber {
       new BlockReplacer(blocks).offer(block);
     } else if (damage.kind() != Damage.Kind.MISSING) {
       ledger.add(damage);
+      sync();
     }
   }
 
-  /// Runs a pass whenever one is due or requested.
-  public void runPasses() throws InterruptedException {
+  /// Notes that a replica was reported as pinned without a hash of its blocks.
+  public void expectUnhashed() {
+    unhashed.set(true);
+  }
+
+  /// Runs a pass whenever one is due or requested. Between passes, it hashes the replicas that have
+  /// never been hashed.
+  ///
+  /// @param busy whether the agent is working on a CID
+  public void runPasses(Predicate<String> busy) throws InterruptedException {
     repeat(
         () -> {
-          recheckInherited();
+          recheckDoubtful(busy);
           ScrubState last = stored;
+          HashReport report =
+              new HashReport(
+                  options.peer(),
+                  coordinator,
+                  cid -> daemon.provides(cid, true) && !busy.test(cid) && !ledger.has(cid));
           if (last != null && (last.running() || last.requested() || isDue(last.verified()))) {
-            pass(last.running() ? last.cursor() : null);
+            pass(last.running() ? last.cursor() : null, report);
+          } else if (last != null && unhashed.get() && isDue(null)) {
+            hashUnhashed(report);
           }
         });
   }
 
-  /// Forgets the damage of replicas that an earlier session repaired after its last report.
-  /// Verifications skip damaged replicas, and a pass reads only those with a pinned placement.
-  private void recheckInherited() throws InterruptedException {
-    while (!inherited.isEmpty()) {
+  /// Forgets the damage of replicas that an earlier session or another pin has repaired.
+  /// Verifications skip damaged replicas, a pass reads only those with a pinned placement, and a
+  /// peer outside the pin's storage class gets no work.
+  private void recheckDoubtful(Predicate<String> busy) throws InterruptedException {
+    doubtful.addAll(ledger.takeDoubtful());
+    doubtful.removeIf(cid -> !ledger.has(cid));
+    for (String cid : doubtful.stream().filter(busy.negate()).toList()) {
       watch.awaitUp();
-      String cid = inherited.element();
-      if (ledger.has(cid)
-          && new BlockChecker(blocks, cid, true, _ -> true, this::limitRate).next().isEmpty()) {
+      // A collection that has read a corrupt node still removes the blocks below it.
+      daemon.awaitCollection();
+      List<Damage> found = new BlockChecker(blocks, cid, true, _ -> true, this::limitRate).next();
+      if (found.isEmpty()) {
         ledger.markIntact(cid);
+      } else if (ledger.has(cid) && daemon.holds(cid, true)) {
+        ledger.add(cid, found);
       }
-      inherited.remove();
+      doubtful.remove(cid);
     }
   }
 
@@ -273,7 +303,7 @@ public final class Scrubber {
     }
     if (stored == null) {
       ledger.load(now);
-      inherited.addAll(now.damaged());
+
       pins.set(now.pins());
       bytes.set(now.bytes());
     }
@@ -323,12 +353,56 @@ public final class Scrubber {
     Duration interval = options.scrub().interval();
     Instant due =
         verified == null
-            ? started.plus(Collections.min(List.of(interval, FIRST_PASS)))
+            ? lastScan.plus(Collections.min(List.of(interval, FIRST_PASS)))
             : verified.plus(interval);
     return !interval.isZero() && !clock.instant().isBefore(due);
   }
 
-  private void pass(@Nullable String from) throws InterruptedException {
+  private void hashUnhashed(HashReport report) throws InterruptedException {
+    watch.awaitUp();
+    unhashed.set(false);
+    try {
+      String after = null;
+      do {
+        Placement.Page page =
+            coordinator.placements(options.peer(), after, options.limits().page());
+        for (Placement placement : page.placements()) {
+          if (placement.unhashed()) {
+            hash(placement, this::limitRate, report);
+          }
+        }
+        report.send();
+        after = page.next();
+      } while (after != null);
+    } catch (ProblemException e) {
+      expectUnhashed();
+      throw e;
+    }
+    lastScan = clock.instant();
+  }
+
+  /// Hashes a pinned replica, and returns its first damage or null.
+  private @Nullable Damage hash(
+      Placement placement, BlockChecker.Progress progress, HashReport report)
+      throws InterruptedException {
+    Damage damage =
+        check(
+            placement,
+            _ -> true,
+            read -> {
+              report.sendIfDue();
+              progress.read(read);
+            });
+    if (damage == null) {
+      ledger.markIntact(placement.cid());
+      if (placement.unhashed()) {
+        report.add(placement.cid());
+      }
+    }
+    return damage;
+  }
+
+  private void pass(@Nullable String from, HashReport report) throws InterruptedException {
     watch.awaitUp();
     save(true, from);
     Deadline checkpoint = Deadline.in(SYNC);
@@ -339,10 +413,8 @@ public final class Scrubber {
       for (Placement placement : page.placements()) {
         if (placement.status() == Placement.Status.PINNED) {
           boolean known = ledger.has(placement.cid());
-          Damage damage = check(placement, _ -> true, this::pace);
-          if (damage == null) {
-            ledger.markIntact(placement.cid());
-          } else if (!rootLost && !known && isLostRoot(placement, damage)) {
+          Damage damage = hash(placement, this::pace, report);
+          if (damage != null && !rootLost && !known && isLostRoot(placement, damage)) {
             rootLost = true;
             onMissingRoot.run();
           }
@@ -353,6 +425,7 @@ public final class Scrubber {
           checkpoint.extend();
         }
       }
+      report.send();
       after = page.next();
     } while (after != null);
     save(false, null);

@@ -90,8 +90,16 @@ public final class SyncingCoordinator implements Coordinator {
   @Override
   public List<Drift.Answer> drift(String peer, List<Drift> batch) {
     boolean synced = batch.stream().anyMatch(Drift::held) && sync();
+    if (!synced && batch.stream().anyMatch(Drift::hashed)) {
+      awaitWriteback();
+    }
     return server.drift(
         peer, batch.stream().map(each -> synced && each.held() ? each.asSynced() : each).toList());
+  }
+
+  /// An upload can have replaced a corrupt block just before its hash.
+  private void awaitWriteback() {
+    confirmation.markDirty();
   }
 
   /// See [DiskSync#sync]. A ZFS pool that cannot write is awaited, and the heartbeats report it.

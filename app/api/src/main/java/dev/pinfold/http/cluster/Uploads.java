@@ -10,6 +10,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinMode;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Outcome;
@@ -17,7 +18,6 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.assessment.Assessment;
-import dev.pinfold.pins.assessment.Standing;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.reconcile.PendingUploads;
 import dev.pinfold.pins.records.RecordKind;
@@ -307,7 +307,7 @@ public final class Uploads implements AutoCloseable {
   }
 
   private static Instant dateOf(byte[] record) {
-    return Instant.ofEpochMilli(Json.parse(record).asObject().required("at").asLong());
+    return PendingUploads.dateOf(record);
   }
 
   private List<String> localPeers(String daemonId) {
@@ -392,7 +392,11 @@ public final class Uploads implements AutoCloseable {
                 record(key(ROOT_KEY, daemonId, root));
               } else if (pin != null && !pin.isReleased() && record != null) {
                 keepAvailable(pin, record);
-                service.requestSyncs(pin);
+                if (pin.status() == PinStatus.PINNED && !isAllocatedHere(pin)) {
+                  service.evidence().forMinimum(pin, dateOf(record));
+                } else {
+                  service.requestSyncs(pin);
+                }
               }
             });
       }
@@ -418,7 +422,7 @@ public final class Uploads implements AutoCloseable {
           && livePeers(pin, PlacementStatus.QUEUED, PlacementStatus.PINNING).isEmpty()
           && (isAllocatedHere(pin)
               || Assessment.of(pin, peers.confirmations(), clock.instant())
-                  .hasMinimum(Standing.SAFE));
+                  .hasSafeMinimum(dateOf(record)));
     }
 
     private List<Peer> livePeers(Pin pin, PlacementStatus... statuses) {

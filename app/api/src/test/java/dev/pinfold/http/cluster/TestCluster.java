@@ -20,6 +20,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Findings;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
@@ -214,7 +215,7 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  /// Acknowledges a pin for a peer, which then syncs its disk if it is alive.
+  /// Acknowledges a hashed pin for a peer, which then syncs its disk if it is alive.
   public void observe(String peer, Cid cid, Command.Observation observation) {
     Pin pin = Objects.requireNonNull(store.pin(cid));
     long epoch = Objects.requireNonNull(pin.placements().get(peer)).epoch();
@@ -227,7 +228,9 @@ public final class TestCluster implements AutoCloseable {
                 epoch,
                 observation,
                 "",
-                observation == Command.Observation.PINNED ? 1 : 0)));
+                observation == Command.Observation.PINNED ? 1 : 0,
+                null,
+                new Findings(Findings.Hashed.YES, false, false))));
     pass(Duration.ofMillis(1));
     Peer known = peers.find(peer);
     if (known != null && peers.isAlive(known)) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.model.Cid;
+import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Quota;
@@ -109,6 +110,10 @@ class UploadsTest extends KuboFixture {
     cluster.observe("peer-1", cid, Observation.PINNED);
     cluster.pass(Uploads.GRACE_PERIOD.multipliedBy(100));
     assertHeldAfterRound(cluster.restartedUploads());
+    cluster.live("peer-1", "ipfs-1");
+    assertHeldAfterRound(cluster.restartedUploads());
+    cluster.store.apply(new Command.Verify(cid, "peer-1", true)).orThrow();
+    cluster.pass(Duration.ofMillis(1));
     cluster.live("peer-1", "ipfs-1");
     assertNothingLeft(cluster.restartedUploads());
   }

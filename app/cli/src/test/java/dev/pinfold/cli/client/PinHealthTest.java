@@ -17,8 +17,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +39,7 @@ class PinHealthTest {
   @TempDir Path directory;
 
   private final HttpClient http = HttpClient.newHttpClient();
+  private final Map<String, Long> confirmations = new HashMap<>();
   private RunningServer server;
 
   @BeforeEach
@@ -78,14 +81,30 @@ class PinHealthTest {
 
   /// Sends the two heartbeats with which an agent confirms its replicas.
   private void heartbeat(String peer, boolean up) throws Exception {
-    long confirmation = 0;
+    long confirmation = confirmations.getOrDefault(peer, 0L);
+    long time = 0;
     for (int i = 0; i < 2; i++) {
       String body =
-          "{'session':'s','confirmation':{'id':%d},'ipfs':{'up':%s,'error':'%s','peer_id':'%s'}}"
-              .formatted(confirmation, up, up ? "" : "refused", peer);
+          "{'session':'s','confirmation':{'id':%d,'synced':%d},'ipfs':{'up':%s,'error':'%s','peer_id':'%s'}}"
+              .formatted(confirmation, time, up, up ? "" : "refused", peer);
       String response = call("PUT", "/v1/peers/" + peer, body.replace('\'', '"'), 200);
-      confirmation = new JsonMapper().readTree(response).at("/confirmation/id").asLong();
+      JsonNode request = new JsonMapper().readTree(response).path("confirmation");
+      confirmation = request.path("id").asLong();
+      time = request.path("time").asLong();
+      confirmations.put(peer, confirmation);
     }
+  }
+
+  /// Runs a drain, for which both peers have to confirm that they are still up.
+  private CommandRun drain(String peer) throws Exception {
+    CompletableFuture<CommandRun> run =
+        CompletableFuture.supplyAsync(() -> server.run("peer", "drain", peer, "--wait"));
+    while (!run.isDone()) {
+      heartbeat("a", true);
+      heartbeat("b", true);
+      Thread.sleep(100);
+    }
+    return run.join();
   }
 
   private void await(String health, int count) throws Exception {
@@ -104,7 +123,7 @@ class PinHealthTest {
     assertEquals(0, server.run("peer", "maintenance", "b", "--for", "2h").code());
     assertEquals("maintenance", get("/v1/peers/b").path("mode").asText());
 
-    CommandRun drain = server.run("peer", "drain", "a", "--wait");
+    CommandRun drain = drain("a");
     assertEquals(1, drain.code());
     assertTrue(drain.err().contains("no other peer can accept"), drain.err());
     assertTrue(get("/v1/alerts").findValuesAsText("name").contains("drain_blocked"));
@@ -129,7 +148,7 @@ class PinHealthTest {
   void doctor_pinsAreUnavailableAndADrainIsBlocked_reportsEachAlertOnce() throws Exception {
     heartbeat("a", true);
     heartbeat("b", true);
-    assertEquals(1, server.run("peer", "drain", "b", "--wait").code());
+    assertEquals(1, drain("b").code());
     assertTrue(doctor().contains("drain_blocked b"), doctor());
 
     heartbeat("a", false);

@@ -140,6 +140,17 @@ public final class Allocators {
     };
   }
 
+  /// Cancels a peer's fetch and queues it again, without changing the pin's peers.
+  public static Allocator interrupting(Allocator allocator, String peer) {
+    return new Adapter(allocator) {
+
+      @Override
+      public String interruptedPeer() {
+        return peer;
+      }
+    };
+  }
+
   /// Returns whether [#moving] would replace exactly this replica. It does not if the content does
   /// not fit, or if the move conflicts with a class, a preference, the spread or another move.
   public static boolean mayMove(Candidates candidates, Pin pin, String from, String to) {

@@ -1,8 +1,6 @@
 package dev.pinfold.pins.assessment;
 
-import dev.pinfold.model.Charges;
 import dev.pinfold.model.Pin;
-import dev.pinfold.model.PinMode;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.model.Requirement;
 import dev.pinfold.pins.Confirmations;
@@ -91,8 +89,9 @@ public final class Assessment {
   /// Returns whether a replica is safe, and its peer was still up after a decision. A peer that has
   /// died unnoticed reports no later sync.
   private boolean isSafe(Replica replica, Instant decided) {
+    Instant unsynced = replica.evidence().synced() == null ? replica.lastReport() : Instant.EPOCH;
     return has(replica, Standing.CONFIRMED)
-        && fleet.isDurable(replica.peer(), replica.observed(), decided, now);
+        && fleet.isDurable(replica.peer(), unsynced, decided, now);
   }
 
   /// Returns whether a peer that counts is fetching a replica, or will try again.
@@ -171,41 +170,86 @@ public final class Assessment {
     return true;
   }
 
-  /// Returns the peers that must hash their replicas before another peer may unpin. A confirmation
-  /// reads only roots, so the minimum number of replicas in each class are read completely.
-  ///
-  /// @param decided the time after which a report counts as hashed
-  public List<String> toHash(String leaving, Instant decided) {
-    Set<String> peers = new LinkedHashSet<>();
+  /// Returns the checks that must succeed before a peer may unpin a surplus replica. A confirmation
+  /// reads only roots, so the minimum number of replicas in each class must have been hashed since
+  /// the decision, and reported after it. A copy whose hash led to the decision is not read again.
+  public List<ReplicaCheck> checksToUnpin(String leaving, Instant decided) {
+    Set<ReplicaCheck> checks = new LinkedHashSet<>();
     for (ClassReplicas each : classes) {
-      peers.addAll(each.toHash(leaving, replica -> isHashed(replica, decided)));
+      checks.addAll(
+          checks(
+              each.replacements(leaving),
+              each.requirement().min(),
+              replica -> isReportedAfter(replica, decided),
+              decided));
     }
-    return List.copyOf(peers);
+    return List.copyOf(checks);
   }
 
-  private boolean isHashed(Replica replica, Instant decided) {
-    return fleet.isFresh(replica.peer(), replica.observed(), decided, now);
+  /// Returns the checks that must succeed before [#isSafeFor] holds.
+  public List<ReplicaCheck> checksFor(Pin pin, RequestRef request, Instant since) {
+    ClassReplicas own = classOf(Replicas.className(pin, request));
+    return own == null
+        ? List.of()
+        : checks(own.confirmed(), Math.max(1, request.replicationMin()), _ -> true, since);
   }
 
-  /// Returns the number of safe replicas that serve a request. Those that belong only to the
-  /// classes of other requests do not, and none does until a peer has read the request's whole DAG.
+  /// Returns the checks that must succeed before [#hasSafeMinimum] holds.
+  public List<ReplicaCheck> checksForMinimum(Instant since) {
+    return classes.stream()
+        .flatMap(
+            each -> checks(each.confirmed(), each.requirement().min(), _ -> true, since).stream())
+        .distinct()
+        .toList();
+  }
+
+  /// Returns the cheapest checks after which enough candidates are hashed and reported.
+  private List<ReplicaCheck> checks(
+      List<Replica> candidates, int needed, Predicate<Replica> reported, Instant since) {
+    int lacking = needed;
+    List<ReplicaCheck> checks = new ArrayList<>();
+    for (Replica replica : candidates) {
+      if (!isHashed(replica, since)) {
+        checks.addLast(new ReplicaCheck(replica.peer(), true));
+      } else if (reported.test(replica)) {
+        lacking--;
+      } else {
+        checks.addFirst(new ReplicaCheck(replica.peer(), false));
+      }
+    }
+    return checks.subList(0, Math.clamp(lacking, 0, checks.size()));
+  }
+
+  private boolean isReportedAfter(Replica replica, Instant decided) {
+    return fleet.isFresh(replica.peer(), replica.observed(), decided.plusNanos(1), now);
+  }
+
+  private boolean isHashed(Replica replica, Instant since) {
+    Instant hashed = replica.evidence().hashed();
+    return hashed != null && fleet.isFresh(replica.peer(), hashed, since, now);
+  }
+
+  private int countSafe(ClassReplicas own, Instant since) {
+    return own.count(replica -> has(replica, Standing.SAFE) && isHashed(replica, since));
+  }
+
+  /// Returns whether every class has its minimum of safe replicas that were hashed since a time.
+  public boolean hasSafeMinimum(Instant since) {
+    return every(each -> countSafe(each, since) >= each.requirement().min());
+  }
+
+  /// Returns the number of safe replicas that serve a request, and were hashed since a time. Those
+  /// that belong only to the classes of other requests do not serve it.
   ///
   /// @param pin the assessed pin
-  public int safeFor(Pin pin, RequestRef request) {
+  public int safeFor(Pin pin, RequestRef request, Instant since) {
     ClassReplicas own = classOf(Replicas.className(pin, request));
-    return own == null || isUnread(pin, request) ? 0 : own.count(Standing.SAFE);
+    return own == null ? 0 : countSafe(own, since);
   }
 
   /// Returns whether a request has its minimum number of [safe replicas][#safeFor].
-  public boolean isSafeFor(Pin pin, RequestRef request) {
-    return safeFor(pin, request) >= Math.max(1, request.replicationMin());
-  }
-
-  /// An agent can adopt an existing pin that lacks blocks, but it can measure only a complete one.
-  private static boolean isUnread(Pin pin, RequestRef request) {
-    return pin.size() == 0
-        && request.mode() == PinMode.RECURSIVE
-        && Charges.isMeasurable(pin.cid());
+  public boolean isSafeFor(Pin pin, RequestRef request, Instant since) {
+    return safeFor(pin, request, since) >= Math.max(1, request.replicationMin());
   }
 
   private @Nullable ClassReplicas classOf(String name) {

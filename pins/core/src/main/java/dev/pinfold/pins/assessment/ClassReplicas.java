@@ -2,7 +2,6 @@ package dev.pinfold.pins.assessment;
 
 import dev.pinfold.model.Requirement;
 import dev.pinfold.pins.Topology;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -43,7 +42,7 @@ public final class ClassReplicas {
     return count(whole::isArriving);
   }
 
-  private int count(Predicate<Replica> condition) {
+  int count(Predicate<Replica> condition) {
     int count = 0;
     for (Replica replica : whole.replicas().all()) {
       count += condition.test(replica) && belongs(replica.peer()) ? 1 : 0;
@@ -98,20 +97,20 @@ public final class ClassReplicas {
     return pool.contains(keeper) || !pool.contains(leaving);
   }
 
-  /// Returns the confirmed replicas that must be hashed until the class has its minimum of them.
-  List<String> toHash(String leaving, Predicate<Replica> hashed) {
-    int lacking = requirement.min();
-    List<String> unread = new ArrayList<>();
-    for (Replica replica : whole.replicas().all()) {
-      if (canReplace(replica.peer(), leaving) && whole.has(replica, Standing.CONFIRMED)) {
-        if (hashed.test(replica)) {
-          lacking--;
-        } else {
-          unread.add(replica.peer());
-        }
-      }
-    }
-    return unread.subList(0, Math.clamp(lacking, 0, unread.size()));
+  /// Returns the confirmed replicas of the class.
+  List<Replica> confirmed() {
+    return confirmed(this::belongs);
+  }
+
+  /// Returns the confirmed replicas that can replace a peer's replica.
+  List<Replica> replacements(String leaving) {
+    return confirmed(peer -> canReplace(peer, leaving));
+  }
+
+  private List<Replica> confirmed(Predicate<String> peers) {
+    return whole.replicas().all().stream()
+        .filter(replica -> peers.test(replica.peer()) && whole.has(replica, Standing.CONFIRMED))
+        .toList();
   }
 
   /// Returns the number of replicas that the class needs before a peer that has to leave is

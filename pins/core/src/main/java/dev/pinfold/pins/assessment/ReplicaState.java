@@ -17,7 +17,7 @@ public enum ReplicaState {
   EXHAUSTED,
   /// The content exceeds a byte quota, and is not fetched again.
   OVER_QUOTA,
-  /// The peer is outside the pin's storage classes, and does not fetch the content.
+  /// The peer is outside the pin's storage classes or draining, and does not fetch the content.
   SUSPENDED,
   /// The peer is scheduled to unpin the content.
   LEAVING;

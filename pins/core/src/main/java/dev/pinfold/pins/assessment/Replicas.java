@@ -16,8 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The decoded placements and replication factors of a pin. They do not depend on the fleet, so
-/// they
-/// can be cached until the pin changes.
+/// they can be cached until the pin changes.
 ///
 /// @param isWanted false if the pin is released, is the root of sharded content, or has failed on a
 ///     quota
@@ -70,7 +69,8 @@ public record Replicas(
       Placement placement = entry.getValue();
       ReplicaState state = ReplicaState.of(placement);
       boolean partial = state != ReplicaState.PINNED && (directOnly || isDamaged(placement));
-      all.add(new Replica(entry.getKey(), state, partial, placement.observed()));
+      all.add(
+          new Replica(entry.getKey(), state, partial, placement.observed(), placement.evidence()));
       pinned += state == ReplicaState.PINNED ? 1 : 0;
       assigned += state == ReplicaState.LEAVING || state == ReplicaState.SUSPENDED ? 0 : 1;
       viable += state == ReplicaState.FETCHING || state == ReplicaState.RETRYING ? 1 : 0;
@@ -138,6 +138,19 @@ public record Replicas(
       }
     }
     return null;
+  }
+
+  /// Returns whether a peer has searched in vain for content that was never stored. Before its
+  /// first attempt, a daemon can have an upload or an import that it has not reported.
+  public static boolean isFruitless(Pin pin, String peer) {
+    Placement placement = pin.placements().get(peer);
+    if (placement == null
+        || (placement.attempts() == 0 && Cause.of(placement.error()) != Cause.NO_ROOT)) {
+      return false;
+    }
+    Replicas replicas = of(pin);
+    Replica own = replicas.find(peer);
+    return own != null && !own.partial() && replicas.stage() == Stage.NEVER_STORED;
   }
 
   /// Returns these replicas without the times of their reports, which do not affect health.

@@ -3,8 +3,8 @@ package dev.pinfold.pins.reconcile;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.Placement;
 import dev.pinfold.pins.assessment.Assessment;
-import dev.pinfold.pins.assessment.Cause;
 import dev.pinfold.pins.assessment.Replica;
+import dev.pinfold.pins.assessment.ReplicaCheck;
 import dev.pinfold.pins.assessment.ReplicaState;
 import dev.pinfold.pins.assessment.Replicas;
 import dev.pinfold.pins.assessment.Standing;
@@ -26,9 +26,9 @@ final class DrainRule {
   /// @param obstacle why the pin depends on the peer
   /// @param awaited whether the dependency is expected to end soon
   /// @param unsynced the peers whose next heartbeats can end it
-  /// @param unhashed the peers that have to hash their replicas
+  /// @param checks the checks that the other peers have to run
   record Dependency(
-      Obstacle obstacle, boolean awaited, List<String> unsynced, List<String> unhashed) {}
+      Obstacle obstacle, boolean awaited, List<String> unsynced, List<ReplicaCheck> checks) {}
 
   private DrainRule() {}
 
@@ -36,15 +36,14 @@ final class DrainRule {
   static @Nullable Dependency judge(Pin pin, String draining, FleetState state) {
     Assessment assessment = state.assess(pin);
     Placement own = pin.placements().get(draining);
-    if (own == null || !assessment.replicas().isWanted() || isEmpty(draining, own, assessment)) {
+    if (own == null || !assessment.replicas().isWanted()) {
       return null;
     }
-    Instant since = state.setting(draining).since();
-    if (since.isAfter(state.now().plus(Placement.AHEAD_MAX))) {
-      // The clock was set back, after which all peers confirm their replicas again.
-      since = Instant.EPOCH;
-    }
+    Instant since = since(draining, state);
     Instant latest = own.assigned().isAfter(since) ? own.assigned() : since;
+    if (Replicas.isFruitless(pin, draining)) {
+      return isRunning(own) ? untilFetchEnds(pin, draining, latest, state) : null;
+    }
     List<String> safe =
         assessment.safeAfter(since).stream().filter(peer -> !state.isDraining(peer)).toList();
     Obstacle failure = null;
@@ -75,13 +74,17 @@ final class DrainRule {
       }
     }
     // A peer that is down may still have the only intact copy.
-    List<String> unhashed =
-        assessment.leaving().contains(draining) ? assessment.toHash(draining, since) : List.of();
-    if (unhashed.isEmpty() && assessment.suffice(safe, draining)) {
+    List<ReplicaCheck> checks =
+        assessment.leaving().contains(draining)
+            ? assessment.checksToUnpin(draining, since)
+            : List.of();
+    if (checks.isEmpty() && assessment.suffice(safe, draining)) {
       return null;
     }
-    unhashed.forEach(peer -> outstanding.add(peer + ": not yet hashed"));
-    unsynced.addAll(unhashed);
+    for (ReplicaCheck check : checks) {
+      outstanding.add(check.peer() + ": not yet hashed");
+      unsynced.add(check.peer());
+    }
     if (assessment.peers(Standing.LIVE).isEmpty() && !state.isLive(draining)) {
       return blocked(Obstacle.of(Obstacle.Reason.NO_SOURCE, pin, ""));
     }
@@ -90,7 +93,7 @@ final class DrainRule {
           Obstacle.of(Obstacle.Reason.SLOW, pin, outstanding.getFirst()),
           !Reconciler.hasElapsed(Transfers.STALL, latest, state.now()),
           unsynced,
-          unhashed);
+          checks);
     }
     if (failure != null) {
       return blocked(failure);
@@ -101,13 +104,38 @@ final class DrainRule {
             : Obstacle.of(Obstacle.Reason.PEER_DOWN, pin, down));
   }
 
-  /// Returns whether a peer has searched in vain for content that was never stored. Before its
-  /// first
-  /// attempt, a daemon can have an upload or an import that it has not reported.
-  private static boolean isEmpty(String peer, Placement own, Assessment assessment) {
-    return assessment.replicas().stage() == Replicas.Stage.NEVER_STORED
-        && !assessment.dependsOn(peer::equals)
-        && (own.attempts() > 0 || Cause.of(own.error()) == Cause.NO_ROOT);
+  /// Returns whether a draining peer may be running a fruitless fetch that it received as ordinary
+  /// work. Its later attempts [fetch nothing][dev.pinfold.pins.rules.PlacementRules#mustNotFetch].
+  static boolean needsInterruption(Pin pin, String draining, FleetState state) {
+    Placement own = pin.placements().get(draining);
+    return own != null
+        && state.isLive(draining)
+        && isRunning(own)
+        && (own.attempts() == 0 || own.assigned().isBefore(since(draining, state)))
+        && Replicas.isFruitless(pin, draining);
+  }
+
+  private static boolean isRunning(Placement own) {
+    return ReplicaState.of(own).isArriving();
+  }
+
+  /// The fetch could still succeed, and leave the only copy on the draining peer.
+  private static Dependency untilFetchEnds(
+      Pin pin, String draining, Instant latest, FleetState state) {
+    if (!state.isLive(draining)) {
+      return blocked(Obstacle.of(Obstacle.Reason.NO_SOURCE, pin, ""));
+    }
+    return new Dependency(
+        Obstacle.of(Obstacle.Reason.SLOW, pin, draining + ": its fetch has not ended"),
+        !Reconciler.hasElapsed(Transfers.STALL, latest, state.now()),
+        List.of(),
+        List.of());
+  }
+
+  private static Instant since(String draining, FleetState state) {
+    Instant since = state.setting(draining).since();
+    // After the clock was set back, all peers confirm their replicas again.
+    return since.isAfter(state.now().plus(Placement.AHEAD_MAX)) ? Instant.EPOCH : since;
   }
 
   private static Dependency blocked(Obstacle obstacle) {

@@ -2,6 +2,7 @@ package dev.pinfold.pins.reconcile;
 
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.allocation.JoinGracePeriod;
+import dev.pinfold.pins.assessment.ReplicaCheck;
 import dev.pinfold.pins.hosts.PeerModes;
 import java.time.Instant;
 import java.util.List;
@@ -37,8 +38,8 @@ public interface Fleet {
   /// Returns, once, whether a peer that some pin needed can accept replicas again.
   boolean takeReturned();
 
-  /// Asks a peer to hash its replicas of some pins.
-  void requestChecks(String peer, List<Pin> pins);
+  /// Asks a peer to check its replicas of some pins.
+  void requestChecks(ReplicaCheck check, List<Pin> pins);
 
   /// Returns whether unpins are held after a restore.
   boolean holdsUnpins();

@@ -95,7 +95,8 @@ public final class ModeChanges {
   public List<Cid> unreplicatedUploads(List<String> peers) {
     FleetState state = fleet.state();
     return peers.stream()
-        .flatMap(peer -> uploads.roots(peer, state, pin -> state.sources(pin).isEmpty()).stream())
+        .flatMap(
+            peer -> uploads.roots(peer, state, (pin, _) -> state.sources(pin).isEmpty()).stream())
         .distinct()
         .toList();
   }
@@ -126,7 +127,7 @@ public final class ModeChanges {
         state = DrainState.BLOCKED;
       }
     }
-    Obstacle upload = state == DrainState.SAFE ? uploads.find(peer, now) : null;
+    Obstacle upload = state == DrainState.SAFE ? uploads.find(peer, now, fleet) : null;
     if (upload != null) {
       return new Drain(
           now.isLive(peer) ? DrainState.COPYING : DrainState.BLOCKED,

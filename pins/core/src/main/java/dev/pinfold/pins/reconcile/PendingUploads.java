@@ -5,11 +5,15 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.assessment.Standing;
+import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.OverQuota;
+import java.time.Instant;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the uploads that still depend on a peer's daemon. Their temporary pins have no placement,
@@ -28,27 +32,40 @@ public record PendingUploads(PinStore store, Registry registry) {
         .anyMatch(key -> key.startsWith(prefix));
   }
 
+  /// Returns the time of the upload that wrote a record.
+  public static Instant dateOf(byte[] record) {
+    return Instant.ofEpochMilli(RecordJson.read(record).required("at").asLong());
+  }
+
   /// Returns the first page of uploads that lack their minimum of safe replicas, or null if there
-  /// are none.
-  @Nullable Obstacle find(String peer, FleetState state) {
-    List<Cid> roots = roots(peer, state, pin -> !state.assess(pin).hasMinimum(Standing.SAFE));
+  /// are none. It requests the missing hashes, because the receiving server may be gone.
+  @Nullable Obstacle find(String peer, FleetState state, Fleet fleet) {
+    List<Cid> roots =
+        roots(
+            peer,
+            state,
+            (pin, date) -> {
+              Assessment assessment = state.assess(pin);
+              assessment
+                  .checksForMinimum(date)
+                  .forEach(check -> fleet.requestChecks(check, List.of(pin)));
+              return !assessment.hasSafeMinimum(date);
+            });
     return roots.isEmpty()
         ? null
         : new Obstacle(Obstacle.Reason.UPLOAD, roots.size(), roots.getFirst().toString());
   }
 
   /// Returns the first page of the wanted uploads to a peer's daemon that meet a condition.
-  List<Cid> roots(String peer, FleetState state, Predicate<Pin> condition) {
+  List<Cid> roots(String peer, FleetState state, BiPredicate<Pin, Instant> condition) {
     FleetState.Member member = state.find(peer);
     if (member == null) {
       return List.of();
     }
     String prefix = ROOT_KEY + member.host().daemon().id() + " ";
     for (String after = prefix; ; ) {
-      List<String> keys =
-          RecordKind.SERVER.list(registry, after, PAGE).keySet().stream()
-              .filter(key -> key.startsWith(prefix))
-              .toList();
+      Map<String, byte[]> page = RecordKind.SERVER.list(registry, after, PAGE);
+      List<String> keys = page.keySet().stream().filter(key -> key.startsWith(prefix)).toList();
       if (keys.isEmpty()) {
         return List.of();
       }
@@ -57,7 +74,10 @@ public record PendingUploads(PinStore store, Registry registry) {
       List<Pin> pending =
           PinBatches.existing(store, roots).stream()
               .filter(pin -> !pin.isReleased() && !OverQuota.hasFailed(pin))
-              .filter(condition)
+              .filter(
+                  pin ->
+                      condition.test(
+                          pin, dateOf(Objects.requireNonNull(page.get(prefix + pin.cid())))))
               .toList();
       if (!pending.isEmpty()) {
         return pending.stream().map(Pin::cid).toList();

@@ -6,6 +6,7 @@ import dev.pinfold.model.PinMode;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Tier;
+import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
@@ -72,6 +73,13 @@ final class Planner {
     return new Plan(command, writes, isLimited(pin) ? added : List.of(), awaited);
   }
 
+  /// Plans the cancellation of a peer's running fetch.
+  static Plan interruption(Pin pin, String peer, Candidates candidates) {
+    Allocator allocator = Allocators.interrupting(new BalancedAllocator(candidates), peer);
+    return new Plan(
+        new Command.Assign(pin.cid(), allocator, null, pin.version()), true, List.of(), Set.of());
+  }
+
   /// Returns the command that moves one replica, and reserves its disk space.
   static Command move(Pin pin, String from, String to, FleetState state) {
     Command.Assign command =
@@ -129,7 +137,10 @@ final class Planner {
     if (DirectRules.lacksBlockSize(pin)) {
       return SizeRules.measure(pin.cid(), PinMode.DIRECT, 0);
     }
-    return DirectRules.mayHaveBeenRecursive(pin, () -> store.events(pin.cid(), PinImage.EVENTS_MAX))
+    // A conversion that was handed out while unpins were held has no effect.
+    return DirectRules.isNarrowing(pin)
+            || DirectRules.mayHaveBeenRecursive(
+                pin, () -> store.events(pin.cid(), PinImage.EVENTS_MAX))
         ? SizeRules.narrow(pin.cid())
         : null;
   }

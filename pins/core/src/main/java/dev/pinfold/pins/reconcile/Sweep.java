@@ -10,6 +10,7 @@ import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.assessment.ReplicaCheck;
 import dev.pinfold.pins.assessment.Standing;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.Throttle;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,7 +76,7 @@ final class Sweep {
   private final List<Cid> outdated = new ArrayList<>();
 
   /// The requests of one step to the peers on which a drain relies.
-  private final Map<String, List<Pin>> unhashed = new TreeMap<>();
+  private final Map<ReplicaCheck, List<Pin>> checks = new LinkedHashMap<>();
 
   private final Set<String> unsynced = new TreeSet<>();
   private boolean loaded;
@@ -136,9 +138,9 @@ final class Sweep {
       }
     }
     boolean written = write(plans, state);
-    unhashed.forEach(context.fleet()::requestChecks);
+    checks.forEach(context.fleet()::requestChecks);
     unsynced.forEach(peer -> context.arrivals().requestSync(peer, state.now()));
-    unhashed.clear();
+    checks.clear();
     unsynced.clear();
 
     if (waiting.isEmpty() && outdated.isEmpty()) {
@@ -209,6 +211,9 @@ final class Sweep {
 
   /// Returns the change to write. Otherwise the pin needs none, or is recorded for later.
   private Planner.@Nullable Plan visit(Pin pin, FleetState state) {
+    if (isDraining(state) && DrainRule.needsInterruption(pin, id.target(), state)) {
+      return Planner.interruption(pin, id.target(), state.candidates());
+    }
     Transfers transfers = context.transfers();
     // A peer that has rejoined keeps its placements, or nothing would ever unpin them.
     String removed =
@@ -305,8 +310,8 @@ final class Sweep {
       }
       unsynced.addAll(dependency.unsynced());
       dependency
-          .unhashed()
-          .forEach(peer -> unhashed.computeIfAbsent(peer, _ -> new ArrayList<>()).add(pin));
+          .checks()
+          .forEach(check -> checks.computeIfAbsent(check, _ -> new ArrayList<>()).add(pin));
       if (!dependency.awaited()) {
         note(dependency.obstacle());
       } else if (record.level < Urgency.CONFIRMATION) {

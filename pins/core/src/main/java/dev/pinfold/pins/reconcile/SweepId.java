@@ -36,7 +36,7 @@ record SweepId(Reason reason, String subject) {
   /// The pins that the health counts list as misplaced.
   static final SweepId MISPLACED = new SweepId(Reason.SHORT, "misplaced pins");
 
-  /// Only corrects the sizes of direct requests.
+  /// Only corrects the modes and sizes of direct requests.
   static final SweepId DIRECT = new SweepId(Reason.RULES, "direct");
 
   enum Reason {

@@ -164,13 +164,26 @@ public final class SweepTriggers {
       if (RecordKind.RULES.get(registry, RULES_VERSION) == null) {
         queue.begin(new SweepId(SweepId.Reason.RULES, ""));
         markRules();
-      } else if (RecordKind.RULES.get(registry, SweepId.DIRECT.subject()) == null) {
-        queue.begin(SweepId.DIRECT);
-        markRules();
       }
-      current = true;
+      current = checkDirectPins();
     }
     fleet.gracePeriod().whenOver(() -> queue.begin(SweepId.GRACE_OVER));
+  }
+
+  /// Starts the sweep of the direct pins if it is due, and returns false if it has to wait. No peer
+  /// converts a recursive pin into a direct one while unpins are held, so it also follows a
+  /// restore.
+  private boolean checkDirectPins() {
+    String subject = SweepId.DIRECT.subject();
+    boolean swept = RecordKind.RULES.get(registry, subject) != null;
+    boolean held = fleet.holdsUnpins();
+    if (held && swept) {
+      RecordKind.RULES.remove(registry, subject);
+    } else if (!held && !swept) {
+      queue.beginTwice(SweepId.DIRECT);
+      markRules();
+    }
+    return !held;
   }
 
   /// Revisits the pins that stay misplaced, at intervals that double. No event marks the end of a

@@ -14,6 +14,7 @@ import dev.pinfold.pins.assessment.Assessment;
 import dev.pinfold.pins.assessment.Standing;
 import dev.pinfold.pins.rules.DirectRules;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -31,6 +32,7 @@ record Retention(Cid successorCid, RequestId successor) {
 
   private static final String CID_KEY = DirectRules.SUCCESSOR_CID;
   private static final String REQUEST_KEY = DirectRules.SUCCESSOR_REQUEST;
+  private static final String TIME_KEY = "pinfold.replaced-at";
 
   /// Returns the link to a successor.
   static Retention until(Cid cid, RequestId successor) {
@@ -43,6 +45,13 @@ record Retention(Cid successorCid, RequestId successor) {
     return new Retention(
         Cid.parse(Objects.requireNonNull(metadata.get(CID_KEY))),
         RequestId.parse(Objects.requireNonNull(metadata.get(REQUEST_KEY))).orElseThrow());
+  }
+
+  /// Returns the time of the replacement. Only later hashes of the successor's replicas count.
+  /// Release 1.0.0 stored no time.
+  static Instant since(PinRequest stored) {
+    String time = stored.spec().metadata().get(TIME_KEY);
+    return time == null ? Instant.EPOCH : Instant.parse(time);
   }
 
   private static RequestId masked(RequestId id) {
@@ -60,9 +69,16 @@ record Retention(Cid successorCid, RequestId successor) {
 
   /// Returns the spec of a retention that keeps the mode and replication of a replaced request. It
   /// does not expire, because the successor determines its lifetime.
-  PinSpec spec(PinSpec replaced) {
+  PinSpec spec(PinSpec replaced, Instant now) {
     return replaced.toBuilder()
-        .metadata(Map.of(CID_KEY, successorCid.toString(), REQUEST_KEY, successor.toString()))
+        .metadata(
+            Map.of(
+                CID_KEY,
+                successorCid.toString(),
+                REQUEST_KEY,
+                successor.toString(),
+                TIME_KEY,
+                now.truncatedTo(ChronoUnit.MILLIS).toString()))
         .expireAt(null)
         .pinUpdate(null)
         .build();
@@ -72,7 +88,9 @@ record Retention(Cid successorCid, RequestId successor) {
   /// the root. A failed successor still needs the root, because it can be recovered.
   ///
   /// @param next the pin of [#successorCid], or null if it does not exist
-  boolean isNeeded(Pin root, @Nullable Pin next, Confirmations confirmations, Instant now) {
+  /// @param since the time of the replacement
+  boolean isNeeded(
+      Pin root, @Nullable Pin next, Instant since, Confirmations confirmations, Instant now) {
     RequestRef request = find(next);
     if (next == null || request == null) {
       return false;
@@ -81,7 +99,7 @@ record Retention(Cid successorCid, RequestId successor) {
     // A pin on all peers is `pinned` with one copy. Waiting for every live holder of the root keeps
     // the number of copies from dropping to one.
     return next.statusOf(request) != PinStatus.PINNED
-        || !assessment.isSafeFor(next, request)
+        || !assessment.isSafeFor(next, request, since)
         || (request.replicationMin() < 0
             && Assessment.of(root, confirmations, now).peers(Standing.LIVE).stream()
                 .anyMatch(assessment::awaits));

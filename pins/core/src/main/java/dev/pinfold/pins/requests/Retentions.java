@@ -3,7 +3,6 @@ package dev.pinfold.pins.requests;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
-import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Charges;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -22,13 +21,13 @@ import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.assessment.Assessment;
 import dev.pinfold.pins.names.NameRecords;
-import dev.pinfold.pins.work.Arrivals;
+import dev.pinfold.pins.work.EvidenceRequests;
 import dev.pinfold.pins.work.PinWriter;
-import java.lang.System.Logger;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,14 +64,13 @@ public final class Retentions {
   /// The maximum number of other retentions that one [#credit] includes.
   private static final int CREDITED_MAX = 1_000;
 
-  private static final Logger LOG = System.getLogger(Retentions.class.getName());
   private static final int PAGE = 200;
   private static final int WATCHED_MAX = 20_000;
   private static final RequestQuery ALL = RequestQuery.of(RequestId.RETENTION_OWNER);
 
   private final PinWriter writer;
   private final PinStore store;
-  private final Arrivals arrivals;
+  private final EvidenceRequests evidence;
   private final Supplier<Confirmations> confirmed;
   private final Consumer<Cid> measureRoot;
   private final NameRecords names;
@@ -81,6 +79,11 @@ public final class Retentions {
   /// Retention ids by their successor's CID. An evicted entry only delays a release until the pass.
   private final ConcurrentMap<Cid, Set<RequestId>> watched =
       Caffeine.newBuilder().maximumSize(WATCHED_MAX).<Cid, Set<RequestId>>build().asMap();
+
+  /// The CIDs of recent successors.
+  private final Set<Cid> successors =
+      Collections.newSetFromMap(
+          Caffeine.newBuilder().maximumSize(WATCHED_MAX).<Cid, Boolean>build().asMap());
 
   /// Retentions to check in the next step.
   private final Set<RequestId> due = ConcurrentHashMap.newKeySet();
@@ -94,7 +97,7 @@ public final class Retentions {
   public Retentions(
       PinWriter writer,
       PinStore store,
-      Arrivals arrivals,
+      EvidenceRequests evidence,
       Supplier<Confirmations> confirmed,
       Consumer<Cid> measureRoot,
       NameRecords names,
@@ -102,7 +105,7 @@ public final class Retentions {
     this.names = names;
     this.measureRoot = measureRoot;
     this.writer = writer;
-    this.arrivals = arrivals;
+    this.evidence = evidence;
     this.confirmed = confirmed;
     this.store = store;
     this.clock = clock;
@@ -117,13 +120,12 @@ public final class Retentions {
     int free =
         ROOTS_MAX - (successor.keyed() ? retentionsFor(successor.cid(), successor.id()).size() : 0);
     Retention link = Retention.until(successor.cid(), successor.id());
-    Pin next = store.pin(successor.cid());
-    Confirmations confirmations = confirmed.get();
-    Instant now = clock.instant();
+    if (link.find(store.pin(successor.cid())) == null) {
+      return null;
+    }
     List<Command.Want> wants =
-        roots(replaced, confirmations, now).stream()
+        roots(replaced, confirmed.get(), clock.instant()).stream()
             .filter(root -> !root.pin().cid().equals(successor.cid()))
-            .filter(root -> link.isNeeded(root.pin(), next, confirmations, now))
             .limit(Math.max(0, free))
             .map(root -> want(root.request(), link, successor.owner()))
             .toList();
@@ -143,7 +145,6 @@ public final class Retentions {
   }
 
   /// Tries to create a successor, retain the roots for it and remove `replaced` in one commit.
-  /// Every root is retained, because only the commit shows whether the successor has safe copies.
   ///
   /// @return the outcome of the creation, or null if nothing was written
   public @Nullable Outcome tryReplace(
@@ -164,25 +165,7 @@ public final class Retentions {
     batch.add(removal);
     List<Outcome> outcomes = writer.tryAtomically(batch);
     wants.forEach(want -> due.add(want.id()));
-    if (outcomes.isEmpty()) {
-      return null;
-    }
-    if (outcomes.getFirst() instanceof Outcome.Done(_, PinRequest created, _)
-        && created != null
-        && created.status() == PinStatus.PINNED) {
-      releaseEarly(wants.stream().map(Command.Want::id).toList());
-    }
-    return outcomes.getFirst();
-  }
-
-  /// Checks new retentions before the next step does, which frees the owner's quota at once.
-  private void releaseEarly(List<RequestId> ids) {
-    try {
-      release(stored(ids));
-    } catch (ProblemException e) {
-      // The replacement is committed, so its caller must not see a failure.
-      LOG.log(Logger.Level.DEBUG, "a replaced root stays pinned until the next check", e);
-    }
+    return outcomes.isEmpty() ? null : outcomes.getFirst();
   }
 
   private List<PinRequest> stored(List<RequestId> ids) {
@@ -225,6 +208,12 @@ public final class Retentions {
   private boolean isRejected(PinRequest retention) {
     Root root = root(retention);
     return root == null || root.isRejected();
+  }
+
+  /// Returns whether a replaced root probably waits for a hash of a pin's new replicas. Their peers
+  /// then hash them at once, and take the size from the same read. Does not access the store.
+  public boolean awaitsHash(Pin pin) {
+    return pin.spec().pinUpdate() != null || successors.contains(pin.cid());
   }
 
   /// Returns whether any root is retained for a request.
@@ -318,14 +307,15 @@ public final class Retentions {
       return List.of();
     }
     Assessment assessment = Assessment.of(newest.pin(), confirmations, now);
-    int safeCopies =
-        newest.pin().requests().stream()
-            .filter(ref -> ref.id().equals(replaced.id()) && ref.isActive())
-            .mapToInt(ref -> assessment.safeFor(newest.pin(), ref))
-            .sum();
+
     List<Root> roots = new ArrayList<>();
     for (PinRequest retention : older) {
       Root root = root(retention);
+      int safeCopies =
+          newest.pin().requests().stream()
+              .filter(ref -> ref.id().equals(replaced.id()) && ref.isActive())
+              .mapToInt(ref -> assessment.safeFor(newest.pin(), ref, Retention.since(retention)))
+              .sum();
       if (root != null && !root.isRejected() && safeCopies < Math.max(1, root.copies())) {
         roots.add(root);
       }
@@ -391,11 +381,12 @@ public final class Retentions {
   }
 
   private Command.Want want(PinRequest holder, Retention link, int payer) {
+    successors.add(link.successorCid());
     return new Command.Want(
         holder.cid(),
         link.id(holder.cid(), payer),
         false,
-        link.spec(holder.spec()),
+        link.spec(holder.spec(), clock.instant()),
         holder.created(),
         writer.lenientAllocator(),
         0L);
@@ -462,6 +453,7 @@ public final class Retentions {
     // Watch before reading, so that no change is missed.
     for (int i = 0; i < links.size(); i++) {
       watched.merge(links.get(i).successorCid(), Set.of(retentions.get(i).id()), Retentions::union);
+      successors.add(links.get(i).successorCid());
     }
     List<@Nullable Pin> roots =
         PinBatches.abridged(store, retentions.stream().map(PinRequest::cid).toList());
@@ -474,17 +466,19 @@ public final class Retentions {
       Pin root = roots.get(i);
       Pin successor = next.get(i);
       RequestId id = retentions.get(i).id();
+      Instant since = Retention.since(retentions.get(i));
+      RequestRef request = links.get(i).find(successor);
       if (root != null
           && (root.hasRejected(id)
-              || !(links.get(i).isNeeded(root, successor, confirmations, now)
+              || !(links.get(i).isNeeded(root, successor, since, confirmations, now)
                   || names.needsRetention(root.cid(), links.get(i).successor().of(id.payer())))
               || transfer(retentions.get(i), root, successor))) {
         watched.computeIfPresent(links.get(i).successorCid(), (_, ids) -> without(ids, id));
         releases.add(
             Submission.of(
                 new Command.Release(root.cid(), id.owner(), id, writer.allocator(), null, null)));
-      } else if (successor != null && successor.status() == PinStatus.PINNED) {
-        arrivals.requestSyncs(successor, confirmations, clock.instant());
+      } else if (successor != null && request != null && successor.status() == PinStatus.PINNED) {
+        evidence.forRequest(successor, request, since);
       }
     }
     if (!releases.isEmpty()) {

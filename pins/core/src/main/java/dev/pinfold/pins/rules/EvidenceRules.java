@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Maintains the [Evidence] of placements, after the other rules have computed a change.
 ///
 /// Only a pinned placement has the times of a hash and a sync. Damage stays across retries, new
-/// epochs and a scheduled unpin, until the peer reports the replica as pinned.
+/// epochs and a scheduled unpin, until the peer reports the replica as pinned. Content that was
+/// never stored has lost no blocks, so its damage also ends when all local blocks are intact.
 final class EvidenceRules {
 
   private EvidenceRules() {}
@@ -31,7 +32,10 @@ final class EvidenceRules {
     SortedMap<String, Placement> placements = null;
     for (var entry : after.placements().entrySet()) {
       String peer = entry.getKey();
-      Evidence next = next(peer, before.placements().get(peer), entry.getValue(), command, now);
+      Evidence next =
+          isRepaired(before, peer, command)
+              ? Evidence.NONE
+              : next(peer, before.placements().get(peer), entry.getValue(), command, now);
       if (!next.equals(entry.getValue().evidence())) {
         placements = placements == null ? new TreeMap<>(after.placements()) : placements;
         placements.put(peer, entry.getValue().with(next));
@@ -72,6 +76,17 @@ final class EvidenceRules {
     return wasPinned && !hashed
         ? old
         : new Evidence(hashed ? now : null, findings.synced() ? now : null, false);
+  }
+
+  private static boolean isRepaired(Pin pin, String peer, Command command) {
+    Placement placement = pin.placements().get(peer);
+    return command instanceof Command.Acknowledge report
+        && report.peer().equals(peer)
+        && report.observation() == Command.Observation.FAILED
+        && report.findings().hashed() == Findings.Hashed.YES
+        && placement != null
+        && placement.evidence().damaged()
+        && pin.size() == 0;
   }
 
   private static boolean reportsDamage(Command command, String peer) {

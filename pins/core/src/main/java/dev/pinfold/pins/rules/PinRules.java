@@ -104,6 +104,12 @@ public final class PinRules {
     SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
     List<String> allocations = new ArrayList<>(pin.allocations());
     String removed = assign.without();
+    String interrupted = assign.allocator().interruptedPeer();
+    if (interrupted != null) {
+      placements.computeIfPresent(interrupted, (_, old) -> interrupt(old, now, version));
+      return changed(
+          pin, pin.with(placements, PlacementRules.status(pin, placements), now, version), events);
+    }
     Pin wanted = pin;
     if (OverQuota.hasFailed(pin)) {
       // Another peer would only fetch the same excess.
@@ -138,6 +144,12 @@ public final class PinRules {
             && after.spec().equals(pin.spec())
         ? unchanged(pin)
         : changed(pin, after, events);
+  }
+
+  /// A new epoch makes the agent cancel its running fetch. The cancelled attempt counts as failed.
+  private static Placement interrupt(Placement old, Instant now, long version) {
+    return new Placement(
+        PlacementStatus.QUEUED, version, Math.max(1, old.attempts()), "", now, now, now);
   }
 
   private Change acknowledge(
@@ -302,7 +314,7 @@ public final class PinRules {
       placements.put(peer, placement.observed(PlacementStatus.PINNED, now, null));
       events.add(PinEvent.on(peer, PinEvent.Kind.PINNED, "", now));
     } else if (found.held() && status == PlacementStatus.PINNED && SurplusRule.hasLeaving(pin)) {
-      // The unpin waits for this result; see SurplusRule.toHash.
+      // The unpin waits for this result; see Assessment.checksToUnpin.
       placements.put(peer, placement.observed(PlacementStatus.PINNED, now, null));
     } else {
       return unchanged(pin);

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// Assigns a pin to the peers that its requests need and schedules an unpin on all other peers.
 public final class PlacementRules {
 
+  private static final String DRAINING = "the peer is draining and has found no source";
+
   private PlacementRules() {}
 
   /// Peers that have the pin already and are assigned it again.
@@ -54,13 +56,21 @@ public final class PlacementRules {
         PinRules.assign(pin, assign, pin.updated(), pin.version() + 1).after(), pin);
   }
 
-  /// Returns whether a peer has unfinished work on a pin although it is outside all its classes.
-  public static boolean fetchesOutside(Pin pin, String peer, Topology topology) {
+  /// Returns whether a peer has unfinished work on a pin, but must not fetch any block for it. It
+  /// is outside all classes of the pin, or it is draining and has found no source.
+  public static boolean mustNotFetch(Pin pin, String peer, Topology topology) {
     Placement placement = pin.placements().get(peer);
     return placement != null
-        && !pin.spec().userAllocations().isEmpty()
         && isFetching(placement)
-        && topology.isOutside(Requirement.of(pin), peer);
+        && (isOutside(pin, peer, topology) || endsWithDrain(pin, peer, topology));
+  }
+
+  private static boolean isOutside(Pin pin, String peer, Topology topology) {
+    return !pin.spec().userAllocations().isEmpty() && topology.isOutside(Requirement.of(pin), peer);
+  }
+
+  private static boolean endsWithDrain(Pin pin, String peer, Topology topology) {
+    return topology.isDraining(peer) && Replicas.isFruitless(pin, peer);
   }
 
   /// Returns whether a peer with unknown tags has work that only the peers of a class may do. A
@@ -132,9 +142,8 @@ public final class PlacementRules {
     events.add(PinEvent.on(entry.getKey(), PinEvent.Kind.UNASSIGNED, "", now));
   }
 
-  /// Ends the work of a peer outside the pin's classes, after it has declined to fetch. It keeps
-  /// its
-  /// placement, without a due time, unless it has reported that it has nothing to unpin.
+  /// Ends the work of a peer that [must not fetch][#mustNotFetch], after it has declined. It keeps
+  /// its placement, without a due time, unless it has reported that it has nothing to unpin.
   ///
   /// @return null if the report is an ordinary one
   static @Nullable Change decline(Pin pin, Command.Acknowledge report, Instant now, long version) {
@@ -144,27 +153,33 @@ public final class PlacementRules {
     if (report.observation() != Command.Observation.FAILED
         || (cause != Cause.OUTSIDE && cause != Cause.OUTSIDE_AND_ABSENT)
         || fleet == null
-        || !fetchesOutside(pin, peer, fleet.topology())) {
+        || !mustNotFetch(pin, peer, fleet.topology())) {
       return null;
     }
     SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
     List<String> allocations = new ArrayList<>(pin.allocations());
     List<PinEvent> events = new ArrayList<>();
     Placement old = Objects.requireNonNull(placements.remove(peer));
+    boolean outside = isOutside(pin, peer, fleet.topology());
     if (cause == Cause.OUTSIDE) {
       placements.put(
           peer,
           new Placement(
               PlacementStatus.QUEUED,
               old.epoch(),
-              0,
-              Cause.OUTSIDE_ERROR,
+              outside ? 0 : old.attempts(),
+              outside ? Cause.OUTSIDE_ERROR : DRAINING,
               old.assigned(),
               now,
               null));
     } else {
       allocations.remove(peer);
-      events.add(PinEvent.on(peer, PinEvent.Kind.UNASSIGNED, "outside the storage class", now));
+      events.add(
+          PinEvent.on(
+              peer,
+              PinEvent.Kind.UNASSIGNED,
+              outside ? "outside the storage class" : DRAINING,
+              now));
     }
     return PinRules.changed(
         pin,
@@ -172,7 +187,7 @@ public final class PlacementRules {
         events);
   }
 
-  /// Returns whether a peer gets no work for a placement, because it is outside the pin's classes.
+  /// Returns whether a peer gets no work for a placement, because it must not fetch.
   public static boolean isSuspended(Placement placement) {
     return ReplicaState.of(placement) == ReplicaState.SUSPENDED;
   }
@@ -199,7 +214,7 @@ public final class PlacementRules {
 
   /// @param peers the chosen peers, followed by the surplus ones that cannot be released yet
   /// @param listed the value for [Pin#allocations]
-  /// @param outside selects the peers that belong to no class of the pin
+  /// @param outside selects the peers that must not fetch the pin
   /// @param leaving the source of a directed move that is not complete, or null
   private record Allocation(
       List<String> peers,
@@ -270,7 +285,10 @@ public final class PlacementRules {
         first.storageClass().isEmpty() && first.isEverywhere() && first.tier() == null
             ? List.of()
             : peers,
-        peer -> confirmations != null && confirmations.topology().isOutside(requirements, peer),
+        peer ->
+            confirmations != null
+                && (confirmations.topology().isOutside(requirements, peer)
+                    || endsWithDrain(pin, peer, confirmations.topology())),
         moving ? leaving : null);
   }
 

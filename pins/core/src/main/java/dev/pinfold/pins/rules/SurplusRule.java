@@ -54,7 +54,7 @@ public final class SurplusRule {
     // A peer that is not live may share its daemon with one of the others.
     return assessment.suffice(assessment.safeAfter(decided), peer)
             && assessment.isLive(peer)
-            && assessment.toHash(peer, decided).isEmpty()
+            && assessment.checksToUnpin(peer, decided).isEmpty()
         ? Verdict.PROCEED
         : Verdict.WAIT;
   }

@@ -14,6 +14,7 @@ import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.allocation.Allocators;
 import dev.pinfold.pins.allocation.BalancedAllocator;
 import dev.pinfold.pins.allocation.Candidates;
+import dev.pinfold.pins.assessment.ReplicaState;
 import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.hosts.HostState;
 import dev.pinfold.pins.hosts.PoolReport;
@@ -22,6 +23,7 @@ import dev.pinfold.pins.quotas.RootMeasurements;
 import dev.pinfold.pins.quotas.SizeDisputes;
 import dev.pinfold.pins.reconcile.PendingUploads;
 import dev.pinfold.pins.reconcile.Reconciler;
+import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.rules.DirectRules;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.PlacementRules;
@@ -77,6 +79,7 @@ public final class PeerWork {
   private final SizeDisputes sizeDisputes;
   private final FetchLimits fetchLimits;
   private final RootMeasurements roots;
+  private final Retentions retentions;
   private final ServiceSettings settings;
   private final Reconciler reconciler;
   private final RestoreMark mark;
@@ -127,6 +130,7 @@ public final class PeerWork {
             wiring.retentions(),
             clock);
     this.roots = wiring.roots();
+    this.retentions = wiring.retentions();
     this.settings = settings;
     this.reconciler = sweeps.reconciler();
     this.mark = mark;
@@ -257,7 +261,8 @@ public final class PeerWork {
     Placement placement = pin.placements().get(peer);
     return known != null
         && placement != null
-        && peers.host(known).needsCheck(pin, placement, mayHaveLeftovers(peer));
+        && (peers.host(known).needsCheck(pin, placement, mayHaveLeftovers(peer))
+            || (ReplicaState.of(placement).isArriving() && retentions.awaitsHash(pin)));
   }
 
   /// Returns whether a peer's daemon may have damaged blocks of earlier work: a power failure can
@@ -334,7 +339,7 @@ public final class PeerWork {
         arrivals,
         peers::confirmations,
         pin -> peers.sharesDaemon(peer) || outside.awaitsHeartbeat(peer, pin),
-        (keeper, pins) -> peers.checks().requestUnlessPending(keeper, pins, now),
+        (check, pins) -> peers.checks().requestUnlessPending(check, pins, now),
         peer,
         now);
   }

@@ -11,6 +11,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.assessment.ReplicaCheck;
 import dev.pinfold.pins.records.RecordKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +42,7 @@ public final class PinChecks {
 
   private static final String ALL = "all";
   private static final String CIDS = "cids";
+  private static final String HASHED = "hashed";
 
   /// More pending checks than this are replaced by a full verification.
   private static final int CIDS_MAX = 1_000;
@@ -51,7 +54,23 @@ public final class PinChecks {
   /// The checks that one peer has to run.
   ///
   /// @param all whether to verify all of its pins
-  public record Pending(boolean all, Map<Cid, PinMode> cids) {}
+  /// @param hashed those of `cids` whose blocks need not be hashed again
+  public record Pending(boolean all, Map<Cid, PinMode> cids, Set<Cid> hashed) {
+
+    private static Pending none() {
+      return new Pending(false, new LinkedHashMap<>(), new LinkedHashSet<>());
+    }
+
+    /// Adds a check. A deep one replaces a shallow one, but not the reverse.
+    private void add(Cid cid, PinMode mode, boolean deep) {
+      boolean first = cids.put(cid, mode) == null;
+      if (deep) {
+        hashed.remove(cid);
+      } else if (first) {
+        hashed.add(cid);
+      }
+    }
+  }
 
   private record Check(String peer, Cid cid) {}
 
@@ -62,7 +81,7 @@ public final class PinChecks {
   /// The first requests of [#requestUnlessPending] to the peers that send heartbeats to this
   /// server.
   /// A write for each would cost more than the move that needs the check. Guarded by this object.
-  private final Map<String, Map<Cid, PinMode>> local = new HashMap<>();
+  private final Map<String, Pending> local = new HashMap<>();
 
   /// For each waiting caller, the checks without a result. Guarded by this object.
   private final Set<Set<Check>> awaited = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -76,20 +95,22 @@ public final class PinChecks {
     update(
         peer,
         json -> {
-          if (json.withObjectProperty(CIDS).put(cid.toString(), mode.name()).size() > CIDS_MAX) {
-            json.put(ALL, true).remove(CIDS);
+          add(json, cid, mode, true);
+          if (json.path(CIDS).size() > CIDS_MAX) {
+            json.put(ALL, true).remove(List.of(CIDS, HASHED));
           }
         });
   }
 
   /// Requests checks for a caller that keeps asking until it has the results. Checks that were
   /// requested recently, or that exceed the limit, are skipped.
-  void requestUnlessPending(String peer, List<Pin> pins, Instant now) {
+  void requestUnlessPending(ReplicaCheck check, List<Pin> pins, Instant now) {
+    String peer = check.peer();
     List<Pin> due = new ArrayList<>();
     for (Pin pin : pins) {
       Instant last = requested.getIfPresent(new Check(peer, pin.cid()));
       if (last == null
-          ? !requestLocally(peer, pin, now)
+          ? !requestLocally(check, pin, now)
           : Duration.between(last, now).abs().compareTo(RETRY) >= 0) {
         due.add(pin);
       }
@@ -97,30 +118,39 @@ public final class PinChecks {
     if (!due.isEmpty()) {
       update(
           peer,
-          json -> {
-            ObjectNode cids = json.withObjectProperty(CIDS);
-            due.stream()
-                .limit(Math.max(0, CIDS_MAX - cids.size()))
-                .forEach(pin -> cids.put(pin.cid().toString(), pin.mode().name()));
-          });
+          json ->
+              due.stream()
+                  .limit(Math.max(0, CIDS_MAX - json.path(CIDS).size()))
+                  .forEach(pin -> add(json, pin.cid(), pin.mode(), check.deep())));
       due.forEach(pin -> requested.put(new Check(peer, pin.cid()), now));
     }
   }
 
+  private static void add(ObjectNode json, Cid cid, PinMode mode, boolean deep) {
+    String key = cid.toString();
+    if (deep && json.get(HASHED) instanceof ObjectNode hashed) {
+      hashed.remove(key);
+    } else if (!deep && !json.path(CIDS).has(key)) {
+      json.withObjectProperty(HASHED).put(key, true);
+    }
+    json.withObjectProperty(CIDS).put(key, mode.name());
+  }
+
   /// Returns false if the peer has sent no heartbeat to this server, or has too many checks.
-  private synchronized boolean requestLocally(String peer, Pin pin, Instant now) {
-    Map<Cid, PinMode> cids = local.get(peer);
-    if (cids == null || cids.size() >= CIDS_MAX) {
+  private synchronized boolean requestLocally(ReplicaCheck check, Pin pin, Instant now) {
+    Pending pending = local.get(check.peer());
+    if (pending == null || pending.cids().size() >= CIDS_MAX) {
       return false;
     }
-    cids.put(pin.cid(), pin.mode());
-    requested.put(new Check(peer, pin.cid()), now);
+    pending.add(pin.cid(), pin.mode(), check.deep());
+    requested.put(new Check(check.peer(), pin.cid()), now);
     return true;
   }
 
   /// Drops the checks in memory for a peer that was removed or now uses another server.
   synchronized void forget(String peer) {
-    Objects.requireNonNullElse(local.remove(peer), Map.<Cid, PinMode>of())
+    Objects.requireNonNullElseGet(local.remove(peer), Pending::none)
+        .cids()
         .keySet()
         .forEach(cid -> requested.invalidate(new Check(peer, cid)));
   }
@@ -143,15 +173,15 @@ public final class PinChecks {
 
   /// Removes and returns the pending checks of a peer, or returns null if it has none.
   @Nullable Pending take(String peer) {
-    Pending pending =
-        Objects.requireNonNullElseGet(
-            takeStored(peer), () -> new Pending(false, new LinkedHashMap<>()));
+    Pending pending = Objects.requireNonNullElseGet(takeStored(peer), Pending::none);
     synchronized (this) {
-      Map<Cid, PinMode> cids = local.computeIfAbsent(peer, _ -> new LinkedHashMap<>());
-      cids.entrySet().stream()
-          .limit(Math.max(0, CIDS_MAX - pending.cids().size()))
-          .forEach(check -> pending.cids().put(check.getKey(), check.getValue()));
-      cids.keySet().removeAll(pending.cids().keySet());
+      Pending own = local.computeIfAbsent(peer, _ -> Pending.none());
+      for (Cid cid : List.copyOf(own.cids().keySet())) {
+        if (pending.cids().size() < CIDS_MAX) {
+          pending.add(
+              cid, Objects.requireNonNull(own.cids().remove(cid)), !own.hashed().remove(cid));
+        }
+      }
     }
     return pending.all() || !pending.cids().isEmpty() ? pending : null;
   }
@@ -170,12 +200,15 @@ public final class PinChecks {
           return null;
         });
     JsonNode json = read(taken[0]);
-    Map<Cid, PinMode> cids = new LinkedHashMap<>();
-    json.path(CIDS)
-        .properties()
-        .forEach(
-            one -> cids.put(Cid.parse(one.getKey()), PinMode.valueOf(one.getValue().asText())));
-    return new Pending(json.path(ALL).asBoolean(), cids);
+    Pending pending =
+        new Pending(json.path(ALL).asBoolean(), new LinkedHashMap<>(), new LinkedHashSet<>());
+    for (Map.Entry<String, JsonNode> one : json.path(CIDS).properties()) {
+      pending.add(
+          Cid.parse(one.getKey()),
+          PinMode.valueOf(one.getValue().asText()),
+          !json.path(HASHED).has(one.getKey()));
+    }
+    return pending;
   }
 
   private static JsonNode read(byte[] json) {

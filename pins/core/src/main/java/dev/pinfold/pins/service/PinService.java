@@ -43,6 +43,7 @@ import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.rules.Texts;
 import dev.pinfold.pins.work.Arrivals;
+import dev.pinfold.pins.work.EvidenceRequests;
 import dev.pinfold.pins.work.PinWriter;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -74,6 +75,7 @@ public final class PinService {
   private final ByteQuotas byteQuotas;
   private final PinWriter writer;
   private final Retentions retentions;
+  private final EvidenceRequests evidence;
   private final ShardedContent sharded;
   private final ConfirmedClock confirmedClock;
   private final Wiring wiring;
@@ -106,11 +108,17 @@ public final class PinService {
               arrivals.requestHeartbeat(peer);
             },
             clock);
+    this.evidence =
+        new EvidenceRequests(
+            arrivals,
+            peers::confirmations,
+            (check, pins) -> peers.checks().requestUnlessPending(check, pins, clock.instant()),
+            clock);
     this.retentions =
         new Retentions(
             writer,
             store,
-            arrivals,
+            evidence,
             peers::confirmations,
             roots::request,
             new NameRecords(registry),
@@ -262,7 +270,12 @@ public final class PinService {
 
   /// Asks the holders of a pin whose replicas are not known to be on disk for an early heartbeat.
   public void requestSyncs(Pin pin) {
-    wiring.arrivals().requestSyncs(pin, peers.confirmations(), clock.instant());
+    evidence.forSyncs(pin);
+  }
+
+  /// Returns the requests to peers for hashes and syncs.
+  public EvidenceRequests evidence() {
+    return evidence;
   }
 
   // ---- asking

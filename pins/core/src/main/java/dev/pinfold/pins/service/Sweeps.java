@@ -4,6 +4,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.allocation.JoinGracePeriod;
+import dev.pinfold.pins.assessment.ReplicaCheck;
 import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.hosts.PeerModes;
 import dev.pinfold.pins.hosts.PeerSpace;
@@ -138,8 +139,8 @@ public final class Sweeps {
     }
 
     @Override
-    public void requestChecks(String peer, List<Pin> pins) {
-      peers.checks().requestUnlessPending(peer, pins, now());
+    public void requestChecks(ReplicaCheck check, List<Pin> pins) {
+      peers.checks().requestUnlessPending(check, pins, now());
     }
 
     @Override

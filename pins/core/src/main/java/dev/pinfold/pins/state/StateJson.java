@@ -1,7 +1,6 @@
 package dev.pinfold.pins.state;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -9,17 +8,22 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.deser.std.StdDelegatingDeserializer;
 import com.fasterxml.jackson.databind.deser.std.StdScalarDeserializer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.StdDelegatingSerializer;
 import com.fasterxml.jackson.databind.ser.std.StdScalarSerializer;
+import com.fasterxml.jackson.databind.util.StdConverter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Serializes [state lines][StateLine] and jobs as JSON. The field names are the names of the
 /// record components, so renaming a component changes the stored format.
@@ -27,9 +31,44 @@ public final class StateJson {
 
   static final JsonMapper MAPPER = mapper();
 
-  /// Imported replicas have to be confirmed again anyway, and release 1.0.0 rejects the field.
-  @JsonIgnoreProperties("evidence")
-  private interface WithoutEvidence {}
+  /// A placement with its evidence as an [EvidenceNote].
+  private record StoredPlacement(
+      PlacementStatus status,
+      long epoch,
+      int attempts,
+      String error,
+      Instant assigned,
+      Instant observed,
+      @Nullable Instant due) {}
+
+  private static final class Encoder extends StdConverter<Placement, StoredPlacement> {
+    @Override
+    public StoredPlacement convert(Placement value) {
+      return new StoredPlacement(
+          value.status(),
+          value.epoch(),
+          value.attempts(),
+          EvidenceNote.write(value),
+          value.assigned(),
+          value.observed(),
+          value.due());
+    }
+  }
+
+  private static final class Decoder extends StdConverter<StoredPlacement, Placement> {
+    @Override
+    public Placement convert(StoredPlacement value) {
+      return EvidenceNote.read(
+          new Placement(
+              value.status,
+              value.epoch,
+              value.attempts,
+              value.error,
+              value.assigned,
+              value.observed,
+              value.due));
+    }
+  }
 
   private StateJson() {}
 
@@ -56,7 +95,10 @@ public final class StateJson {
     text(texts, RequestId.class, text -> RequestId.parse(text).orElseThrow());
     return JsonMapper.builder()
         .addModule(texts)
-        .addMixIn(Placement.class, WithoutEvidence.class)
+        .addModule(
+            new SimpleModule("placements")
+                .addSerializer(Placement.class, new StdDelegatingSerializer(new Encoder()))
+                .addDeserializer(Placement.class, new StdDelegatingDeserializer<>(new Decoder())))
         .visibility(PropertyAccessor.GETTER, Visibility.NONE)
         .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
         .visibility(PropertyAccessor.FIELD, Visibility.ANY)

@@ -204,9 +204,11 @@ record VersionWriter(Services services, NameRecords records) {
         || services.pins().isDenied(version.cid())) {
       return false;
     }
-    boolean safe = Assessment.of(pin, services.peers().confirmations(), now).isSafeFor(pin, ref);
+    Instant since = Instant.ofEpochMilli(version.request().millis());
+    boolean safe =
+        Assessment.of(pin, services.peers().confirmations(), now).isSafeFor(pin, ref, since);
     if (!safe) {
-      services.pins().requestSyncs(pin);
+      services.pins().evidence().forRequest(pin, ref, since);
     }
     return safe;
   }

@@ -1,9 +1,6 @@
 package dev.pinfold.pins.work;
 
 import dev.pinfold.model.Cid;
-import dev.pinfold.model.Pin;
-import dev.pinfold.pins.Confirmations;
-import dev.pinfold.pins.assessment.Assessment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -143,10 +140,5 @@ public final class Arrivals {
         TimeUnit.NANOSECONDS.timedWait(mailbox, end - System.nanoTime());
       }
     }
-  }
-
-  /// Asks the holders of a pin whose replicas are not known to be on disk for an early heartbeat.
-  public void requestSyncs(Pin pin, Confirmations confirmations, Instant now) {
-    Assessment.of(pin, confirmations, now).unsynced().forEach(peer -> requestSync(peer, now));
   }
 }

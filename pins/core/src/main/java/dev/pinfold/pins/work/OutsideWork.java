@@ -13,8 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Keeps peers from fetching content outside its storage classes. Their daemons may already have
-/// it, so an agent that can pin without fetching gets the work, and the others do not.
+/// Keeps peers from fetching content outside its storage classes, and ends the fruitless fetches of
+/// draining peers. Their daemons may already have the content, so an agent that can pin without
+/// fetching gets the work, and the others do not.
 ///
 /// Thread-safe.
 public final class OutsideWork {
@@ -39,7 +40,7 @@ public final class OutsideWork {
 
   /// Returns whether a peer must not fetch any block for its unfinished placement.
   public boolean isOutside(String peer, Pin pin) {
-    return PlacementRules.fetchesOutside(pin, peer, fleet.get().topology());
+    return PlacementRules.mustNotFetch(pin, peer, fleet.get().topology());
   }
 
   /// Returns whether work has to wait for a heartbeat that states the agent's ability.

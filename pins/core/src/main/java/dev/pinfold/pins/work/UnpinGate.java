@@ -6,6 +6,7 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.assessment.ReplicaCheck;
 import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.rules.SurplusRule;
 import java.time.Duration;
@@ -29,21 +30,21 @@ public final class UnpinGate {
   private final Arrivals arrivals;
   private final Supplier<Confirmations> confirmed;
   private final Predicate<Pin> withheld;
-  private final BiConsumer<String, List<Pin>> requestChecks;
+  private final BiConsumer<ReplicaCheck, List<Pin>> requestChecks;
   private final String peer;
   private final Instant now;
   private final Set<Cid> needed = new LinkedHashSet<>();
-  private final Map<String, List<Pin>> checks = new LinkedHashMap<>();
+  private final Map<ReplicaCheck, List<Pin>> checks = new LinkedHashMap<>();
   private final Set<String> awaited = new LinkedHashSet<>();
 
   /// @param withheld selects the work that the peer does not get for other reasons
-  /// @param requestChecks asks a peer to hash its replicas of some pins
+  /// @param requestChecks asks a peer to check its replicas of some pins
   public UnpinGate(
       PinWriter writer,
       Arrivals arrivals,
       Supplier<Confirmations> confirmed,
       Predicate<Pin> withheld,
-      BiConsumer<String, List<Pin>> requestChecks,
+      BiConsumer<ReplicaCheck, List<Pin>> requestChecks,
       String peer,
       Instant now) {
     this.writer = writer;
@@ -77,8 +78,8 @@ public final class UnpinGate {
           pin.placements().keySet().stream()
               .filter(other -> !SurplusRule.isLeaving(pin, other))
               .forEach(awaited::add);
-          for (String keeper : assessment.toHash(peer, decided)) {
-            checks.computeIfAbsent(keeper, _ -> new ArrayList<>()).add(pin);
+          for (ReplicaCheck check : assessment.checksToUnpin(peer, decided)) {
+            checks.computeIfAbsent(check, _ -> new ArrayList<>()).add(pin);
           }
         }
         case PROCEED -> {}

@@ -277,14 +277,14 @@ final class FairQueueTest {
       assertEquals(List.of(), stage.work.work("a", 1, PER_GROUP, Duration.ofMinutes(1)));
       pending = stage.work.takeChecks("a");
     }
-    assertEquals(new PinChecks.Pending(false, Map.of(cid, PinMode.RECURSIVE)), pending);
+    assertEquals(new PinChecks.Pending(false, Map.of(cid, PinMode.RECURSIVE), Set.of()), pending);
     stage.work.verify(List.of(new Command.Verify(cid, "a", false)));
     assertNotNull(recovered.join());
     assertEquals(PlacementStatus.QUEUED, stage.pin(cid).placements().get("a").status());
     assertEquals(List.of(cid), poll());
 
     recovery.verifyAllPeers();
-    assertEquals(new PinChecks.Pending(true, Map.of()), stage.work.takeChecks("a"));
+    assertEquals(new PinChecks.Pending(true, Map.of(), Set.of()), stage.work.takeChecks("a"));
     assertNull(stage.work.takeChecks("a"));
   }
 }

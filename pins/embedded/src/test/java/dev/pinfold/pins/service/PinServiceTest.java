@@ -18,6 +18,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.Findings;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.RequestQuery;
@@ -292,8 +293,10 @@ class PinServiceTest {
     assertEquals(List.of(made.id()), requests(alice).stream().map(PinRequest::id).toList());
     String peer = stage.pin(OTHER).allocations().getFirst();
     long epoch = stage.pin(OTHER).placements().get(peer).epoch();
+    Findings hashed = new Findings(Findings.Hashed.YES, true, false);
     stage.work.acknowledge(
-        List.of(new Command.Acknowledge(OTHER, peer, epoch, Observation.PINNED, "", 1)));
+        List.of(
+            new Command.Acknowledge(OTHER, peer, epoch, Observation.PINNED, "", 1, null, hashed)));
     stage.elapse(Duration.ofSeconds(10), peer);
     stage.housekeeping.round();
     assertTrue(stage.pin(CID).isReleased());

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,12 +14,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the retention of replaced roots while sizes are unknown.
+/// Tests the retention of replaced roots while sizes and hashes are unknown.
 class ReplacedRootsTest {
 
   private static final String PEER = "a";
@@ -47,7 +49,7 @@ class ReplacedRootsTest {
     }
   }
 
-  /// Replaces the old root, and reports the successor as pinned without a size.
+  /// Replaces the old root, and reports the successor as pinned without a size or a hash.
   private void replace(Cid successor, PinMode mode) {
     run();
     Owner owner = stage.owners.create("o", Quota.UNLIMITED);
@@ -62,12 +64,18 @@ class ReplacedRootsTest {
     run();
   }
 
+  private void hash(Cid cid) {
+    assertEquals(Set.of(cid), stage.work.takeChecks(PEER).cids().keySet());
+    stage.work.verify(List.of(new Command.Verify(cid, PEER, true)));
+    run();
+  }
+
   private boolean isRetained() {
     return !stage.pin(OLD).isReleased();
   }
 
   @Test
-  void replace_successorHasNoSize_retainsTheRootUntilTheSizeArrives() {
+  void replace_successorWasOnlyMeasured_retainsTheRootUntilItIsHashed() {
     replace(NEW, PinMode.RECURSIVE);
     assertTrue(isRetained());
 
@@ -75,12 +83,16 @@ class ReplacedRootsTest {
     stage.work.acknowledge(
         List.of(new Command.Acknowledge(NEW, PEER, epoch, Observation.PINNED, "", 10)));
     run();
+    assertTrue(isRetained());
+
+    hash(NEW);
     assertFalse(isRetained());
   }
 
   @Test
   void replace_emptySuccessor_releasesTheRoot() {
     replace(EMPTY, PinMode.RECURSIVE);
+    hash(EMPTY);
     assertFalse(isRetained());
   }
 
@@ -111,6 +123,7 @@ class ReplacedRootsTest {
   @Test
   void replace_directSuccessor_releasesTheRoot() {
     replace(NEW, PinMode.DIRECT);
+    hash(NEW);
     assertFalse(isRetained());
   }
 }

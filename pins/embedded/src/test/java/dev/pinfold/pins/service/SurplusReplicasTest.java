@@ -14,6 +14,7 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.Findings;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.hosts.HostReport;
@@ -94,6 +95,43 @@ class SurplusReplicasTest {
   private void hash(String peer) {
     stage.clock.advance(Duration.ofMillis(1));
     stage.work.verify(List.of(new Command.Verify(CID, peer, true)));
+  }
+
+  @Test
+  void work_copyWasHashedByItsFetch_needsOnlyAFreshConfirmation() throws InterruptedException {
+    prefer("b");
+    long epoch = stage.pin(CID).placements().get("b").epoch();
+    Findings findings = new Findings(Findings.Hashed.YES, true, false);
+    stage.work.acknowledge(
+        List.of(
+            new Command.Acknowledge(CID, "b", epoch, Observation.PINNED, "", 1, null, findings)));
+    run(20, "a", "b", "c");
+
+    assertEquals(List.of(), stage.work.work("a", 1, Duration.ZERO));
+    assertEquals(Set.of(CID), stage.work.takeChecks("b").hashed());
+
+    Findings shallow = new Findings(Findings.Hashed.NO, true, false);
+    stage.work.verify(List.of(new Command.Verify(CID, "b", true, null, shallow)));
+    run(10, "a", "b", "c");
+    assertEquals(1, stage.work.work("a", 1, Duration.ZERO).size());
+  }
+
+  @Test
+  void work_hashPredatesTheDecision_requestsANewHash() throws InterruptedException {
+    prefer("a", "b");
+    stage.tell(CID, "b", Observation.PINNED);
+    hash("b");
+    run(10, "a", "b", "c");
+    prefer("b");
+    run(20, "a", "b", "c");
+    assertEquals(List.of(), stage.work.work("a", 1, Duration.ZERO));
+    PinChecks.Pending checks = stage.work.takeChecks("b");
+    assertEquals(List.of(Set.of(CID), Set.of()), List.of(checks.cids().keySet(), checks.hashed()));
+
+    Findings shallow = new Findings(Findings.Hashed.NO, true, false);
+    stage.work.verify(List.of(new Command.Verify(CID, "b", true, null, shallow)));
+    run(10, "a", "b", "c");
+    assertEquals(List.of(), stage.work.work("a", 1, Duration.ZERO));
   }
 
   private static Peer onDaemon(String peer, String daemon) {

@@ -142,6 +142,7 @@ abstract class ClassesContract extends ContractSection {
       for (int steps = 0; housekeeping.round(); steps++) {
         assertTrue(steps < 1_000, "the background work does not end");
       }
+      regions.keySet().forEach(peer -> passChecks(services.work(), peer));
       store.pins(List.of(A, B)).stream().filter(Objects::nonNull).forEach(this::work);
     }
   }

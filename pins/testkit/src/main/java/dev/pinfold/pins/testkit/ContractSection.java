@@ -20,6 +20,7 @@ import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.PeerWork;
+import dev.pinfold.pins.service.PinChecks;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -192,5 +193,14 @@ abstract class ContractSection {
 
   static @Nullable Object detail(Problem problem, String name) {
     return problem.details().get(name);
+  }
+
+  /// Reports that a peer has run the requested checks, and found its replicas intact.
+  static void passChecks(PeerWork work, String peer) {
+    PinChecks.Pending checks = work.takeChecks(peer);
+    if (checks != null) {
+      work.verify(
+          checks.cids().keySet().stream().map(cid -> new Command.Verify(cid, peer, true)).toList());
+    }
   }
 }

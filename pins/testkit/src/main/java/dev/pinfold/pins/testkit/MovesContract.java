@@ -18,7 +18,9 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Allocator;
+import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.Findings;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
@@ -80,8 +82,18 @@ abstract class MovesContract extends ContractSection {
     done(keyed(ALICE, cid, full, ON_AB));
     done(another(BOB, cid, Samples.some(1, 2).toBuilder().mode(PinMode.DIRECT).build(), ON_AB));
     clock.advance(Duration.ofMillis(3));
-    done(told(cid, "a", Observation.FAILED));
+    done(
+        new Command.Acknowledge(
+            cid,
+            "a",
+            placement(cid, "a").epoch(),
+            Observation.FAILED,
+            "the replica is damaged",
+            0));
     done(told(cid, "b", Observation.PINNED));
+    clock.advance(Duration.ofMillis(2));
+    done(new Command.Verify(cid, "b", true, null, new Findings(Findings.Hashed.YES, true, false)));
+    assertEquals(clock.instant(), placement(cid, "b").evidence().hashed());
     return image(cid);
   }
 

@@ -383,6 +383,14 @@ abstract class PlacementsContract extends ContractSection {
     assertEquals(Evidence.DAMAGED, placement(CID, "a").evidence());
   }
 
+  @Test
+  void failedFetchWithIntactBlocks_endsTheDamageOfContentThatWasNeverStored() {
+    done(keyed(ALICE, CID, ONE, ON_A));
+    done(reported(Observation.FAILED, "the replica is damaged: block b", Findings.NONE));
+    done(reported(Observation.FAILED, "timeout", new Findings(Findings.Hashed.YES, false, false)));
+    assertEquals(Evidence.NONE, placement(CID, "a").evidence());
+  }
+
   // ---- drift
 
   @Test

@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.base.ErrorCodes;
-import dev.pinfold.base.Problem;
-import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
@@ -19,6 +16,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.Findings;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
@@ -27,6 +25,7 @@ import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
+import dev.pinfold.pins.service.PinChecks;
 import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.RequestSearch;
 import dev.pinfold.pins.service.ServiceSettings;
@@ -40,6 +39,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -140,13 +140,27 @@ abstract class ReplacementsContract extends ContractSection {
 
   private void report(Cid cid, String peer, Observation observation) {
     Command.Acknowledge report =
-        observation == Observation.PINNED
-            ? new Command.Acknowledge(cid, peer, placement(cid, peer).epoch(), observation, "", 1)
-            : told(cid, peer, observation);
+        observation == Observation.PINNED ? fetched(cid, peer) : told(cid, peer, observation);
     services.work().acknowledge(List.of(report)).getFirst().orThrow();
     clock.advance(Duration.ofMillis(1));
     heartbeat(peer, "");
     housekeeping();
+  }
+
+  /// Returns the report of an agent, which hashes a replica only if its work item asks for that.
+  private Command.Acknowledge fetched(Cid cid, String peer) {
+    boolean hashed = services.work().needsCheck(peer, pin(cid));
+    Findings findings =
+        new Findings(hashed ? Findings.Hashed.YES : Findings.Hashed.NO, true, false);
+    return new Command.Acknowledge(
+        cid, peer, placement(cid, peer).epoch(), Observation.PINNED, "", 1, null, findings);
+  }
+
+  /// Lets the peers hash the replicas that a release waits for.
+  private void hashReplicas() {
+    pass(Duration.ofSeconds(5));
+    PEERS.forEach(peer -> passChecks(services.work(), peer));
+    pass(Duration.ofSeconds(5));
   }
 
   private void reportOneCopy(Cid cid, int index) {
@@ -218,7 +232,7 @@ abstract class ReplacementsContract extends ContractSection {
   void aReportToAnotherServerReleasesTheRoot() {
     replace(pinned(alice, A, ONE), B, ONE);
     String peer = peersOf(B).getFirst();
-    done(new Command.Acknowledge(B, peer, placement(B, peer).epoch(), Observation.PINNED, "", 1));
+    done(fetched(B, peer));
     pass(Duration.ofSeconds(5));
     assertReleased(A);
   }
@@ -249,7 +263,8 @@ abstract class ReplacementsContract extends ContractSection {
     heartbeat(peersOf(B).getFirst(), "connection refused");
     replace(old, B, ONE);
     assertEquals(1, copies(A));
-    pass(Duration.ofSeconds(5));
+
+    hashReplicas();
     assertReleased(A);
   }
 
@@ -319,10 +334,28 @@ abstract class ReplacementsContract extends ContractSection {
   }
 
   @Test
-  void aCidThatIsAlreadyPinnedNeedsNoRetention() {
+  void replace_successorWasHashedEarlier_retainsTheRootUntilANewHash() {
     pinned(bob, B, ONE);
-    services.pins().replace(alice, pinned(alice, A, ONE).id(), B, ONE, null);
+    String holder = peersOf(B).getFirst();
+    done(new Command.Verify(B, holder, true));
+    PinRequest next = replace(pinned(alice, A, ONE), B, ONE);
+    pass(Duration.ofSeconds(5));
+    assertEquals(1, copies(A));
+    assertEquals(
+        new PinChecks.Pending(false, Map.of(B, next.spec().mode()), Set.of()),
+        services.work().takeChecks(holder));
+
+    services.work().verify(List.of(new Command.Verify(B, holder, true)));
+    pass(Duration.ofSeconds(5));
     assertReleased(A);
+  }
+
+  @Test
+  void replace_newContent_isHashedWithItsFetchAndNotAgain() {
+    replace(pinned(alice, A, ONE), B, ONE);
+    reportOneCopy(B, 0);
+    assertReleased(A);
+    assertNull(services.work().takeChecks(peersOf(B).getFirst()));
   }
 
   @Test
@@ -331,6 +364,7 @@ abstract class ReplacementsContract extends ContractSection {
     replace(pinned(alice, A, TWO), B, TWO);
     assertEquals(2, copies(A));
     peersOf(B).forEach(peer -> report(B, peer, Observation.PINNED));
+    hashReplicas();
     assertReleased(A);
   }
 
@@ -431,29 +465,6 @@ abstract class ReplacementsContract extends ContractSection {
     housekeeping();
     assertEquals(1, copies(A));
     reportOneCopy(B, 0);
-    assertReleased(A);
-  }
-
-  @Test
-  void replace_pinnedCidAndTheReleaseOfTheRootFails_succeedsAndReleasesLater() {
-    pinned(alice, B, ONE);
-    PinRequest old = pinned(bob, A, ONE);
-    AtomicInteger failures = new AtomicInteger(store.hasTransactions() ? 1 : 0);
-    services =
-        servicesOn(
-            proxy(
-                (_, method, arguments) -> {
-                  if (method.getName().equals("apply") && failures.getAndDecrement() > 0) {
-                    throw new ProblemException(
-                        Problem.of(Problem.Kind.UNAVAILABLE, ErrorCodes.OVERLOADED, "injected"));
-                  }
-                  return method.invoke(store, arguments);
-                }));
-    heartbeats();
-    services.pins().replace(bob, old.id(), B, ONE, null);
-    assertNull(store.request(old.id()));
-    assertEquals(store.hasTransactions(), !pin(A).isReleased());
-    housekeeping();
     assertReleased(A);
   }
 

@@ -149,12 +149,13 @@ abstract class UsageContract extends ContractSection {
     return Objects.requireNonNull(services.pins().want(owner, wish).request()).id();
   }
 
-  /// Waits until new replicas count as written to disk.
+  /// Waits until new replicas are hashed and count as written to disk.
   private void releaseRetentions() {
     for (int i = 0; i < 15; i++) {
       pass(Duration.ofSeconds(10));
+      services.housekeeping().round();
+      passChecks(services.work(), PEER);
     }
-    services.housekeeping().round();
   }
 
   private List<RequestId> failed(Owner owner) {

@@ -12,6 +12,7 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Findings;
 import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.assessment.Cause;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.hosts.PoolReport;
@@ -24,6 +25,7 @@ import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Scrubs;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -269,7 +271,7 @@ abstract class ReconcilerCases extends FleetSection {
   }
 
   @Test
-  void drain_contentWithoutAProvider_isSafeDuringTheFirstAttempt() {
+  void drain_contentWithoutAProvider_endsTheFetchBeforeItIsSafe() {
     fleet.join("r", "a", "b");
     Stream.of("a", "b").forEach(peer -> fleet.host(peer).working = false);
     Cid cid = Samples.v1(1);
@@ -284,7 +286,39 @@ abstract class ReconcilerCases extends FleetSection {
             new Command.Acknowledge(
                 cid, "a", epoch, Command.Observation.PINNING, "no provider found for 9 s", 0))
         .orThrow();
+    fleet.until(() -> placement(cid, "a").epoch() > epoch);
+    fleet.run(5);
+    assertEquals(ModeChanges.DrainState.COPYING, drain("a").state());
+    assertTrue(fleet.services.work().outside().isOutside("a", pin(cid)));
+
+    String absent = Cause.OUTSIDE_PREFIX + " and lacks it";
+    fleet
+        .services
+        .work()
+        .acknowledge(
+            List.of(
+                new Command.Acknowledge(
+                    cid, "a", placement(cid, "a").epoch(), Command.Observation.FAILED, absent, 0)));
     awaitSafe("a");
+    assertEquals(Set.of("b"), pin(cid).placements().keySet());
+  }
+
+  @Test
+  void drain_agentCannotEndItsFetch_getsNoFurtherAttemptUntilTheDrainIsCancelled() {
+    fleet.join("r", "a");
+    fleet.host("a").working = false;
+    Cid cid = Samples.v1(1);
+    store.apply(keyed(ALICE, cid, Samples.some(1, 1), Samples.firstOf("a"))).orThrow();
+    done(told(cid, "a", Command.Observation.FAILED));
+    fleet.run(1);
+    set(PeerMode.DRAINING, "a");
+    fleet.host("a").working = true;
+    awaitSafe("a");
+    fleet.run(5);
+    assertEquals(List.of(), fleet.holders(cid));
+
+    set(PeerMode.ACTIVE, "a");
+    fleet.until(() -> fleet.copies(cid) == 1);
   }
 
   @Test
@@ -304,7 +338,10 @@ abstract class ReconcilerCases extends FleetSection {
   void unreplicatedUploads_temporaryPin_isListedUntilAPeerHasIt() {
     fleet.join("r", "a", "b");
     Cid cid = Samples.v1(1);
-    RecordKind.SERVER.put(registry, PendingUploads.ROOT_KEY + "a " + cid, new byte[] {'{', '}'});
+    RecordKind.SERVER.put(
+        registry,
+        PendingUploads.ROOT_KEY + "a " + cid,
+        "{\"at\":0}".getBytes(StandardCharsets.UTF_8));
     store.apply(keyed(ALICE, cid, Samples.some(1, 1), Samples.firstOf("b"))).orThrow();
     assertEquals(List.of(cid), reconciler().modes().unreplicatedUploads(List.of("a")));
     assertEquals(List.of(), reconciler().modes().unreplicatedUploads(List.of("b")));

@@ -18,6 +18,7 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.Findings;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.Submission;
@@ -133,9 +134,10 @@ class StateTest {
                         pin.placements().get("a").status().intent() == PinIntent.HELD
                             ? (random.nextInt(3) == 0 ? Observation.FAILED : Observation.PINNED)
                             : Observation.UNPINNED,
-                        "why \"not\"",
+                        i % 3 == 0 ? "the replica is damaged" : "why \"not\"",
                         7,
-                        ON_AB));
+                        ON_AB,
+                        new Findings(Findings.Hashed.YES, i % 2 == 0, false)));
           }
         }
       }

@@ -32,10 +32,10 @@ public final class Daemon {
   /// The reads that have failed their checksum.
   public long failedReads;
 
-  public boolean isolated;
+  /// How often an agent has read each block, to hash or to measure it.
+  public final Map<Multihash, Integer> inspections = new HashMap<>();
 
-  /// When the daemon last completed a pin of each CID.
-  public final Map<Cid, Long> lastPinned = new HashMap<>();
+  public boolean isolated;
 
   /// The CIDs on the daemon's own denylist. It rejects the calls that name one.
   public final Set<Cid> blocked = new HashSet<>();
@@ -208,7 +208,7 @@ public final class Daemon {
       disk.pins.remove(root.alone());
       disk.pins.add(root);
       swarm.everPinned.putIfAbsent(root.cid(), swarm.scheduler.now());
-      lastPinned.put(root.cid(), swarm.scheduler.now());
+
     } finally {
       pinLock.readLock().unlock();
     }

@@ -142,6 +142,7 @@ public final class RpcHandler {
       case "block/get" -> {
         detect(cid().multihash());
         chunk(block());
+        daemon.inspections.merge(cid().multihash(), 1, Integer::sum);
       }
       case "block/put" -> put(body);
       case "cat" -> cat();
@@ -251,6 +252,9 @@ public final class RpcHandler {
     if (roots().stream().mapToLong(daemon::measure).sum() == 0) {
       throw new KuboError("cannot measure DAGs without bytes");
     }
+    roots().stream()
+        .flatMap(root -> root.dag().stream())
+        .forEach(block -> daemon.inspections.merge(block.cid().multihash(), 1, Integer::sum));
     array(
         "DagStats",
         roots().stream()

@@ -135,7 +135,7 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
     if (serverChoice >= world.servers.running.size()) {
       throw new ConnectException("Connection refused");
     }
-    host.lastContact = world.scheduler.now();
+
     Servers.Server server = world.servers.running.get(serverChoice);
     String target = request.target();
     if (target.contains("/exports/") || target.contains("/backup/")) {

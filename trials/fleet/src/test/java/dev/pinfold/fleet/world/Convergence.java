@@ -35,6 +35,9 @@ final class Convergence {
   private final Map<String, Long> removals = new HashMap<>();
   private boolean restored;
 
+  /// Replicas whose recursive requests a restore has erased.
+  private final Set<Replica> forgottenDags = new HashSet<>();
+
   Convergence(World world) {
     this.world = world;
   }
@@ -67,6 +70,15 @@ final class Convergence {
     assigned.stream()
         .filter(replica -> world.servers.placement(replica.peer(), replica.root()) == null)
         .forEach(abandoned::add);
+    assigned.stream()
+        .filter(
+            replica -> {
+              Pin pin = world.servers.store.pin(replica.root().cid());
+              return pin == null
+                  || (pin.mode() == PinMode.DIRECT
+                      && pin.requests().stream().noneMatch(ref -> ref.id().isBlockSize()));
+            })
+        .forEach(forgottenDags::add);
   }
 
   /// Checks the invariants that hold even with small disks and hosts that are not active.
@@ -376,13 +388,13 @@ final class Convergence {
         "is pinned on more than " + max + " daemons");
     require(
         root.dagBytes() == root.whole().dagBytes()
-            || restored
             || !layout.hasMaximum()
             || pinning(root.whole())
                 .allMatch(
                     host ->
                         world.lies.claims(host, root)
                             || isLeftoverExcess(host, root)
+                            || forgottenDags.contains(new Replica(host.name, root.whole()))
                             || abandoned.contains(new Replica(host.name, root.whole()))),
         "unwanted",
         root,

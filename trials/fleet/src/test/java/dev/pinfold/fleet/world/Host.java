@@ -43,9 +43,6 @@ final class Host {
   boolean partitioned;
   boolean hadSecondAgent;
 
-  /// When a request of an agent last reached a server.
-  long lastContact;
-
   boolean dropsResponses;
 
   /// When a step last named this host.

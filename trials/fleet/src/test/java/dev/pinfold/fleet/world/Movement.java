@@ -73,6 +73,14 @@ final class Movement {
     return lastAbandoned > time;
   }
 
+  /// Requires that the agent of a host has read a block exactly this often.
+  void expectReads(Host host, Block block, long count) {
+    int reads = host.daemon.inspections.getOrDefault(block.cid().multihash(), 0);
+    if (reads != count) {
+      throw new Violation("reads", "%s has read %s %d times".formatted(host, block, reads));
+    }
+  }
+
   void checkQuiet() {
     if (world.scheduler.now() - lastTime < QUIET) {
       throw new Violation("quiet", "data keeps moving: " + lastEvent);

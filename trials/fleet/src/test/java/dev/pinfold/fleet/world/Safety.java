@@ -261,7 +261,12 @@ final class Safety {
           && world.clients.wasPinned(request)
           && world
                   .allHosts()
-                  .filter(host -> counts(host, request.root(), Handout.of(request.root(), 0, now)))
+                  .filter(
+                      host ->
+                          counts(
+                              host,
+                              request.root(),
+                              Handout.of(request.root(), request.since(), now)))
                   .count()
               >= request.minimum()) {
         fulfilled.add(request.key());
@@ -296,10 +301,9 @@ final class Safety {
     return required;
   }
 
-  /// Checks the removal of an upload's temporary pin. The copies on the peers are not hashed for
-  /// it.
-  void checkTemporaryUnpin(@Nullable Host host, Block root, long sent) {
-    checkCopies(host, "the upload's daemon", root, Handout.of(root, 0, sent - REPORT));
+  /// Checks the removal of an upload's temporary pin.
+  void checkTemporaryUnpin(@Nullable Host host, Block root, long uploaded, long sent) {
+    checkCopies(host, "the upload's daemon", root, Handout.of(root, uploaded, sent - REPORT));
   }
 
   /// Checks that the loss of a drained host is as safe as an unpin of all its replicas.
@@ -307,8 +311,7 @@ final class Safety {
     for (Block root : Contents.TARGETS) {
       if (world.convergence.pinning(root).anyMatch(host::equals)
           && !isExcess(host.name, root)
-          && (wasPromised(root)
-              || !(world.takedowns.denies(root.cid()) || isUnreported(host, root)))) {
+          && (wasPromised(root) || !world.takedowns.denies(root.cid()))) {
         Handout loss = Handout.of(root, drainStarted, world.scheduler.now());
         checkCopies(
             host,
@@ -318,12 +321,6 @@ final class Safety {
             other -> counts(other, root, loss));
       }
     }
-  }
-
-  /// Returns whether content arrived on a host after it had lost contact with the server.
-  private boolean isUnreported(Host host, Block root) {
-    return !host.isReachable()
-        && host.daemon.lastPinned.getOrDefault(root.cid(), 0L) >= host.lastContact;
   }
 
   private void checkUnpin(Host host, String peer, Handout unpin) {

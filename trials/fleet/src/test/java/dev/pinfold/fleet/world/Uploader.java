@@ -17,8 +17,10 @@ import dev.pinfold.pins.service.Services;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,9 @@ final class Uploader {
 
   private final Set<Replica> received = new HashSet<>();
   private final Set<RequestId> accepted = new HashSet<>();
+
+  /// When the last accepted upload of each root began.
+  private final Map<Block, Long> uploaded = new HashMap<>();
 
   Uploader(World world) {
     this.world = world;
@@ -71,6 +76,7 @@ final class Uploader {
       return;
     }
 
+    long started = world.scheduler.now();
     roots.forEach(daemon::add);
     recent.addAll(roots);
     roots.forEach(root -> received.add(new Replica(daemon.toString(), root)));
@@ -99,6 +105,7 @@ final class Uploader {
             });
     accepted.addAll(ids);
     if (!ids.isEmpty()) {
+      roots.forEach(root -> uploaded.put(root.whole(), started));
       roots.forEach(root -> world.safety.checkDurable(daemon, root));
     }
   }
@@ -121,7 +128,8 @@ final class Uploader {
         new RpcHandler.Listener() {
           @Override
           public void unpinning(Block root) {
-            world.safety.checkTemporaryUnpin(host(), root, sent);
+            world.safety.checkTemporaryUnpin(
+                host(), root, uploaded.getOrDefault(root.whole(), 0L), sent);
           }
         },
         pipe);
@@ -138,6 +146,7 @@ final class Uploader {
   void restored() {
     abandoned.addAll(recent);
     accepted.clear();
+    uploaded.clear();
     recent.forEach(root -> world.convergence.abandon(daemon().toString(), root));
   }
 }

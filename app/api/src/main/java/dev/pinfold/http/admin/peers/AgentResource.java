@@ -243,7 +243,7 @@ public final class AgentResource {
   private static void checks(PinChecks.Pending checks, JsonWriter json) {
     json.bool("verify", checks.all()).beginObject("check");
     checks.cids().forEach((cid, mode) -> json.text(cid.toString(), mode.word()));
-    json.endObject();
+    json.endObject().texts("hashed", checks.hashed().stream().map(Cid::toString).toList());
   }
 
   /// Returns the peer of a request that takes work or reports on it. An outdated agent continues to
@@ -519,6 +519,11 @@ public final class AgentResource {
     if (placement.status() == PlacementStatus.PINNED
         && work.sizeDisputes().needsMeasurement(pin, peer)) {
       json.number("measure", placement.epoch());
+    }
+    if (placement.status() == PlacementStatus.PINNED
+        && pin.mode() == PinMode.RECURSIVE
+        && placement.evidence().hashed() == null) {
+      json.bool("unhashed", true);
     }
     if (work.needsCheck(peer, pin)) {
       json.bool("check", true);

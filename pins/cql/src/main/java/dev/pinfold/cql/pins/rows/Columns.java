@@ -11,6 +11,7 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.state.EvidenceNote;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,4 +1,4 @@
-package dev.pinfold.cql.pins.rows;
+package dev.pinfold.pins.state;
 
 import dev.pinfold.model.Evidence;
 import dev.pinfold.model.Placement;
@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// Stores the [Evidence] of a placement at the end of its `error`, as in `[hashed=0;synced=0;]`.
 /// The times are milliseconds since `observed`.
 ///
-/// A new field would need a new schema, on which servers of release 1.0.0 do not start. Such a
-/// server replaces the error whenever it changes the state, and so leaves no outdated evidence.
-final class EvidenceNote {
+/// CQL rows and exports use this form, because release 1.0.0 rejects a new schema or field. Its
+/// servers replace the error whenever they change the state, and so leave no outdated evidence.
+public final class EvidenceNote {
 
   private static final Pattern NOTE =
       Pattern.compile("\\[(?:hashed=(-?\\d{1,18});)?(?:synced=(-?\\d{1,18});)?(damaged;)?]\\z");
@@ -20,7 +20,7 @@ final class EvidenceNote {
   private EvidenceNote() {}
 
   /// Returns the stored form of the error. One that ends like a note always gets a note.
-  static String write(Placement placement) {
+  public static String write(Placement placement) {
     Evidence evidence = placement.evidence();
     String error = placement.error();
 
@@ -39,7 +39,7 @@ final class EvidenceNote {
   }
 
   /// Decodes a placement whose error is in the stored form.
-  static Placement read(Placement stored) {
+  public static Placement read(Placement stored) {
     Matcher note = NOTE.matcher(stored.error());
     if (!note.find()) {
       return stored;
