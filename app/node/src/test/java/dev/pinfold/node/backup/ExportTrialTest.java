@@ -3,6 +3,7 @@ package dev.pinfold.node.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Evidence;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
@@ -114,6 +116,16 @@ class ExportTrialTest {
     want(1, "renamed");
     want(2, "second");
     assertEquals(1, verify(export));
+  }
+
+  @Test
+  void run_replicaWithEvidence_isNoDamage() throws IOException {
+    Cid cid = live.pins().page(null, 1).getFirst().cid();
+    live.pins().apply(new Command.Verify(cid, "a", true)).orThrow();
+    live.pins().apply(new Command.Verify(cid, "a", true)).orThrow();
+    assertNotEquals(Evidence.NONE, live.pins().pin(cid).placements().get("a").evidence());
+
+    assertEquals(1, verify(export(Clock.systemUTC(), line -> line)));
   }
 
   @Test
