@@ -1,5 +1,6 @@
 package dev.pinfold.http.error;
 
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.json.Json;
 
 /// The RFC 9457 error format. `type` is a URN with the error code, `title` is the message, and
@@ -21,6 +22,10 @@ final class ProblemDetails implements ErrorShape {
               .number("status", failure.status())
               .text("code", failure.code())
               .text("request_id", requestId);
+          if (failure.code().equals(ErrorCodes.AGENT_OUTDATED)) {
+            // Such an agent logs this field instead of the title.
+            out.text("message", failure.message());
+          }
           if (!failure.details().isEmpty()) {
             out.name("details").value(failure.details());
           }
