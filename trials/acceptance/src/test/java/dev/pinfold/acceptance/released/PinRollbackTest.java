@@ -62,7 +62,8 @@ class PinRollbackTest {
           assertThrows(AssertionError.class, () -> ServerProcess.start(release, LOG, data).close());
       assertTrue(rejected.getMessage().contains("format_newer"), rejected::getMessage);
     } else {
-      try (ServerProcess rolledBack = ServerProcess.start(release, LOG, data)) {
+      String[] options = release.isBeforeVersion1() ? new String[0] : DERIVED;
+      try (ServerProcess rolledBack = ServerProcess.start(release, LOG, data, options)) {
         assertEquals(ledger.keySet(), Pinset.of(rolledBack).cids());
         rolledBack.pinning(unlimited).get("/pins").expect(200);
         rolledBack.pinning(limited).get("/pins").expect(release.isBeforeVersion1() ? 401 : 200);
