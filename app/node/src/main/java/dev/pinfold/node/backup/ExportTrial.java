@@ -12,9 +12,7 @@ import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.storage.StoreOptions;
 import dev.pinfold.documents.transaction.EngineOptions;
 import dev.pinfold.model.Cid;
-import dev.pinfold.model.Evidence;
 import dev.pinfold.model.Pin;
-import dev.pinfold.model.Placement;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.pins.MovablePinStore;
@@ -36,9 +34,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -132,26 +128,10 @@ public record ExportTrial(NodeConfig config, Archive archive) {
     }
     Set<PinImage> restored = Set.copyOf(copy.images(unchanged, 0));
     for (PinImage image : live.images(unchanged, 0)) {
-      if (!restored.contains(withoutEvidence(image))) {
+      if (!restored.contains(image)) {
         throw differs(image.cid() + " differs from the keyspace");
       }
     }
-  }
-
-  /// Exports omit the evidence of replicas.
-  private static PinImage withoutEvidence(PinImage image) {
-    Pin pin = image.pin();
-    if (pin == null) {
-      return image;
-    }
-    Map<String, Placement> placements = new TreeMap<>(pin.placements());
-    placements.replaceAll((_, placement) -> placement.with(Evidence.NONE));
-    return new PinImage(
-        image.cid(),
-        pin.with(placements, pin.status(), pin.updated(), pin.version()),
-        image.requests(),
-        image.events(),
-        image.version());
   }
 
   /// Checks that each pin which exists only in the copy has changed since the export.
