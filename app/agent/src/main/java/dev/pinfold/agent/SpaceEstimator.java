@@ -100,12 +100,26 @@ final class SpaceEstimator {
   private long estimateOrUnknown(EstimateRequest request) throws InterruptedException {
     try {
       long free = disk.freeBytes();
-      return request.backup() ? restorer.absentBytes(request.cid(), free) : estimate(request, free);
+      long fromBackup = request.backup() ? estimateFromBackup(request, free) : UNKNOWN;
+      return fromBackup == UNKNOWN ? estimate(request, free) : fromBackup;
     } catch (ProblemException e) {
       if (Thread.interrupted()) {
         throw (InterruptedException) new InterruptedException().initCause(e);
       }
       LOG.log(Level.DEBUG, "cannot estimate the absent bytes: cid=" + request.cid(), e);
+      return UNKNOWN;
+    }
+  }
+
+  /// Without a backup, the daemon's own blocks or a provider outside the fleet can still suffice.
+  private long estimateFromBackup(EstimateRequest request, long free) {
+    try {
+      return restorer.absentBytes(request.cid(), free);
+    } catch (ProblemException e) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      LOG.log(Level.DEBUG, "cannot read the content backup: cid=" + request.cid(), e);
       return UNKNOWN;
     }
   }

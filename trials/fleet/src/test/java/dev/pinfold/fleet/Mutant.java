@@ -105,7 +105,8 @@ enum Mutant {
   /// A sync from before the clock was set back covers later replicas.
   FUTURE_SYNC_COUNTS(
       Patch.returning("pins.Confirmations", "isAhead", false),
-      Patch.returning("pins.service.Peers", "predatesSetBack", false)),
+      Patch.returning("pins.service.Peers", "predatesSetBack", false),
+      Patch.returning("pins.assessment.Assessment", "isHashed", true)),
   /// The confirmations in a backup stay valid after a restore.
   RESTORED_CONFIRMATIONS(
       Patch.skip("pins.service.Peers", "withdrawConfirmations"),

@@ -61,7 +61,7 @@ public final class SpaceEstimates {
 
   /// A question for an agent.
   ///
-  /// @param backup whether no live peer has the pin, so that only the content backup can answer
+  /// @param backup whether no live peer has the pin, so that the content backup is read first
   public record Question(Cid cid, long sizeBytes, boolean backup) {}
 
   private record Key(String peer, Cid cid) {}

@@ -244,7 +244,7 @@ final class Convergence {
 
   private boolean canReceive(Host host, Block root) {
     return canFetch(host, root)
-        && host.space.room() >= host.space.missingBytes(root)
+        && host.space.room() >= host.space.lackingBytes(root)
         && !seemsFull(host)
         && !host.pool.isDegraded()
         && !host.isReadOnly()

@@ -29,7 +29,7 @@ final class DiskSpace {
   private final Host host;
   private final Repository disk;
 
-  /// The last time at which the disk had room for each DAG.
+  /// The last time at which the disk had room for the absent blocks of each DAG.
   private final Map<Block, Long> fitted = new HashMap<>();
 
   private final Map<Block, Long> fetchesStarted = new HashMap<>();
@@ -133,7 +133,7 @@ final class DiskSpace {
 
   private void recordRoom(long room) {
     Contents.TARGETS.stream()
-        .filter(root -> root.dagBytes() <= room)
+        .filter(root -> missingBytes(root) <= room)
         .forEach(root -> fitted.put(root, world.scheduler.now()));
   }
 
@@ -177,6 +177,17 @@ final class DiskSpace {
     }
     return (file == null ? block.data().length : 0)
         + block.links().stream().mapToLong(this::missingBytes).sum();
+  }
+
+  /// Returns the disk space that a complete copy still needs, including that of empty files.
+  long lackingBytes(Block root) {
+    return root.dag().stream()
+        .distinct()
+        .mapToLong(
+            block ->
+                block.data().length
+                    - (disk.file(block) == null ? 0 : disk.file(block).data().length))
+        .sum();
   }
 
   /// Checks a new placement of content whose true size the server knows.
