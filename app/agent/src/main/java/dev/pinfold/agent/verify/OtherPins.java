@@ -171,7 +171,8 @@ public final class OtherPins {
 
   /// Returns an observer for one verification, which removes the denied pins that it finds.
   ///
-  /// @param retry receives each denied CID that the next verification has to find again
+  /// @param retry receives each denied CID, which the next verification has to look for again.
+  ///     The digests of this verification include the pin, and would not reveal its return
   public Verification.Observer denialCheck(Consumer<String> retry) {
     return new DenialCheck(retry);
   }
@@ -212,9 +213,7 @@ public final class OtherPins {
       }
       for (String cid : denied) {
         String reason = remove(cid);
-        if (reason != null) {
-          retry.accept(cid);
-        }
+        retry.accept(cid);
         LOG.log(
             Level.WARNING,
             reason == null
