@@ -245,6 +245,7 @@ final class Convergence {
   private boolean canReceive(Host host, Block root) {
     return canFetch(host, root)
         && host.space.room() >= host.space.lackingBytes(root)
+        && host.space.canReplaceDamagedBlocks(root)
         && !seemsFull(host)
         && !host.pool.isDegraded()
         && !host.isReadOnly()

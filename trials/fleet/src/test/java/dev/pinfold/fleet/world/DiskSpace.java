@@ -190,6 +190,13 @@ final class DiskSpace {
         .sum();
   }
 
+  /// Kubo writes the new file of a block before it removes the old one.
+  boolean canReplaceDamagedBlocks(Block root) {
+    return root.dag().stream()
+        .filter(disk::isFlipped)
+        .allMatch(block -> block.data().length <= disk.freeBytes());
+  }
+
   /// Checks a new placement of content whose true size the server knows.
   void checkAssignment(Block root) {
     recordRoom(visibleRoom());

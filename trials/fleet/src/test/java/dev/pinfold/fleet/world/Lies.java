@@ -48,7 +48,8 @@ final class Lies {
           default -> "'state':'pinned','size_bytes':" + useSize(lie);
         };
     Placement placement = world.servers.placement(host.name, root);
-    if (placement == null) {
+    // The server rejects a report without a session while two agents claim the peer.
+    if (placement == null || !acceptsReports(host)) {
       return;
     }
     remember(host, root);
@@ -66,6 +67,20 @@ final class Lies {
         "/v1/peers/" + host + (lie.equals("missing") ? "/drift" : "/acks"),
         ("{'cid':'" + root.cid() + "','epoch':" + placement.epoch() + "," + fields + "}\n")
             .replace('\'', '"'));
+  }
+
+  private boolean acceptsReports(Host host) {
+    return world
+            .servers
+            .call(
+                _ ->
+                    world
+                        .servers
+                        .running
+                        .getFirst()
+                        .handle("POST", "/v1/peers/" + host + "/acks", ""))
+            .status()
+        != 409;
   }
 
   private long useSize(String name) {

@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 /// and nothing else, as they do on CQL.
 final class Servers {
   static final Duration HEARTBEAT = Duration.ofSeconds(10);
-  private static final long CLOCK_ERROR_MIN = 2 * Scheduler.SECOND;
+  private static final long CLOCK_ERROR_MIN = 10 * Scheduler.SECOND;
 
   /// The documented error of a clock that does not count as a jump.
   private static final long CLOCK_TOLERANCE = 60 * Scheduler.SECOND;
@@ -223,8 +223,8 @@ final class Servers {
         uploads);
   }
 
-  /// The housekeeping and the ledger poll the clock every second, and a real clock is wrong for
-  /// longer than that.
+  /// A real clock is wrong for longer than the housekeeping's poll of one second, which the
+  /// simulation slows down to 8 s.
   void setClock(long offsetNanos) {
     if (clockOffset != 0) {
       long remaining = clockSetAt + CLOCK_ERROR_MIN - scheduler.now();

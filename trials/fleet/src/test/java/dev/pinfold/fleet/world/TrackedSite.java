@@ -89,9 +89,21 @@ final class TrackedSite implements NameResolver {
           .start(
               () -> {
                 while (server.process().isAlive()) {
-                  world.scheduler.sleep(scheduler.tick().toNanos());
+                  world.scheduler.sleep(tick(scheduler).toNanos());
                 }
               });
+    }
+  }
+
+  /// Repeats a tick that fails during an outage of the store, as the server does.
+  private static Duration tick(NameScheduler scheduler) {
+    try {
+      return scheduler.tick();
+    } catch (ProblemException e) {
+      if (!e.problem().code().equals(ErrorCodes.STORE_UNAVAILABLE)) {
+        throw e;
+      }
+      return Duration.ofSeconds(5);
     }
   }
 
