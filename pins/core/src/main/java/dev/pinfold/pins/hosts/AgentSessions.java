@@ -16,14 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Admits one agent per peer, so that the clone of a host cannot take that host's pins.
 ///
 /// A new session displaces the current one, because it is usually a restart. If the displaced
 /// session then sends a heartbeat, two agents are running, and the older one is admitted again.
-/// Once the admitted agent has run for the liveness timeout, the other is rejected until it
-/// restarts.
+/// The other is rejected until it restarts, once the admitted agent has proved to be running.
 ///
 /// Thread-safe.
 public final class AgentSessions {
@@ -33,6 +33,7 @@ public final class AgentSessions {
   /// An agent that has never had a response retries at least every ten seconds.
   private static final Duration ALERT_MIN = Duration.ofSeconds(30);
 
+  /// @param at when the session was displaced, or the epoch if it is rejected permanently
   /// @param older whether this session was running before the current one
   private record Displaced(String session, Instant at, boolean older) {}
 
@@ -70,16 +71,17 @@ public final class AgentSessions {
   /// Checks the session of a known peer's heartbeat.
   ///
   /// @param peer the peer as of its last accepted heartbeat
-  /// @param last the session of that heartbeat
+  /// @param host its state as of that heartbeat
   /// @param alive whether that heartbeat is recent
   /// @throws ProblemException `peer_duplicate`
-  public void admit(PeerView peer, String last, boolean alive, String session) {
-    State state = decode(RecordKind.PEER_SESSIONS.get(registry, peer.id()), last);
-    if (!next(state, peer, alive, session).equals(state)) {
+  public void admit(PeerView peer, HostState host, boolean alive, String session) {
+    UnaryOperator<State> change = old -> next(old, peer, host, alive, session);
+    State state = decode(RecordKind.PEER_SESSIONS.get(registry, peer.id()), host.session());
+    if (!change.apply(state).equals(state)) {
       byte[] record =
           RecordKind.PEER_SESSIONS.update(
-              registry, peer.id(), old -> encode(next(decode(old, last), peer, alive, session)));
-      state = decode(record, last);
+              registry, peer.id(), old -> encode(change.apply(decode(old, host.session()))));
+      state = decode(record, host.session());
     }
     states.put(peer.id(), state);
     if (!state.current.equals(session)) {
@@ -87,29 +89,34 @@ public final class AgentSessions {
     }
   }
 
-  private State next(State state, PeerView peer, boolean alive, String session) {
+  private State next(State state, PeerView peer, HostState host, boolean alive, String session) {
     if (state.current.equals(session)) {
       return state;
     }
     Instant now = clock.instant();
+    List<Displaced> others = state.replace(session, new Displaced(state.current, now, true));
     Displaced known = state.find(session);
-    // A late heartbeat of a stopped agent can displace its successor, but only until the timeout.
-    if (known == null
-        || (!peer.seen().isAfter(known.at.plus(silence)) && (known.older || !alive))) {
-      List<Displaced> others = state.replace(session, new Displaced(state.current, now, true));
-      if (known != null) {
-        // The sessions that started after the returning one cannot displace it again.
-        others.replaceAll(
-            one ->
-                one.at.isBefore(known.at) && !one.session.equals(state.current)
-                    ? one
-                    : new Displaced(one.session, one.at, false));
-      }
+    if (known == null) {
       return new State(session, others, state.rejected);
     }
-    return isWithin(state.rejected, silence.dividedBy(3))
+    // A late heartbeat of a stopped agent can displace its successor. Such an agent neither sends
+    // heartbeats for long, nor completes the confirmation that its return has started.
+    boolean permanent =
+        peer.seen().isAfter(known.at.plus(silence))
+            || (!known.older && host.confirmed() != null && host.session().equals(state.current));
+    if (!permanent && (known.older || !alive)) {
+      // The sessions that started after the returning one cannot displace it again.
+      others.replaceAll(
+          one ->
+              one.at.isBefore(known.at) && !one.session.equals(state.current)
+                  ? one
+                  : new Displaced(one.session, one.at, false));
+      return new State(session, others, state.rejected);
+    }
+    Displaced rejected = permanent ? new Displaced(session, Instant.EPOCH, false) : known;
+    return rejected.equals(known) && isWithin(state.rejected, silence.dividedBy(3))
         ? state
-        : new State(state.current, state.replace(session, known), now);
+        : new State(state.current, state.replace(session, rejected), now);
   }
 
   /// Checks the session of any other request of an agent, without reading the store.

@@ -334,7 +334,7 @@ public final class Peers {
     try {
       Peer known = peers.get(told.id());
       if (known != null) {
-        sessions.admit(known, hosts.of(known).session(), isAlive(known), report.session());
+        sessions.admit(known, hosts.of(known), isAlive(known), report.session());
       }
       return accept(told, report);
     } catch (ProblemException e) {

@@ -81,6 +81,16 @@ class AgentSessionsTest {
   }
 
   @Test
+  void cloneStaysRejectedIfTheOriginalStopsJustAfterItsConfirmation() {
+    assertTrue(isAdmitted(server, "session"));
+    assertTrue(isAdmitted(server, "clone"));
+    stage.confirm(Stage.peer("a", 1));
+    assertFalse(isAdmitted(server, "clone"));
+    stage.daemonDown("a");
+    assertEquals(List.of(), run("clone"));
+  }
+
+  @Test
   void resumedHostDoesNotDisplaceItsEstablishedReplacement() {
     run("replacement");
     assertEquals(List.of("replacement"), run("original", "replacement"));
