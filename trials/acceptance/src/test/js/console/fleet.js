@@ -29,6 +29,11 @@ await check('maintenance shows its impact first, has a deadline, and can be ende
 await check('a drain without a target is blocked and shows the reason', async () => {
   await tab.press('Drain')
   await tab.confirm('Drain', 'Drain')
+  // The drain first waits for a sync of the other peer.
+  await eventually('the drain is blocked', async () => {
+    await server.beat('b', { free_bytes: 1e9 })
+    return server.ask('GET', 'peers/a/mode')
+  }, ({ drain }) => drain.state === 'blocked')
   await tab.sees('Blocked', tab.card('Mode'))
   await tab.sees('Reason for waiting', tab.card('Mode'))
   await judge(tab, 'drain')

@@ -92,7 +92,8 @@ export class Server {
   /** Speaks as an agent does, so that a script says what becomes of each pin. */
   beat = async (peer, ipfs) => {
     const send = confirmation => this.ask('PUT', `peers/${peer}`, {
-      name: `rack-${peer}`, session: 's', agent_version: '0.1.0', confirmation, ipfs: { up: true, free_bytes: 6e11, repo_bytes: 4e11, ...ipfs }
+      name: `rack-${peer}`, session: 's', agent_version: '0.1.0', checks_deletions: true, confirmation,
+      ipfs: { up: true, free_bytes: 6e11, repo_bytes: 4e11, ...ipfs }
     })
     const { id, time } = (await send({})).confirmation
     return send({ id, synced: time })
