@@ -54,14 +54,15 @@ public final class ArchiveOwner {
   /// Acquires the lease, or renews it if necessary. The last holder keeps the lease of a target
   /// that rejects writes, so that it can free space.
   ///
+  /// @return false if the archive is not as this writer left it, as after a change of the mount
   /// @throws ProblemException `backup_in_use`, `backup_of_another_database`,
   /// `backup_of_another_timeline`
-  public void acquire() {
+  public boolean acquire() {
     if (lease.isFresh()) {
-      return;
+      return true;
     }
     try {
-      lease.take(
+      return lease.take(
           () -> {
             claim();
             guard.check(lease.current());
@@ -71,6 +72,7 @@ public final class ArchiveOwner {
       if (last == null || !last.holder().equals(holder)) {
         throw e;
       }
+      return true;
     }
   }
 

@@ -73,10 +73,12 @@ public final class Lease {
   /// Acquires or renews the lease.
   ///
   /// @param beforeTaking runs first unless this process has held the lease without interruption
+  /// @return false if the archive's last grant was not the last one of this process
   /// @throws ProblemException `backup_in_use`
-  void take(Runnable beforeTaking) {
+  boolean take(Runnable beforeTaking) {
     List<Long> numbers = numbers();
     Grant last = read(numbers);
+    boolean continuous = own == null || own.equals(last);
     if (last == null || !last.process.equals(process)) {
       beforeTaking.run();
       if (last != null && isInForce(last) && !(own == null && last.holder.equals(holder))) {
@@ -93,6 +95,7 @@ public final class Lease {
     }
     own = next;
     archive.delete(numbers.stream().map(number -> Names.of(FOLDER, number)).toList());
+    return continuous;
   }
 
   /// Throws `backup_in_use` if another holder's lease is in force.

@@ -32,11 +32,12 @@ final class Ownership {
       "the content backup belongs to another cluster, or to another copy of this one. If this cluster replaces it, run: pinfold backup content take-over";
 
   private static final String MISSING =
-      "the destination has none of the packs of the content backup, so nothing is backed up or restored. Mount it, or correct backup.content.to. If the backup is lost, or the destination is new, run: pinfold backup content start-new";
+      "the destination has none of the packs of the content backup, so nothing is backed up or restored. Mount it, or correct backup.content.to. If the backup is lost, or the destination is new, run: pinfold backup content start-new --yes";
 
   private final Archive archive;
   private final String location;
   private final Presence presence;
+  private final ContentIndex index;
   private final ArchiveState state;
   private final RestoreMark mark;
   private final ArchiveOptions options;
@@ -60,6 +61,7 @@ final class Ownership {
       ArchiveOptions options) {
     this.location = store.location();
     this.presence = new Presence(store, index);
+    this.index = index;
     this.archive = archive;
     this.state = state;
     this.mark = services.work().restoreMark();
@@ -184,7 +186,10 @@ final class Ownership {
 
   private void updateLease(boolean maintainer, boolean wasLeased) {
     if (maintainer) {
-      owner.acquire();
+      if (!owner.acquire()) {
+        // An earlier backup may have returned in place of a new one.
+        index.requestSync();
+      }
       leased = true;
       return;
     }

@@ -132,6 +132,19 @@ class DamageTest extends SiteFixture {
   }
 
   @Test
+  void startNew_earlierBackupReturns_findsItsContent() throws IOException {
+    site.backUp(A);
+    Path unmounted = Files.move(site.root, site.root.resolveSibling("unmounted"));
+    site.archive.startNew();
+    site.run(120);
+    assertNull(site.archive.lookup(A.root()));
+    Disk.deleteTree(site.root);
+    Files.move(unmounted, site.root);
+    site.run(120);
+    site.assertStored(A);
+  }
+
+  @Test
   void startNew_targetIsEmptied_requestsNewExports() throws IOException {
     site.backUp(A);
     assertFails("backup_not_ready", site.archive::startNew);
