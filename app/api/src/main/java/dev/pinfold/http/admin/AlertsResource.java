@@ -168,7 +168,7 @@ record AlertsResource(
               "peers",
               ErrorCodes.PEER_DUPLICATE,
               peer,
-              "two agents use this peer ID, as after the cloning of a host; the log of the rejected one has the error peer_duplicate"));
+              "a second agent uses this peer ID, as after the cloning of a host; stop one of them. The log of the rejected one has the error peer_duplicate"));
     }
     for (Peer peer : all) {
       PoolReport pool = services.peers().space(peer.id()).pool();

@@ -173,6 +173,13 @@ public final class Collecting {
         peers.all(),
         collections::askPurge,
         listener);
+    for (String id : peers.sessions().duplicated()) {
+      listener.ended(
+          failed(
+              id,
+              id,
+              "a second agent uses this peer ID, and its daemon was not checked; stop it and erase its repository"));
+    }
   }
 
   private Freed purgeHere(IpfsDaemon known, Predicate<Cid> deniedPin, Predicate<Cid> deniedBlock) {

@@ -123,7 +123,7 @@ export default {
   'alert.restored_copy': 'this server is a restored copy, so webhooks and feeds are suspended.',
   'alert.usage_days_reopened': 'days that a wrong clock had closed were reopened.',
   'alert.clock_unconfirmed': 'the clock is unconfirmed, so nothing expires.',
-  'alert.content_missing': 'the destination is empty, so nothing is backed up or restored.',
+  'alert.content_missing': 'its content is missing.',
   'alert.usage_clock_wrong': 'the clock disagrees with the usage ledger.',
   'alert.not_started': 'failed to start.',
   'alert.webhook_failing': 'a receiver is not accepting messages.',

@@ -11,7 +11,8 @@ public record Obstacle(Reason reason, long pins, String example) {
 
   /// The reasons. Their words are stored.
   public enum Reason {
-    NO_TARGET("no other peer can accept the replica; add or uncordon a peer, or free disk space"),
+    NO_TARGET(
+        "no other peer can accept the replica; add or uncordon a peer, free disk space, or resolve the alerts of the other peers"),
     NO_SOURCE("no live peer has the content; restart a holder, or remove the pins"),
     PEER_DOWN("another peer of the pin is down; restart or drain that peer"),
     SUSPENDED("reallocation is suspended; see \"pinfold peer repair\""),

@@ -37,7 +37,7 @@ public final class SpaceAlerts {
     if (!error.isEmpty()) {
       alerts.add(
           new Firing(
-              UNWRITABLE, peer, "its disk rejects writes, so it gets no new pins: " + error));
+              UNWRITABLE, peer, "it gets no new pins until its file system is repaired: " + error));
     }
     int used = space.usedPercent();
     if (used >= NEARLY_FULL_PERCENT) {

@@ -197,11 +197,21 @@ class MixedFaultsTest {
     try (Kubo clone = host.daemon().startClone();
         AgentProcess _ = AgentProcess.start(host.name, fleet.server.admin().base(), clone.api())) {
       fleet.awaitAlert("peer_duplicate");
+      if (random.nextBoolean()) {
+        Await.until(
+            host.name + " is confirmed",
+            () -> fleet.server.admin().get("/v1/peers/" + host.ipfs.id()).json(),
+            peer -> peer.path("confirmed").asBoolean());
+        host.ipfs.agent().kill();
+        Thread.sleep(STALL);
+        host.ipfs.agent().restart();
+      }
       for (int i = 0; i < 3; i++) {
         String content = fleet.newFile();
         clone.add(content.getBytes(UTF_8), "--cid-version=1");
         assertFalse(clone.isPinned(fleet.pin(content, host.ipfs.id())), "the clone has a new pin");
       }
+      assertEquals(1, fleet.command("denylist", "purge", "--yes").status());
     }
   }
 

@@ -80,7 +80,7 @@ final class PeerDfCommand implements Callable<Integer> {
     }
     String error = peer.path("last_gc").path("error").asText();
     if (!error.isEmpty()) {
-      table.remark("last garbage collection: " + error);
+      table.remark("last scheduled garbage collection: " + error);
     }
   }
 
