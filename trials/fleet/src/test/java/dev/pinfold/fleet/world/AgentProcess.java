@@ -201,7 +201,7 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
     }
     ObjectNode heartbeat = parse(body);
     if (heartbeat.at("/ipfs/up").asBoolean()) {
-      host.space.report(heartbeat.at("/ipfs/free_bytes").asLong());
+      host.space.report(name(), heartbeat.at("/ipfs/free_bytes").asLong());
     }
     return body;
   }

@@ -39,8 +39,8 @@ final class DiskSpace {
 
   private boolean wasSmall;
 
-  /// The free bytes in the last heartbeat with a running daemon; negative if they were unknown.
-  private long reported = -1;
+  /// The free bytes in each peer's last heartbeat with a running daemon; negative if unknown.
+  private final Map<String, Long> reported = new HashMap<>();
 
   DiskSpace(World world, Host host) {
     this.world = world;
@@ -77,11 +77,11 @@ final class DiskSpace {
   }
 
   /// Records a heartbeat. The previous size applies until a restarted agent has measured its disk.
-  void report(long freeBytes) {
+  void report(String peer, long freeBytes) {
     if (freeBytes < 0) {
-      recordRoom(reported);
+      recordRoom(reported.getOrDefault(peer, -1L));
     }
-    reported = freeBytes;
+    reported.put(peer, freeBytes);
   }
 
   /// A server learns nothing while it is down.

@@ -18,6 +18,9 @@ final class QuotaStops {
 
   private final World world;
   private final Set<Assignment> measured = new HashSet<>();
+  /// The reports that were sent while their content was denied, which fail for that reason.
+  private final Set<Assignment> denied = new HashSet<>();
+
   private final Set<Assignment> stopped = new HashSet<>();
 
   QuotaStops(World world) {
@@ -26,7 +29,11 @@ final class QuotaStops {
 
   /// Records that a report with a size is on its way to the server.
   void sizeReported(String peer, Block root, long epoch) {
-    measured.add(new Assignment(peer, root.cid(), epoch));
+    Assignment assignment = new Assignment(peer, root.cid(), epoch);
+    measured.add(assignment);
+    if (world.takedowns.denies(root.cid())) {
+      denied.add(assignment);
+    }
   }
 
   void committed(Command command, @Nullable Pin before, @Nullable Pin after) {
@@ -37,7 +44,8 @@ final class QuotaStops {
         command instanceof Command.Acknowledge report
             && measured.contains(new Assignment(report.peer(), report.cid(), report.epoch()))
             && before.size() == 0
-            && (before.status() == PinStatus.PINNED || !world.takedowns.denies(after.cid()));
+            && (before.status() == PinStatus.PINNED
+                || !denied.contains(new Assignment(report.peer(), report.cid(), report.epoch())));
     after
         .placements()
         .forEach(
