@@ -366,7 +366,9 @@ final class Convergence {
                             other ->
                                 other.daemon.disk.isIntact(block)
                                     && (other.equals(host)
-                                        || other.daemon.disk.freeBytes() >= block.data().length)));
+                                        || (!other.isReadOnly()
+                                            && other.daemon.disk.freeBytes()
+                                                >= block.data().length))));
   }
 
   /// An agent reports only intact leftovers, so the server cannot repeat a lost unpin of a damaged
