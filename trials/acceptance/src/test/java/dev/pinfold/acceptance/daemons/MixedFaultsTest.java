@@ -10,6 +10,7 @@ import dev.pinfold.acceptance.fixtures.AgentProcess;
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.Pinset;
 import dev.pinfold.systems.Kubo;
+import dev.pinfold.systems.Poll;
 import dev.pinfold.systems.Scale;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,9 @@ class MixedFaultsTest {
 
   /// Longer than the three heartbeats after which a peer is unavailable.
   private static final Duration STALL = Duration.ofSeconds(12);
+
+  /// A peer rests for ten minutes after a collection that a fault has interrupted.
+  private static final Duration COLLECTION_MAX = Duration.ofMinutes(11);
 
   private enum Fault {
     LOST_PINS,
@@ -143,7 +147,16 @@ class MixedFaultsTest {
 
   private void awaitCollection(SmallHost host) throws Exception {
     String garbage = host.addGarbage("garbage " + random.nextLong());
-    Await.until(host.name + " has collected its garbage", () -> !host.hasBlock(garbage));
+    Poll.growing(20, 200, COLLECTION_MAX)
+        .until(
+            host.name + " has collected its garbage",
+            () -> host.hasBlock(garbage) ? fleet.server.admin().get("/v1/capacity").body() : "",
+            String::isEmpty);
+    // The next fault would otherwise interrupt this collection.
+    Await.until(
+        "the collection has ended",
+        () -> fleet.server.admin().get("/v1/capacity").json().at("/gc/running").asText(),
+        running -> !running.equals(host.ipfs.id()));
   }
 
   /// An upload pins its content on the first host until the allocated peers have it.
