@@ -145,6 +145,7 @@ public record Replicas(
   public static boolean isFruitless(Pin pin, String peer) {
     Placement placement = pin.placements().get(peer);
     if (placement == null
+        || (placement.due() == null && placement.error().equals(Cause.OUTSIDE_ERROR))
         || (placement.attempts() == 0 && Cause.of(placement.error()) != Cause.NO_ROOT)) {
       return false;
     }

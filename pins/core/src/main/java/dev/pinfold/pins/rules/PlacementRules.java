@@ -167,7 +167,7 @@ public final class PlacementRules {
           new Placement(
               PlacementStatus.QUEUED,
               old.epoch(),
-              outside ? 0 : old.attempts(),
+              outside ? 1 : old.attempts(),
               outside ? Cause.OUTSIDE_ERROR : DRAINING,
               old.assigned(),
               now,

@@ -1,6 +1,7 @@
 package dev.pinfold.pins.usage;
 
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import java.util.Arrays;
 import java.util.Collection;
@@ -48,11 +49,18 @@ public final class PeerBytes {
               if (status == PlacementStatus.PINNED) {
                 sink.add(peer, REPLICAS, sign);
                 sink.add(peer, PINNED, sign * size);
-              } else if (size > 0
-                  && (status == PlacementStatus.QUEUED || status == PlacementStatus.PINNING)) {
+              } else if (size > 0 && isPending(placement)) {
                 sink.add(peer, Math.min(PENDING + sizeClass, VALUES - 1), sign * size);
               }
             });
+  }
+
+  /// A peer that has declined a pin outside its classes needs no space for it. Stored counters
+  /// include the suspended placements without an attempt, so those must still count.
+  private static boolean isPending(Placement placement) {
+    PlacementStatus status = placement.status();
+    return (status == PlacementStatus.QUEUED || status == PlacementStatus.PINNING)
+        && (placement.due() != null || placement.attempts() == 0);
   }
 
   /// Counts one peer's placements of some pins.
