@@ -330,8 +330,10 @@ class OneClusterTest {
         .formatted(node, members(listed));
   }
 
+  /// The upgrade notes require `reallocate-after`, whose default differs between the releases.
   private String member(int node, int... listed) {
     return replicated(node, listed)
+        + "reallocate-after: 0s\n"
         + mongodb(node)
         + "shards: {election-timeout: 2s}\nbackup: {to: backup, lease: 10s}\n";
   }
