@@ -145,6 +145,12 @@ public final class Topology {
     return requirement.isEverywhere() ? pool.narrowed(requirement.tier(), requirement.min()) : pool;
   }
 
+  /// Returns whether a requirement asks for all of its [#targets], and a peer is one of them.
+  public boolean isRequired(List<Requirement> requirements, String peer) {
+    return requirements.stream()
+        .anyMatch(each -> each.isEverywhere() && targets(each).allows(peer));
+  }
+
   /// Returns whether a peer is in a tier. Null stands for no tier, and accepts every peer.
   public boolean isInTier(String peer, @Nullable Tier tier) {
     if (tier == null) {

@@ -233,9 +233,14 @@ final class Sweep {
 
     // As a busy peer, the target of a failed move is chosen only if no other is as good.
     boolean move = urgency == Urgency.MOVE && removed == null && Planner.canMove(pin);
-    Predicate<String> failed = peer -> move && context.failedMoves().contains(pin.cid(), peer);
+    // A pin on all peers is not misplaced while it lacks one, so no visit would follow a backoff.
+    Predicate<String> failed =
+        peer ->
+            move
+                && context.failedMoves().contains(pin.cid(), peer)
+                && !assessment.topology().isRequired(assessment.replicas().requirements(), peer);
     Predicate<String> backingOff =
-        peer -> move && context.failedMoves().isBackingOff(pin.cid(), peer, state.now());
+        failed.and(peer -> context.failedMoves().isBackingOff(pin.cid(), peer, state.now()));
     Planner.Plan plan =
         Planner.plan(pin, removed, busy.or(failed), state.candidates(), state.now());
     if (!plan.writes() && plan.awaited().stream().anyMatch(failed)) {

@@ -330,9 +330,7 @@ public final class PinRules {
   private static boolean isWantedOn(Pin pin, String peer, @Nullable Allocator allocator) {
     Confirmations confirmations = allocator == null ? null : allocator.confirmations();
     Topology topology = confirmations == null ? Topology.NONE : confirmations.topology();
-    return !pin.isSharded()
-        && Requirement.of(pin).stream()
-            .anyMatch(each -> each.isEverywhere() && topology.targets(each).allows(peer));
+    return !pin.isSharded() && topology.isRequired(Requirement.of(pin), peer);
   }
 
   // ---- changes and refusals
