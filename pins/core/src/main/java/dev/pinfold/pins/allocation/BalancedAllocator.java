@@ -126,11 +126,12 @@ public final class BalancedAllocator implements Allocator {
       throw notEnough(demand, selection.assigned(), selection.available());
     }
     Cid cid = dag;
-    if (count < demand.max() && cid != null && constraints.bytes() > 0) {
+    boolean lacksPeer = count < demand.max() || candidates.topology().areAllDegraded(chosen);
+    if (lacksPeer && cid != null && constraints.bytes() > 0) {
       tooSmall(pool, demand, constraints)
           .forEach(space -> space.requestEstimate(cid, constraints.bytes()));
     }
-    if (count < demand.max() || candidates.topology().areAllDegraded(chosen)) {
+    if (lacksPeer) {
       candidates.missAbsent(
           peer -> pool.contains(peer) && !(chosen.contains(peer) && candidates.isAlive(peer)),
           constraints.bytes());
