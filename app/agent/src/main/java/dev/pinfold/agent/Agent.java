@@ -185,17 +185,19 @@ public final class Agent implements AutoCloseable {
     this.writes = new WriteMonitor(daemon, watch, times.probe(), heartbeats::hurry);
     this.pool =
         dataset == null ? null : new PoolMonitor(dataset, watch, times.probe(), heartbeats::hurry);
+    this.scrubber =
+        new Scrubber(options, daemon, coordinator, watch, damage, this::suspectLoss, clock);
     CollectionCheck check =
         new CollectionCheck(options.peer(), coordinator, table, outbox, this::verifyAll);
-    this.collector = new GarbageCollector(daemon, table, disk, check, this::daemonChanged);
+    this.collector =
+        new GarbageCollector(
+            daemon, table, disk, check, scrubber::recordBlock, this::daemonChanged);
     this.fetcher =
         new WorkFetcher(
             options, coordinator, table, outbox, heartbeats, backoff(random), server, counters);
     this.acknowledger =
         new Acknowledger(
             options, coordinator, table, outbox, fetcher, backoff(random), server, counters);
-    this.scrubber =
-        new Scrubber(options, daemon, coordinator, watch, damage, this::suspectLoss, clock);
     StoppedFetches stopped = new StoppedFetches();
     this.verifier =
         new Verifier(
@@ -213,7 +215,9 @@ public final class Agent implements AutoCloseable {
         new SizeMeter(
             options, daemon, coordinator, table, outbox, watch, verified, verifier::requestChecks);
     Restorer restorer = new Restorer(options.peer(), daemon.blocks(), coordinator, disk, damage);
-    this.estimator = new SpaceEstimator(daemon.blocks(), restorer, disk, watch, heartbeats::hurry);
+    this.estimator =
+        new SpaceEstimator(
+            daemon.blocks(), restorer, disk, watch, scrubber::recordBlock, heartbeats::hurry);
     this.worker =
         new Worker(
             options.mayUnpin(),

@@ -4,6 +4,7 @@ import dev.pinfold.agent.protocol.GarbageCollection;
 import dev.pinfold.agent.protocol.GarbageCollection.State;
 import dev.pinfold.agent.space.DiskBudget;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.BlockChecker.Damage;
 import dev.pinfold.content.blocks.DeniedBlocks;
 import dev.pinfold.content.blocks.GuardedCollection;
 import dev.pinfold.content.kubo.DaemonProblem;
@@ -21,6 +22,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the daemon's garbage collection when the server requests it, once per collection id.
@@ -52,6 +54,7 @@ final class GarbageCollector {
   private final WorkTable table;
   private final DiskBudget disk;
   private final CollectionCheck check;
+  private final Consumer<Damage> onCorrupt;
   private final Semaphore answers = new Semaphore(0);
   private final Runnable onChange;
   private final SynchronousQueue<String> asked = new SynchronousQueue<>();
@@ -68,8 +71,10 @@ final class GarbageCollector {
       WorkTable table,
       DiskBudget disk,
       CollectionCheck check,
+      Consumer<Damage> onCorrupt,
       Runnable onChange) {
     this.check = check;
+    this.onCorrupt = onCorrupt;
     this.table = table;
     this.disk = disk;
     this.daemon = daemon;
@@ -125,7 +130,7 @@ final class GarbageCollector {
       removed.set(0);
       tell(new GarbageCollection(id, State.RUNNING, 0, List.of(), null));
       List<String> freed = new ArrayList<>();
-      GuardedCollection collection = new GuardedCollection(daemon);
+      GuardedCollection collection = new GuardedCollection(daemon, onCorrupt);
       String error =
           runCancellably(
               () ->

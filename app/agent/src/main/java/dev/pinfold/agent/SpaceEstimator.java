@@ -5,6 +5,7 @@ import dev.pinfold.agent.session.DaemonMonitor;
 import dev.pinfold.agent.space.DiskBudget;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.blocks.AbsentBytes;
+import dev.pinfold.content.blocks.BlockChecker.Damage;
 import dev.pinfold.content.kubo.KuboBlocks;
 import dev.pinfold.model.Cid;
 import java.lang.System.Logger;
@@ -12,6 +13,7 @@ import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Tells the server how many bytes of a DAG the daemon lacks, if the whole DAG would not fit. It
@@ -33,6 +35,7 @@ final class SpaceEstimator {
   private final Restorer restorer;
   private final DiskBudget disk;
   private final DaemonMonitor watch;
+  private final Consumer<Damage> onCorrupt;
   private final Runnable onResults;
 
   private List<EstimateRequest> batch = List.of();
@@ -47,11 +50,13 @@ final class SpaceEstimator {
       Restorer restorer,
       DiskBudget disk,
       DaemonMonitor watch,
+      Consumer<Damage> onCorrupt,
       Runnable onResults) {
     this.blocks = blocks;
     this.restorer = restorer;
     this.disk = disk;
     this.watch = watch;
+    this.onCorrupt = onCorrupt;
     this.onResults = onResults;
   }
 
@@ -78,6 +83,7 @@ final class SpaceEstimator {
         }
         // The server compares the results with the free space in the same heartbeat.
         disk.remeasure();
+        lastFreeBytes = Math.min(lastFreeBytes, disk.freeBytes());
       } finally {
         finish(found);
       }
@@ -131,7 +137,7 @@ final class SpaceEstimator {
     }
     lastFreeBytes = free;
     Cid root = Cid.parse(request.cid());
-    AbsentBytes walk = new AbsentBytes(blocks, request.sizeBytes(), () -> {});
+    AbsentBytes walk = new AbsentBytes(blocks, request.sizeBytes(), () -> {}, onCorrupt);
     boolean mayFetch = wastedBytes <= free / WASTE_FRACTION;
     long absent = Long.MAX_VALUE;
     try {
@@ -143,6 +149,7 @@ final class SpaceEstimator {
         wastedBytes += walk.fetchedBytes();
       }
     }
-    return absent;
+    // The server would remember that the DAG does not fit, although a collection may show it does.
+    return !mayFetch && walk.hasSkippedNodes() && absent > free ? UNKNOWN : absent;
   }
 }

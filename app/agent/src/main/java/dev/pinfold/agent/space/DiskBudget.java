@@ -279,7 +279,7 @@ public final class DiskBudget {
     }
     return size == null || free <= 0 || (hint != SizeHint.UNKNOWN && hint <= free)
         ? hint
-        : new AbsentBytes(daemon.blocks(), size, fetch::touch).of(root, free, free / 8);
+        : new AbsentBytes(daemon.blocks(), size, fetch::touch, onCorrupt).of(root, free, free / 8);
   }
 
   /// Admits the fetch of a DAG.

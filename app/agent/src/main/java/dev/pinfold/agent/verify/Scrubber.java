@@ -168,11 +168,21 @@ public final class Scrubber {
   /// crash of the agent does not lose it. If the server is unavailable, [#runSync] stores it later.
   public void record(String cid, List<Damage> found) {
     if (ledger.add(cid, found)) {
-      try {
-        sync();
-      } catch (ProblemException e) {
-        LOG.log(Level.DEBUG, "cannot store the damage of a replica yet: cid=" + cid, e);
-      }
+      trySync(cid);
+    }
+  }
+
+  /// Like [#record], for a block that was read outside a replica. A search finds its replicas.
+  public void recordBlock(Damage damage) {
+    ledger.add(damage);
+    trySync(damage.block().toString());
+  }
+
+  private void trySync(String cid) {
+    try {
+      sync();
+    } catch (ProblemException e) {
+      LOG.log(Level.DEBUG, "cannot store the damage yet: cid=" + cid, e);
     }
   }
 

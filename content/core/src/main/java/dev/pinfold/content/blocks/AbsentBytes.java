@@ -1,9 +1,8 @@
 package dev.pinfold.content.blocks;
 
-import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.BlockChecker.Damage;
 import dev.pinfold.content.blocks.BlockLinks.Sized;
-import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboBlocks;
 import dev.pinfold.model.Cid;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Computes how many bytes of a DAG of known size a daemon lacks, for every codec.
@@ -42,6 +42,7 @@ public final class AbsentBytes {
   private final KuboBlocks blocks;
   private final long size;
   private final Runnable progress;
+  private final Consumer<Damage> onCorrupt;
 
   /// A Bloom filter of the linked blocks. A false positive only raises the result.
   private final BitSet seen = new BitSet();
@@ -57,10 +58,12 @@ public final class AbsentBytes {
 
   /// @param size the total size of the DAG's distinct blocks
   /// @param progress runs after each block
-  public AbsentBytes(KuboBlocks blocks, long size, Runnable progress) {
+  /// @param onCorrupt receives each block that was read and does not match its hash
+  public AbsentBytes(KuboBlocks blocks, long size, Runnable progress, Consumer<Damage> onCorrupt) {
     this.blocks = blocks;
     this.size = size;
     this.progress = progress;
+    this.onCorrupt = onCorrupt;
   }
 
   /// Returns the absent bytes. Call it once.
@@ -88,6 +91,11 @@ public final class AbsentBytes {
     return fetched;
   }
 
+  /// Returns whether [#of] has left absent nodes, below which the daemon may have further blocks.
+  public boolean hasSkippedNodes() {
+    return !candidates.isEmpty();
+  }
+
   private void readLocal() {
     while (!unread.isEmpty()) {
       Link link = unread.pop();
@@ -107,16 +115,19 @@ public final class AbsentBytes {
     try {
       return blocks.read(cid);
     } catch (ProblemException e) {
-      if (DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED)) {
-        return null;
+      Damage damage = BlockChecker.damage(cid, e);
+      if (damage.isCorrupt()) {
+        onCorrupt.accept(damage);
       }
-      throw e;
+      return null;
     }
   }
 
   /// Counts a block and queues its links. A corrupt block counts as absent.
   private void add(Cid cid, byte[] data) {
-    if (BlockChecker.compare(cid, data) != null) {
+    Damage damage = BlockChecker.compare(cid, data);
+    if (damage != null) {
+      onCorrupt.accept(damage);
       return;
     }
     stored += data.length;

@@ -43,6 +43,12 @@ public final class BlockChecker {
       UNREADABLE
     }
 
+    /// Returns whether the block does not match its hash, also if the daemon has found that out.
+    boolean isCorrupt() {
+      return kind == Kind.CORRUPT
+          || (kind == Kind.UNREADABLE && detail.contains("has different hash"));
+    }
+
     @Override
     public String toString() {
       return "block " + block + " " + detail;
@@ -170,7 +176,7 @@ public final class BlockChecker {
   }
 
   /// Interprets a failed read. An outage of the daemon says nothing about a block, and is thrown.
-  private static Damage damage(Cid block, ProblemException failure) {
+  static Damage damage(Cid block, ProblemException failure) {
     if (!DaemonProblem.is(failure, ErrorCodes.DAEMON_FAILED)) {
       throw failure;
     }

@@ -40,6 +40,7 @@ public final class GuardedCollection implements AutoCloseable {
   private record Root(String cid, boolean recursive) {}
 
   private final KuboClient daemon;
+  private final Consumer<BlockChecker.Damage> onCorrupt;
   private final Set<Root> protectedRoots = new HashSet<>();
 
   /// The blocks that no guard lists yet.
@@ -51,7 +52,13 @@ public final class GuardedCollection implements AutoCloseable {
   private final Map<String, Boolean> witnesses = new LinkedHashMap<>();
 
   public GuardedCollection(KuboClient daemon) {
+    this(daemon, _ -> {});
+  }
+
+  /// @param onCorrupt receives each block that was read and does not match its hash
+  public GuardedCollection(KuboClient daemon, Consumer<BlockChecker.Damage> onCorrupt) {
     this.daemon = daemon;
+    this.onCorrupt = onCorrupt;
   }
 
   /// Records that the caller relies on a pin of the daemon.
@@ -97,7 +104,9 @@ public final class GuardedCollection implements AutoCloseable {
     BlockChecker walk = new BlockChecker(daemon.blocks(), cid, recursive, _ -> true, new Keeper());
     for (List<BlockChecker.Damage> found = walk.next(); !found.isEmpty(); found = walk.next()) {
       for (BlockChecker.Damage damage : found) {
-        if (mayBeIntact(damage)) {
+        if (damage.isCorrupt()) {
+          onCorrupt.accept(damage);
+        } else if (mayBeIntact(damage)) {
           throw failure("cannot protect the blocks of " + cid + ": " + damage);
         }
       }
@@ -109,14 +118,15 @@ public final class GuardedCollection implements AutoCloseable {
 
   private boolean isAbsent(String cid) {
     BlockChecker.Damage damage = BlockChecker.check(daemon.blocks(), Cid.parse(cid));
+    if (damage != null && damage.isCorrupt()) {
+      onCorrupt.accept(damage);
+    }
     return damage != null && damage.kind() == BlockChecker.Damage.Kind.MISSING;
   }
 
-  /// A block that fails `Datastore.HashOnRead` is corrupt, and one on the daemon's own denylist is
-  /// not wanted.
+  /// A block on the daemon's own denylist is not wanted.
   private static boolean mayBeIntact(BlockChecker.Damage damage) {
     return damage.kind() == BlockChecker.Damage.Kind.UNREADABLE
-        && !damage.detail().contains("has different hash")
         && !damage.detail().contains("is blocked");
   }
 

@@ -39,7 +39,7 @@ final class AbsentBytesTest {
       String root = node(source, "[{\"/\":\"%s\"},{\"/\":\"%s\"}]".formatted(inner, own));
       target.connect(source);
 
-      AbsentBytes walk = new AbsentBytes(to.blocks(), from.pinSize(root, true), () -> {});
+      AbsentBytes walk = new AbsentBytes(to.blocks(), from.pinSize(root, true), () -> {}, _ -> {});
       long absent = walk.of(Cid.parse(root), 2 << 20, 1 << 20);
 
       assertEquals(from.pinSize(own, true) - from.pinSize(own, false), absent);

@@ -153,6 +153,16 @@ public final class SpaceEstimates {
     asked.put(new Key(peer, cid), new Asked(space.freeBytes(), clock.instant()));
   }
 
+  /// The agent may have fetched nodes for its result. Their collection is no reason to ask again.
+  private void rememberResult(String peer, Cid cid, PeerSpace space) {
+    asked
+        .asMap()
+        .merge(
+            new Key(peer, cid),
+            new Asked(space.freeBytes(), clock.instant()),
+            (before, now) -> new Asked(Math.max(before.freeBytes(), now.freeBytes()), now.at()));
+  }
+
   /// Returns whether a peer has an open question about a pin.
   public boolean isAsked(String peer, Cid cid) {
     return read(peer).path(PINS).has(cid.toString());
@@ -223,7 +233,7 @@ public final class SpaceEstimates {
       } else if (absent >= 0 && arrived > 0 && absent - arrived <= space.unusedBytes()) {
         waiting.add(cid);
       } else if (absent >= 0) {
-        remember(peer, cid, space);
+        rememberResult(peer, cid, space);
       } else {
         asked.invalidate(new Key(peer, cid));
       }
