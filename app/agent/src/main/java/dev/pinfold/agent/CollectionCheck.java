@@ -75,6 +75,9 @@ record CollectionCheck(
       case PINNED, QUEUED, PINNING -> {
         if (listed) {
           collection.expectPin(cid, placement.recursive());
+          if (placement.check() || placement.status() != Placement.Status.PINNED) {
+            collection.requireLinks(cid, placement.recursive());
+          }
         } else if (placement.status() == Placement.Status.PINNED && !table.has(cid)) {
           collection.pinAgain(cid, placement.recursive());
         } else {

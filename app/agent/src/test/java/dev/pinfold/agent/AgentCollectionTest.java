@@ -131,6 +131,19 @@ final class AgentCollectionTest extends AgentFixture {
   }
 
   @Test
+  void emptyNodeBelowAPinPreventsTheCollection() {
+    idleAgent();
+    String root = parentOf(local());
+    String garbage = local();
+    daemon.pinAdd(root, true, _ -> {});
+    protect(root, true);
+    proxy.script("block/get", exchange -> exchange.send(200, ""));
+
+    assertTrue(String.valueOf(collect("gc-1")).contains("block " + root + " is empty"));
+    assertEquals(List.of(root, garbage), stored(root, garbage));
+  }
+
+  @Test
   void serverWithoutTheListPreventsTheCollection() {
     idleAgent();
     String garbage = local();

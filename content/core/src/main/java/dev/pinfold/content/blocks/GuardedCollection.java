@@ -99,6 +99,7 @@ public final class GuardedCollection implements AutoCloseable {
     // An existing pin is no witness, because that of an upload can be removed at any time.
     pinGuard(List.of());
     if (daemon.provides(cid, recursive)) {
+      requireLinks(cid, recursive);
       return;
     }
     BlockChecker walk = new BlockChecker(daemon.blocks(), cid, recursive, _ -> true, new Keeper());
@@ -113,6 +114,27 @@ public final class GuardedCollection implements AutoCloseable {
     }
     if (protectedRoots.size() < REMEMBERED_MAX) {
       protectedRoots.add(root);
+    }
+  }
+
+  /// Checks that the daemon can follow the links of a pin that may be damaged. Kubo reads the empty
+  /// file that a power failure leaves as a node without links, and collects the blocks below it.
+  ///
+  /// @throws ProblemException if the pin has such a file
+  public void requireLinks(String cid, boolean recursive) throws InterruptedException {
+    if (!recursive) {
+      return;
+    }
+    BlockChecker walk = new BlockChecker(daemon.blocks(), cid, true, _ -> false, _ -> {});
+    for (List<BlockChecker.Damage> found = walk.next(); !found.isEmpty(); found = walk.next()) {
+      for (BlockChecker.Damage damage : found) {
+        if (damage.kind() == BlockChecker.Damage.Kind.CORRUPT
+            && daemon.blocks().read(damage.block()).length == 0) {
+          throw failure(
+              "cannot protect the blocks of %s: block %s is empty; repair or remove the pin"
+                  .formatted(cid, damage.block()));
+        }
+      }
     }
   }
 
