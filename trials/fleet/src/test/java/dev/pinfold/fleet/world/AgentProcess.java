@@ -241,8 +241,10 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
       for (JsonNode item : answer.lines().map(AgentProcess::parse).toList()) {
         Block root = Contents.of(Cid.parse(item.path("cid").asText()));
         switch (item.path(item.has("now") ? "now" : "action").asText()) {
-          case "unpin" ->
-              world.safety.unpinHandedOut(this, unpins, root, item.path("epoch").asLong());
+          case "unpin" -> {
+            world.clones.unpinHandedOut(host, root);
+            world.safety.unpinHandedOut(this, unpins, root, item.path("epoch").asLong());
+          }
           case "pin" -> {
             world.clones.workHandedOut(host);
             world.convergence.pinHandedOut(name(), root);

@@ -1,5 +1,6 @@
 package dev.pinfold.fleet.world;
 
+import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Repository;
 import dev.pinfold.fleet.scenario.Violation;
 import java.util.HashMap;
@@ -37,13 +38,18 @@ final class Clones {
     }
   }
 
-  /// Deletes a clone. The unpins that it has executed have left their pins on the original.
+  /// An unpin that a clone executes leaves the pin on the original.
+  void unpinHandedOut(Host host, Block root) {
+    if (host.equals(byName.get(host.name))) {
+      world.convergence.abandon(host.name, root);
+    }
+  }
+
   void destroy(String name) {
     Host clone = byName.get(name);
     if (clone != null) {
       clone.killDaemon();
       clone.daemon.disk.files.clear();
-      clone.agents.get(name).unpins.keySet().forEach(root -> world.convergence.abandon(name, root));
       clone.killAgent(name);
       byName.remove(name);
     }
