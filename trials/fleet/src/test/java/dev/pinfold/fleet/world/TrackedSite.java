@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An IPNS name that alice tracks, with the invariants `rollback` and `tracking`. The
@@ -54,6 +55,9 @@ final class TrackedSite implements NameResolver {
 
   /// The last versions that were reported as complete, the newest first.
   private final List<Version> promised = new ArrayList<>();
+
+  /// The versions that were promised when the tracking began to stop and keep its pins.
+  private final List<Version> kept = new ArrayList<>();
 
   private Set<RequestId> ordinaryAtBackup = Set.of();
   private @Nullable TrackedNames names;
@@ -270,6 +274,11 @@ final class TrackedSite implements NameResolver {
   /// Reads the current version, as a client that misses no change would.
   private void poll() {
     TrackedName name = stored();
+    if (name != null && name.removal() == TrackedName.Removal.KEEP_PINS) {
+      kept.addAll(promised);
+    } else {
+      kept.clear();
+    }
     if (name == null || name.removal() != TrackedName.Removal.NONE) {
       promised.clear();
       pending = null;
@@ -294,8 +303,11 @@ final class TrackedSite implements NameResolver {
   }
 
   /// Returns the requests of the last complete versions, which are kept even after their removal.
+  /// A tracking that stops retains such a version until it has a request again.
   List<Clients.Accepted> promisedVersions() {
-    return promised.stream().map(version -> requests.get(version.request())).toList();
+    return Stream.concat(promised.stream(), stored() == null ? Stream.empty() : kept.stream())
+        .map(version -> requests.get(version.request()))
+        .toList();
   }
 
   /// Returns whether a root was one of the last complete versions before a time, and still is.
