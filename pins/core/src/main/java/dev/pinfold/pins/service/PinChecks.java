@@ -57,6 +57,11 @@ public final class PinChecks {
   /// @param hashed those of `cids` whose blocks need not be hashed again
   public record Pending(boolean all, Map<Cid, PinMode> cids, Set<Cid> hashed) {
 
+    /// Creates checks that hash all blocks.
+    public Pending(boolean all, Map<Cid, PinMode> cids) {
+      this(all, cids, Set.of());
+    }
+
     private static Pending none() {
       return new Pending(false, new LinkedHashMap<>(), new LinkedHashSet<>());
     }
