@@ -192,6 +192,18 @@ class MixedFaultsTest {
     host.start();
     Await.until(denied + " is unpinned again", () -> !host.ipfs.holds(denied));
     purge(denied);
+    for (String cid : fleet.wanted.keySet()) {
+      Await.until(cid + " is not left over", () -> removeIfRevived(host, cid));
+    }
+  }
+
+  /// A replica that has moved away since the snapshot returns as a pin that only an operator can
+  /// tell from a manual one.
+  private boolean removeIfRevived(SmallHost host, String cid) throws Exception {
+    return !host.ipfs.holds(cid)
+        || host.manualPins.contains(cid)
+        || Pinset.of(fleet.server).allocations(cid).contains(host.ipfs.id())
+        || fleet.command("peer", "other-pins", host.name, "--remove", cid).status() == 0;
   }
 
   private void purge(String cid) throws Exception {
