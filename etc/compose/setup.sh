@@ -10,7 +10,7 @@ if [ ! -d site ]; then
   export PINFOLD_PROFILES=/dev/shm/profiles.yaml
   if [ $# = 1 ]; then
     mkdir -p new/agent
-    pinfold init "$1" --tls --config "new/$1/pinfold.yaml" >/dev/null
+    pinfold init "$1" --config "new/$1/pinfold.yaml" >/dev/null
     mv "new/$1/authority.key" new/
     cp "new/$1/authority.pem" new/agent/
     secret | tee new/agent/join.token >"new/$1/join.token"

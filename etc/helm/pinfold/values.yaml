@@ -50,6 +50,7 @@ kubo:
 
 gateway:
   enabled: true
+  # ClusterIP serves plain HTTP to an Ingress. Other types need gateway.tls.* or gateway.plaintext in "config".
   serviceType: ClusterIP
 
 # The MongoDB protocol.

@@ -11,6 +11,10 @@ cluster.credentials-file: users.yaml
 {{- end }}
 {{- if .Values.gateway.enabled }}
 gateway.listen: 0.0.0.0:8080
+{{- if eq .Values.gateway.serviceType "ClusterIP" }}
+# An Ingress terminates TLS. Any other Service type needs gateway.tls or gateway.plaintext in "config".
+gateway.plaintext: true
+{{- end }}
 {{- end }}
 {{- if .Values.storage.replicas }}
 ipfs.add-api: http://{{ .Release.Name }}-storage-0.{{ .Release.Name }}-storage.{{ include "pinfold.domain" . }}:5001

@@ -366,6 +366,7 @@ public final class ErrorCodes {
   public static final String PEER_ENROLLED = "peer_enrolled";
   public static final String PEER_NOT_FOUND = "peer_not_found";
   public static final String PEER_REMOVED = "peer_removed";
+  public static final String PLAINTEXT_CREDENTIALS = "plaintext_credentials";
   public static final String PEERS_JOIN_BY_THEMSELVES = "peers_join_by_themselves";
   public static final String PIN_BUSY = "pin_busy";
   public static final String PIN_TOO_LARGE = "pin_too_large";

@@ -34,7 +34,7 @@ security:
   - token: []
 tags:
   - name: health
-    description: Health checks and metrics, without authentication.
+    description: Health checks and metrics.
   - name: owners
     description: Owners (tenants), their quotas and tokens.
   - name: peers
@@ -124,7 +124,7 @@ paths:
       operationId: metrics
       tags: [health]
       summary: Get Prometheus metrics
-      security: []
+      description: A request over loopback needs no token, unless a proxy has forwarded it.
       responses:
         "200":
           description: The metrics, in the format selected by the Accept header.

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 public enum Access {
   /// Anyone, without authentication and exempt from rate and concurrency limits.
   OPEN(Right.NONE),
+  /// Like [#OPEN] for a request without credentials that comes directly over loopback. Any other
+  /// request needs the permission of [#READ], and is also exempt from the concurrency limits.
+  LOCAL_OR_READ(Right.READ),
   READ(Right.READ),
   PIN(Right.PIN),
   ADMINISTER(Right.ADMINISTER),

@@ -243,7 +243,8 @@ public final class Api {
           fail(transport, progress, forbidden);
           return;
         }
-        run(transport, progress, match, principal);
+        boolean unlimited = match.route().access() == Access.LOCAL_OR_READ;
+        run(transport, progress, match, unlimited ? null : principal);
       }
     }
   }
@@ -252,12 +253,7 @@ public final class Api {
     if (principal.limits().networks().isEmpty()) {
       return;
     }
-    String remote = transport.remoteAddress();
-    InetAddress client =
-        proxies.client(
-            remote.substring(0, Math.max(0, remote.lastIndexOf(':'))),
-            transport.requestHeaders().stream().map(Header::name),
-            transport.headers(TrustedProxies.FORWARDED_FOR));
+    InetAddress client = client(transport, proxies);
     if (!principal.limits().allows(client)) {
       progress.owner = principal.owner();
       throw Failure.of(
@@ -377,7 +373,25 @@ public final class Api {
   /// Returns whether the request needs no authentication: OPTIONS requests and open routes.
   private static boolean isOpen(Transport transport, Router.Found found) {
     return transport.method().equals("OPTIONS")
-        || (found instanceof Router.Found.Match match && match.route().access() == Access.OPEN);
+        || (found instanceof Router.Found.Match match
+            && (match.route().access() == Access.OPEN
+                || (match.route().access() == Access.LOCAL_OR_READ
+                    && transport.header("Authorization") == null
+                    && isLocal(transport))));
+  }
+
+  /// Returns whether a request comes over loopback, and no proxy has forwarded it.
+  private static boolean isLocal(Transport transport) {
+    InetAddress client = client(transport, TrustedProxies.NONE);
+    return client != null && client.isLoopbackAddress();
+  }
+
+  private static @Nullable InetAddress client(Transport transport, TrustedProxies proxies) {
+    String remote = transport.remoteAddress();
+    return proxies.client(
+        remote.substring(0, Math.max(0, remote.lastIndexOf(':'))),
+        transport.requestHeaders().stream().map(Header::name),
+        transport.headers(TrustedProxies.FORWARDED_FOR));
   }
 
   private static Failure unauthorized(Authentication.Refused refused) {

@@ -100,6 +100,7 @@ class RereadConfigurationTest {
             Map.of(
                 "data", directory.resolve("data").toString(),
                 "cluster.listen", "0.0.0.0:0",
+                "cluster.plaintext", "true",
                 "cluster.credentials", "{alice: first}",
                 "pinning.enabled", "false",
                 "admin.listen", "127.0.0.1:0"));

@@ -47,9 +47,9 @@ class RouteRulesTest {
   @Test
   void onlyGreetingsHealthChecksDescriptionsAndPublishedPinsetsNeedNoCredentials() {
     String harmless =
-        "GET /(health(/live|/ready)?|metrics|openapi.yaml|console/.*|pinsets/.*)?"
-            + "|OPTIONS /v1/uploads";
+        "GET /(health(/live|/ready)?|openapi.yaml|console/.*|pinsets/.*)?" + "|OPTIONS /v1/uploads";
     assertRoutes("", route -> (route.access() == Access.OPEN) != route.name().matches(harmless));
+    assertRoutes("admin GET /metrics", route -> route.access() == Access.LOCAL_OR_READ);
   }
 
   @Test

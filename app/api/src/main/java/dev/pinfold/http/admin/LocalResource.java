@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin;
 
+import static dev.pinfold.http.Access.LOCAL_OR_READ;
 import static dev.pinfold.http.Access.OPEN;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
 
@@ -14,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the routes that each process handles locally, without authentication or a leader.
+/// Serves the routes that each process handles locally, without a leader.
 /// @param readiness supplies the reasons why the server is not ready; must not block
 /// @param shards supplies the reason why a rolling restart must wait for shard replicas, or null
 /// @param console serves `/` to browsers, and `GET /console/{file...}`
@@ -41,7 +42,7 @@ public record LocalResource(
           .add("GET /console/{file...}", OPEN, RETRY, LocalResource::console)
           .add("GET /health/live", OPEN, RETRY, api -> api::live)
           .add("GET /health/ready", OPEN, RETRY, api -> api::ready)
-          .add("GET /metrics", OPEN, RETRY, api -> api::scrape)
+          .add("GET /metrics", LOCAL_OR_READ, RETRY, api -> api::scrape)
           .add("GET /openapi.yaml", OPEN, RETRY, _ -> ApiDescription.of("admin"));
 
   void home(Exchange exchange) {

@@ -85,9 +85,10 @@ class HealthTest {
             .authenticator(nobody)
             .build();
     for (String path : List.of("/health/live", "/health/ready", "/metrics", "/openapi.yaml")) {
+      // This transport's client is not on the loopback interface.
       MemoryTransport transport = new MemoryTransport("GET", path).finish();
       api.handle(transport);
-      assertEquals(200, Answer.of(transport).status(), path);
+      assertEquals(path.equals("/metrics") ? 401 : 200, Answer.of(transport).status(), path);
     }
     for (String name : server.router().routes().stream().map(Route::name).toList()) {
       String[] route = name.split(" ", -1);

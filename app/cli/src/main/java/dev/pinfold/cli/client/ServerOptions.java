@@ -10,10 +10,12 @@ import dev.pinfold.cli.command.Address;
 import dev.pinfold.cli.command.CommandMixin;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.NextStep;
+import dev.pinfold.cli.command.PlaintextOption;
 import dev.pinfold.cli.command.TokenFile;
 import dev.pinfold.node.config.AdminConfig;
 import dev.pinfold.node.config.ClientProfile;
 import dev.pinfold.node.config.Endpoint;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,6 +92,9 @@ public final class ServerOptions extends CommandMixin {
       description = "The CA certificates to trust, in PEM format (default: Java's trust store).")
   @Nullable Path ca;
 
+  @Option(names = PlaintextOption.NAME, order = PLACE, description = PlaintextOption.DESCRIPTION)
+  boolean plaintext;
+
   @Option(
       names = "--max-staleness",
       paramLabel = "TIME",
@@ -102,7 +107,7 @@ public final class ServerOptions extends CommandMixin {
   @Option(names = "--https", hidden = true)
   boolean https;
 
-  /// Accepted and ignored, because Pinfold never switches to TLS automatically.
+  /// The same as `--plaintext`.
   @Option(names = "--force-http", hidden = true)
   boolean forceHttp;
 
@@ -176,6 +181,11 @@ public final class ServerOptions extends CommandMixin {
             Duration.ofSeconds(silenceSeconds),
             "",
             null));
+  }
+
+  /// Rejects a server that would receive credentials without TLS, unless the user allows that.
+  public void checkEncryption(URI server) {
+    PlaintextOption.check(server, plaintext || forceHttp, environment());
   }
 
   /// Returns the admin API address as the user wrote it.
@@ -266,10 +276,14 @@ public final class ServerOptions extends CommandMixin {
     for (String one : choice.address().split(",", -1)) {
       Address address = Address.typed(one, api.port());
       String named = address.credentials();
+      URI uri = (https ? address.withTls() : address).uri();
+      if (authorization != null || named != null) {
+        checkEncryption(uri);
+      }
       all.add(
           new Access(
               api,
-              (https ? address.withTls() : address).uri(),
+              uri,
               authorization == null && named != null ? basic(named) : authorization,
               tls,
               Duration.ofSeconds(silenceSeconds),

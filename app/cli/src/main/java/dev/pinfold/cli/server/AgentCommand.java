@@ -12,6 +12,7 @@ import dev.pinfold.cli.command.Address;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.HostName;
+import dev.pinfold.cli.command.PlaintextOption;
 import dev.pinfold.cli.command.TokenFile;
 import dev.pinfold.cli.command.Version;
 import dev.pinfold.cli.servicejson.AgentSettings;
@@ -51,7 +52,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  pinfold agent --server http://10.0.0.1:9096 --join-token-file join.token",
+      "  pinfold agent --server https://10.0.0.1:9096 --join-token-file join.token --ca authority.pem",
       "  pinfold agent --peer 12D3KooW... --tag region=eu",
       "  pinfold agent --from ~/.ipfs-cluster",
       "With --from or --peer, the agent replaces an IPFS Cluster peer and takes over the",
@@ -251,6 +252,9 @@ public final class AgentCommand implements Callable<Integer> {
       description = "CA certificates to trust, in PEM format (default: the JVM's trust store).")
   @Nullable Path authorities;
 
+  @Option(names = PlaintextOption.NAME, description = PlaintextOption.DESCRIPTION)
+  boolean plaintext;
+
   @Override
   public Integer call() throws InterruptedException {
     if (scrubSeconds < 0 || scrubSeconds > Integer.MAX_VALUE || SizeText.parse(scrubRate) < 1) {
@@ -303,6 +307,10 @@ public final class AgentCommand implements Callable<Integer> {
             new HttpCoordinator(coordinating.stream().map(Address::uri).toList(), token, CALL, tls);
     Enrollment enrollment = enrollment(servers);
     String given = enrollment == null ? TokenFile.read(tokenFile) : null;
+    if (enrollment != null || given != null) {
+      coordinating.forEach(
+          one -> PlaintextOption.check(one.uri(), plaintext, common.environment()));
+    }
     try (KuboClient kubo = new KuboClient(daemon.uri(), authorization, timeouts)) {
       // Report readiness before the daemon is up, so that a service manager can start both at once.
       life.ready();

@@ -161,7 +161,7 @@ final class ClusterFolder {
     List<String> certificate =
         server.writeCertificate(shared.openAuthority(now), plan.names(member), now);
     Map<String, String> keys =
-        new TreeMap<>(server.keys(certificate, plan.keys(member, certificate)));
+        new TreeMap<>(server.keys(certificate, plan.encrypted(), plan.keys(member)));
     keys.putIfAbsent("admin.join-token-file", JOIN_TOKEN);
     for (var setting : NodeConfig.files(null, Map.of(), plan.settings()).entrySet()) {
       List<String> names = new ArrayList<>();

@@ -240,7 +240,10 @@ public final class ClusterInitCommand implements Callable<Integer> {
         command
             + " agent --server "
             + ClusterFolder.urls(written, own -> own.admin().endpoint())
-            + " --join-token-file agent/join.token --ca agent/authority.pem");
+            + " --join-token-file agent/join.token "
+            + (config.admin().endpoint().tls() == null
+                ? "--plaintext"
+                : "--ca agent/authority.pem"));
     if (config.gateway().endpoint().enabled()) {
       output.line("For the gateway, run this on each storage host before you start its daemon:");
       output.line("  ipfs config Addresses.Gateway /ip4/PRIVATE_ADDRESS/tcp/8080");

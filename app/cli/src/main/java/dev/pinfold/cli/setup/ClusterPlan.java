@@ -52,11 +52,17 @@ record ClusterPlan(
     return networks(member).getOrDefault(Role.MANAGEMENT, member.address()).host();
   }
 
-  /// Returns a member's configuration keys. Disabled listeners also get TLS, so that enabling one
-  /// needs only one key.
-  ///
-  /// @param certificate the file names of the listeners' certificate and key
-  Map<String, String> keys(MemberAddress member, List<String> certificate) {
+  /// Returns the listeners that get TLS. They include disabled ones, so that enabling one needs
+  /// only one key.
+  List<String> encrypted() {
+    return PORTS.stream()
+        .map(Map.Entry::getKey)
+        .filter(listener -> !"true".equals(settings.get(listener + ".plaintext")))
+        .toList();
+  }
+
+  /// Returns a member's configuration keys.
+  Map<String, String> keys(MemberAddress member) {
     Map<String, String> keys = new LinkedHashMap<>();
     keys.put("store", "replicated");
     keys.put(
@@ -81,8 +87,6 @@ record ClusterPlan(
         keys.put(
             listener + ".listen", new ListenAddress(bound, port.getValue() + offset).toString());
       }
-      keys.put(listener + ".tls.certificate-file", certificate.get(0));
-      keys.put(listener + ".tls.key-file", certificate.get(1));
     }
     keys.putAll(InitCommand.selfHealing());
     keys.putAll(settings);

@@ -17,6 +17,7 @@ import dev.pinfold.node.config.ClientProfile;
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.TlsConfig;
+import dev.pinfold.node.config.value.ListenAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,7 +50,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  pinfold init pins.example.org",
-      "  pinfold init pins.example.org 10.0.0.5 --tls",
+      "  pinfold init pins.example.org 10.0.0.5",
       "  pinfold init pins.example.org --from ~/.ipfs-cluster",
       "  pinfold init --config pins/pinfold.yaml --data /srv/pins",
       "Files are written to ./pinfold-server, or to /etc/pinfold if the package is"
@@ -65,6 +67,15 @@ public final class InitCommand implements Callable<Integer> {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]{0,252})");
 
+  private static final List<String> LISTENERS =
+      List.of("cluster", "pinning", "admin", "ipfs-proxy", "gateway", "mongodb");
+
+  /// The listeners that are enabled by default.
+  private static final Set<String> APIS = Set.of("cluster", "pinning", "admin");
+
+  /// The listeners that IPFS Cluster also has.
+  private static final Set<String> CLUSTER_APIS = Set.of("cluster", "pinning", "ipfs-proxy");
+
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin NodeOptions node = new NodeOptions();
 
@@ -76,7 +87,11 @@ public final class InitCommand implements Callable<Integer> {
               + " the host name).")
   List<String> names = List.of();
 
-  @Option(names = "--tls", description = "Enable TLS with a generated CA and server certificate.")
+  @Option(
+      names = "--tls",
+      description =
+          "With --from, also enable TLS on the APIs that had none in IPFS Cluster. Without --from,"
+              + " TLS is always enabled.")
   boolean tls;
 
   @Option(
@@ -99,30 +114,60 @@ public final class InitCommand implements Callable<Integer> {
     ServerFolder server = new ServerFolder(file);
     server.writeToken();
     Path credentials = writeCredentials(server, migrated);
-    Instant now = Instant.now();
-    List<String> certificate =
-        tls ? server.writeCertificate(server.openAuthority(now), reached, now) : List.of();
     Map<String, String> asked = overrides();
     Map<String, String> more = migrated == null ? selfHealing() : server.write(migrated);
-    boolean ownCertificate = more.containsKey("cluster.tls.certificate-file");
     more.putAll(asked);
-    Map<String, String> keys = server.keys(certificate, more);
+    Instant now = Instant.now();
+    List<String> certificate =
+        server.writeCertificate(server.openAuthority(now), certified(reached, more), now);
+    Map<String, String> keys = server.keys(certificate, encrypted(more), more);
     keys.keySet().removeIf(key -> given.containsKey(key) && !asked.containsKey(key));
-    NodeConfig config = write(server, keys);
+    NodeConfig config = write(server, keys, certificate);
+    Path generated = file.resolveSibling(certificate.getFirst());
+    Endpoint cluster = config.cluster().endpoint();
+    Endpoint admin = config.admin().endpoint();
     ClientProfile profile =
         new ClientProfile(
-            // The certificate of IPFS Cluster need not be valid for the loopback address.
-            ownCertificate && !names.isEmpty() && config.cluster().endpoint().isReachable()
-                ? url(config.cluster().endpoint(), reached.getFirst())
-                : here(config.cluster().endpoint()),
-            here(config.admin().endpoint()),
+            profileUrl(cluster, generated),
+            profileUrl(admin, generated),
             credentials == null ? null : credentials.toAbsolutePath().normalize(),
             server.token().toAbsolutePath().normalize(),
-            trusted(server, ownCertificate ? config.cluster().endpoint().tls() : null));
+            trusted(server, generated, cluster, admin));
     Path profiles = ClientProfile.file(common.environment());
     String name = new ProfileFile(profiles).add(profile, String.valueOf(folder.getFileName()));
     tell(new Written(file, server, config, reached.getFirst(), profiles, name, migrated));
     return ExitCode.DONE.number();
+  }
+
+  /// Returns the names of the certificate. They include the listeners' hosts, which the profile
+  /// uses.
+  private static List<String> certified(List<String> reached, Map<String, String> settings) {
+    Stream<String> hosts =
+        LISTENERS.stream()
+            .flatMap(listener -> Stream.ofNullable(address(listener, settings)))
+            .filter(address -> !address.isWildcard())
+            .map(ListenAddress::host);
+    return Stream.concat(reached.stream(), hosts).toList();
+  }
+
+  /// Returns the listeners that get the generated certificate.
+  private List<String> encrypted(Map<String, String> settings) {
+    return LISTENERS.stream()
+        .filter(listener -> !"true".equals(settings.get(listener + ".plaintext")))
+        .filter(
+            listener -> {
+              if (from != null && !tls && CLUSTER_APIS.contains(listener)) {
+                // TLS would disconnect the existing clients, so the operator must choose it.
+                return false;
+              }
+              ListenAddress address = address(listener, settings);
+              return APIS.contains(listener) || (address != null && !address.isLoopback());
+            })
+        .toList();
+  }
+
+  private static @Nullable ListenAddress address(String listener, Map<String, String> settings) {
+    return ListenAddress.parse(settings.getOrDefault(listener + ".listen", ""));
   }
 
   static void checkNames(List<String> names, CommonOptions common) {
@@ -152,18 +197,39 @@ public final class InitCommand implements Callable<Integer> {
         : server.writeFile("migrated", ".credentials", credentials + "\n");
   }
 
-  /// Returns the file with the certificates that the CLI must trust, or null without TLS.
-  private @Nullable Path trusted(ServerFolder server, @Nullable TlsConfig migrated)
+  /// Returns a listener's certificate file, or null if it has none or the generated one.
+  private static @Nullable Path suppliedCertificate(Endpoint endpoint, Path generated)
       throws IOException {
-    Path file = tls ? server.authority() : null;
-    if (migrated != null) {
-      Path own = migrated.certificateFile();
-      file =
-          file == null
-              ? own
-              : server.writeFile("trusted", ".pem", Files.readString(file) + Files.readString(own));
+    TlsConfig own = endpoint.tls();
+    return own == null || Files.isSameFile(own.certificateFile(), generated)
+        ? null
+        : own.certificateFile();
+  }
+
+  /// A supplied certificate need not be valid for the loopback address.
+  private String profileUrl(Endpoint endpoint, Path generated) throws IOException {
+    return suppliedCertificate(endpoint, generated) != null
+            && !names.isEmpty()
+            && endpoint.isReachable()
+        ? url(endpoint, names.getFirst())
+        : here(endpoint);
+  }
+
+  /// Returns the file with the certificates that the CLI must trust.
+  private static Path trusted(ServerFolder server, Path generated, Endpoint... endpoints)
+      throws IOException {
+    StringBuilder supplied = new StringBuilder();
+    for (Endpoint endpoint : endpoints) {
+      Path own = suppliedCertificate(endpoint, generated);
+      if (own != null) {
+        supplied.append('\n').append(Files.readString(own));
+      }
     }
-    return file == null ? null : file.toAbsolutePath().normalize();
+    Path file = server.authority();
+    if (!supplied.isEmpty()) {
+      file = server.writeFile("trusted", ".pem", Files.readString(file) + supplied);
+    }
+    return file.toAbsolutePath().normalize();
   }
 
   static String url(Endpoint endpoint, String host) {
@@ -213,7 +279,7 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   /// Writes the configuration, and restores the previous state if it is invalid.
-  private static NodeConfig write(ServerFolder server, Map<String, String> keys)
+  private NodeConfig write(ServerFolder server, Map<String, String> keys, List<String> certificate)
       throws IOException {
     Path file = server.configuration();
     String before = Files.exists(file) ? Files.readString(file) : null;
@@ -225,6 +291,20 @@ public final class InitCommand implements Callable<Integer> {
         Files.delete(file);
       } else {
         Files.writeString(file, before);
+      }
+      for (String name : certificate) {
+        Files.delete(file.resolveSibling(name));
+      }
+      if (from != null
+          && NodeConfig.mistakes(e.problem()).stream()
+              .anyMatch(mistake -> mistake.allowed().contains(".plaintext"))) {
+        throw new ProblemException(
+            e.problem()
+                .with(
+                    NextStep.DETAIL,
+                    "add --tls and switch the clients to https, or keep plain HTTP with"
+                        + " --set API.plaintext=true"),
+            e);
       }
       throw e;
     }
@@ -332,17 +412,16 @@ public final class InitCommand implements Callable<Integer> {
     }
     lines.add("  " + program + " token create --join --expire-in 24h --to join.token");
     lines.add("");
-    lines.add(
-        "On each IPFS host, copy join.token"
-            + (tls ? " and " + made.server().authority().getFileName() : "")
-            + " there and run:");
+    boolean adminHasTls = made.config().admin().endpoint().tls() != null;
+    lines.add("Copy join.token" + (adminHasTls ? " and " + authority : ""));
+    lines.add("to each IPFS host, and run there:");
     lines.add(
         "  "
             + program
             + " agent --server "
             + made.url(made.config().admin().endpoint())
             + " --join-token-file join.token"
-            + (tls ? " --ca authority.pem" : "")
+            + (adminHasTls ? " --ca authority.pem" : " --plaintext")
             + (made.migrated() == null ? "" : " --from ~/.ipfs-cluster"));
     if (made.migrated() != null) {
       lines.add("--from takes over that host's IPFS Cluster peer. Omit it on a new host.");
@@ -355,6 +434,9 @@ public final class InitCommand implements Callable<Integer> {
     lines.add("");
     if (made.migrated() != null) {
       lines.add("The APIs have the addresses and credentials that they had in IPFS Cluster.");
+      if (tls) {
+        lines.add("Clients of an API that had no TLS must use https, and trust " + authority + ".");
+      }
       lines.add("While IPFS Cluster still runs on this machine, start the server on other ports.");
       if (made.config().openToNetwork()) {
         lines.add(
@@ -365,14 +447,8 @@ public final class InitCommand implements Callable<Integer> {
     lines.add("Point clients of the IPFS Cluster API to");
     lines.add("  " + made.url(made.config().cluster().endpoint()));
     lines.add(
-        "with the user and password in "
-            + ProgramName.quoted(made.server().credentials())
-            + (tls ? "," : "."));
-    if (tls) {
-      lines.add("and trust " + authority + ".");
-    } else {
-      lines.add("Credentials are sent unencrypted. Use --tls to enable TLS.");
-    }
+        "with the user and password in " + ProgramName.quoted(made.server().credentials()) + ".");
+    lines.add("Clients and browsers must trust the CA in " + authority + ".");
     return lines;
   }
 }

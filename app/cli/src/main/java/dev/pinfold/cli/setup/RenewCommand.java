@@ -43,7 +43,7 @@ public final class RenewCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "DIR",
       description =
-          "The directory that \"cluster init\", \"cluster certify\" or \"init --tls\" has written.")
+          "The directory that \"cluster init\", \"cluster certify\" or \"init\" has written.")
   Path directory = Path.of("");
 
   @Override

@@ -149,9 +149,11 @@ record ServerFolder(Path configuration) {
 
   /// Returns the configuration keys and values.
   ///
-  /// @param certificate the certificate and key file names, or an empty list without TLS
+  /// @param certificate the certificate and key file names
+  /// @param encrypted the listeners that use the certificate
   /// @param more settings that override the defaults
-  Map<String, String> keys(List<String> certificate, Map<String, String> more) {
+  Map<String, String> keys(
+      List<String> certificate, List<String> encrypted, Map<String, String> more) {
     Map<String, String> keys = new LinkedHashMap<>();
     keys.put("data", "data");
     keys.put("cluster.listen", ANYWHERE + 9094);
@@ -159,11 +161,9 @@ record ServerFolder(Path configuration) {
     keys.put("pinning.listen", ANYWHERE + 9097);
     keys.put("admin.listen", ANYWHERE + 9096);
     keys.put("admin.token-file", token().getFileName().toString());
-    if (!certificate.isEmpty()) {
-      for (String api : new String[] {"cluster", "pinning", "admin"}) {
-        keys.put(api + ".tls.certificate-file", certificate.get(0));
-        keys.put(api + ".tls.key-file", certificate.get(1));
-      }
+    for (String listener : encrypted) {
+      keys.put(listener + ".tls.certificate-file", certificate.get(0));
+      keys.put(listener + ".tls.key-file", certificate.get(1));
     }
     keys.putAll(more);
     return keys;

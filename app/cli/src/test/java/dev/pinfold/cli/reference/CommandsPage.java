@@ -32,8 +32,8 @@ final class CommandsPage {
               """
               These options select the server that a client command calls. An explicit option takes precedence, then the profile
               named by `--profile`, then the environment, then the `default` profile. The environment variables are `PINFOLD_HOST`,
-              `PINFOLD_ADMIN`, `PINFOLD_PROFILE`, `CLUSTER_CREDENTIALS`, `PINFOLD_CREDENTIALS_FILE`, `PINFOLD_TOKEN_FILE` and
-              `PINFOLD_CA`.
+              `PINFOLD_ADMIN`, `PINFOLD_PROFILE`, `CLUSTER_CREDENTIALS`, `PINFOLD_CREDENTIALS_FILE`, `PINFOLD_TOKEN_FILE`,
+              `PINFOLD_CA` and `PINFOLD_PLAINTEXT`.
               """),
           new Shared(
               new NodeOptions(),

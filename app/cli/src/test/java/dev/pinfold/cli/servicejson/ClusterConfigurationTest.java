@@ -13,6 +13,7 @@ import dev.pinfold.cli.CommandRun;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.node.Server;
 import dev.pinfold.node.config.ClusterConfig;
+import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.TlsConfig;
 import java.io.IOException;
@@ -88,6 +89,12 @@ class ClusterConfigurationTest {
   }
 
   private CommandRun init(String... more) {
+    return initWith(
+        Stream.concat(Stream.of("--set=cluster.plaintext=true"), Stream.of(more))
+            .toArray(String[]::new));
+  }
+
+  private CommandRun initWith(String... more) {
     Stream<String> usual =
         Stream.of(
             "init", "localhost", "--from", directory.toString(), "--config", file().toString());
@@ -105,6 +112,8 @@ class ClusterConfigurationTest {
     Stream.of("cluster", "pinning", "admin", "ipfs-proxy")
         .forEach(api -> keys.put(api + ".listen", "127.0.0.1:0"));
     keys.put("log.level", "error");
+    keys.put("admin.tls.certificate-file", "null");
+    keys.put("admin.tls.key-file", "null");
     return Server.start(NodeConfig.read(file(), Map.of(), keys), peers);
   }
 
@@ -126,6 +135,22 @@ class ClusterConfigurationTest {
     assertEquals(16_384, config.limits().headerBytes());
     assertEquals(URI.create("http://127.0.0.1:1"), config.ipfs().addApi());
     assertFalse(config.openToNetwork());
+  }
+
+  @Test
+  void init_apiOnTheNetworkWithoutTls_asksTheOperatorToChoose() {
+    CommandRun undecided = initWith();
+
+    assertEquals(3, undecided.code());
+    assertTrue(undecided.err().contains("cluster.plaintext: true"), undecided.err());
+    assertTrue(undecided.err().contains("add --tls"), undecided.err());
+    assertEquals(0, initWith("--tls").code());
+    assertEquals(
+        List.of("cluster", "pinning", "admin"),
+        NodeConfig.read(file(), Map.of(), Map.of()).endpoints().stream()
+            .filter(api -> api.tls() != null)
+            .map(Endpoint::api)
+            .toList());
   }
 
   @Test
@@ -238,6 +263,8 @@ class ClusterConfigurationTest {
             "false",
             "cluster.listen",
             "127.0.0.1:1",
+            "pinning.plaintext",
+            "true",
             "pinning.listen",
             "0.0.0.0:2");
     assertThrows(ProblemException.class, () -> NodeConfig.read(file(), Map.of(), exposed));

@@ -1,10 +1,12 @@
 package dev.pinfold.cli.setup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.cli.CommandRun;
 import dev.pinfold.node.Server;
+import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -43,7 +45,7 @@ class InitCommandTest {
         ServerSocket admin = anyPort()) {
       arguments.addAll(List.of("--cluster-listen", "127.0.0.1:" + cluster.getLocalPort()));
       arguments.addAll(List.of("--pinning-listen", "127.0.0.1:" + pinning.getLocalPort()));
-      arguments.addAll(List.of("--admin-listen", "127.0.0.1:" + admin.getLocalPort()));
+      arguments.addAll(List.of("--admin-listen", "127.0.0.2:" + admin.getLocalPort()));
     }
     arguments.addAll(List.of(more));
     return run(arguments.toArray(String[]::new));
@@ -51,7 +53,7 @@ class InitCommandTest {
 
   @Test
   void whatItWritesIsAServerThatTheCommandsKnow() throws Exception {
-    CommandRun made = init("pins.example.org", "--tls", "--set", "log.level=error");
+    CommandRun made = init("pins.example.org", "--set", "log.level=error");
     assertEquals(0, made.code(), made.err());
     made.out()
         .lines()
@@ -111,8 +113,28 @@ class InitCommandTest {
     CommandRun wrong = init("--set", "replication.mni=2");
     assertEquals(3, wrong.code());
     assertTrue(wrong.err().contains("did you mean replication.min?"), wrong.err());
+    assertFalse(Files.exists(directory.resolve("server/server.key")));
     assertEquals(0, init("--set", "replication.min=2", "--set", "replication.max=3").code());
     assertEquals(2, run("init", "not a name").code());
+  }
+
+  @Test
+  void init_furtherListeners_getTlsUnlessTheyAreLocalOrPlaintext() throws Exception {
+    CommandRun made =
+        init(
+            "--set=gateway.listen=0.0.0.0:0",
+            "--set=pinning.plaintext=true",
+            "--set=mongodb.enabled=true");
+
+    assertEquals(0, made.code(), made.err());
+    assertEquals(
+        List.of("cluster", "admin", "gateway"),
+        NodeConfig.read(directory.resolve("server/pinfold.yaml"), Map.of(), Map.of())
+            .listeners()
+            .stream()
+            .filter(listener -> listener.tls() != null)
+            .map(Endpoint::api)
+            .toList());
   }
 
   @Test

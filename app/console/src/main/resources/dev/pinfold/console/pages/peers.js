@@ -2,7 +2,7 @@ import { html } from '../lit-html/lit-html.js'
 import { query, session } from '../core/api.js'
 import { link } from '../core/place.js'
 import { number, t, word } from '../core/text.js'
-import { address, ago, card, command, heading, peerLink, peerStatus, reason, room, text } from '../parts/bits.js'
+import { address, ago, card, command, heading, joinCommand, peerLink, peerStatus, reason, room, text } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { FAILING, failures, WAITING } from '../parts/summaries.js'
 import { PAGE, pager, table } from '../parts/table.js'
@@ -44,5 +44,5 @@ export default ({ cursor }) => html`
   ${card(t('peer.add'), html`
     <p>${t('peer.how')}</p>
     ${session().key
-      ? [command`pinfold token create --join --expire-in 24h --to join.token`, command`pinfold agent --server ${address()} --join-token-file join.token`]
+      ? [command`pinfold token create --join --expire-in 24h --to join.token`, joinCommand()]
       : command`pinfold agent --server ${address()}`}`)}`

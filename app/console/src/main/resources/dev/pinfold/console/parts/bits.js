@@ -145,3 +145,8 @@ const quoted = value => /^[\w@:/.,=-]+$/.test(value) ? value : `'${value.replace
 
 /** Template tag for a copyable shell command. Each value is quoted as one argument. */
 export const command = (strings, ...values) => copyable(String.raw(strings, ...values.map(quoted)))
+
+/** Renders the command that enrolls an agent with a join token. */
+export const joinCommand = () => location.protocol === 'https:'
+  ? command`pinfold agent --server ${address()} --join-token-file join.token --ca authority.pem`
+  : command`pinfold agent --server ${address()} --join-token-file join.token`

@@ -4,7 +4,7 @@ import { html } from '../lit-html/lit-html.js'
 import { change, isOperator, may, path, session } from '../core/api.js'
 import { link } from '../core/place.js'
 import { t, word } from '../core/text.js'
-import { address, button, card, command, copyable, quiet, text, time } from './bits.js'
+import { button, card, command, copyable, joinCommand, quiet, text, time } from './bits.js'
 import { pinningUrl, UNKNOWN_URL } from './endpoint.js'
 import { choice, dialog, field, instant } from './form.js'
 import { live } from './live.js'
@@ -12,7 +12,7 @@ import { actions, sortable } from './table.js'
 
 /** Renders the command that puts a new token to use. */
 async function howToUse ({ token, right }, owner) {
-  if (!owner) return right === 'join' ? [html`<p>${t('token.join')}</p>`, command`pinfold agent --server ${address()} --join-token-file join.token`] : ''
+  if (!owner) return right === 'join' ? [html`<p>${t('token.join')}</p>`, joinCommand()] : ''
   const url = await pinningUrl()
   return [
     html`<p>${t('token.use')}</p>`,

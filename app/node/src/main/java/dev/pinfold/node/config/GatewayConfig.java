@@ -52,6 +52,14 @@ public record GatewayConfig(
           ValueTypes.protecting(ValueTypes.file()),
           "null",
           "PEM file with the certificate's unencrypted private key.");
+  private static final Setting<Boolean> PLAINTEXT =
+      KEYS.define(
+          "plaintext",
+          ValueTypes.flag(),
+          "false",
+          "Allow plain HTTP on an address that other machines can reach, for example behind a proxy"
+              + " that terminates TLS. Anyone on that network can read the tokens and signed links"
+              + " of restricted content.");
   private static final Setting<Mode> MODE =
       KEYS.define(
           "mode",
@@ -111,7 +119,7 @@ public record GatewayConfig(
         reader.get(HOLDER_TIMEOUT));
   }
 
-  /// Rejects the port of another listener.
+  /// Rejects the port of another listener, and plain HTTP beyond loopback.
   static void check(NodeConfig config, ConfigReader reader) {
     Endpoint gateway = config.gateway().endpoint();
     Stream.concat(config.endpoints().stream(), Stream.of(config.mongodb()))
@@ -128,5 +136,6 @@ public record GatewayConfig(
                         + other.listen()
                         + ")",
                     "a different port"));
+    ListenerRules.checkEncryption(gateway, LISTEN, CERTIFICATE, KEY, PLAINTEXT, reader);
   }
 }

@@ -3,8 +3,10 @@ package dev.pinfold.node.config;
 import dev.pinfold.node.config.value.ListenAddress;
 import dev.pinfold.node.config.value.Setting;
 import java.util.List;
+import java.util.Objects;
 
-/// Validates the listeners together: no unauthenticated API on the network, and no port used twice.
+/// Validates the listeners together: no unauthenticated or unencrypted listener on the network, and
+/// no port used twice.
 final class ListenerRules {
 
   private final NodeConfig config;
@@ -39,6 +41,10 @@ final class ListenerRules {
           "false, or the daemon's RPC API in ipfs.add-api");
     }
     rules.checkPlaces();
+    rules.checkEncryption(config.cluster().endpoint(), Settings.CLUSTER);
+    rules.checkEncryption(config.pinning().endpoint(), Settings.PINNING);
+    rules.checkEncryption(config.admin().endpoint(), Settings.ADMIN);
+    rules.checkEncryption(config.ipfsProxy(), Settings.IPFS_PROXY);
   }
 
   private void checkReach(Endpoint open, Setting<ListenAddress> listen, String credentials) {
@@ -50,6 +56,38 @@ final class ListenerRules {
           open.listen()
               + " is reachable from other machines, but the API requires no authentication",
           "a loopback address such as 127.0.0.1, or " + credentials + ", or open-to-network: true");
+    }
+  }
+
+  private void checkEncryption(Endpoint endpoint, EndpointSettings keys) {
+    checkEncryption(
+        endpoint,
+        keys.listen(),
+        keys.certificate(),
+        keys.key(),
+        Objects.requireNonNull(keys.plaintext()),
+        reader);
+  }
+
+  /// Rejects plain HTTP beyond loopback, unless `plaintext` allows it. Every listener accepts
+  /// credentials, even one that requires none.
+  static void checkEncryption(
+      Endpoint endpoint,
+      Setting<?> listen,
+      Setting<?> certificate,
+      Setting<?> key,
+      Setting<Boolean> plaintext,
+      ConfigReader reader) {
+    if (!reader.get(plaintext)
+        && endpoint.isReachable()
+        && endpoint.tls() == null
+        && reader.sound(listen, certificate, key, plaintext)) {
+      reader.wrong(
+          listen,
+          endpoint.listen()
+              + " is reachable from other machines without TLS, which exposes credentials",
+          "a loopback address, or %s and %s, or %s: true"
+              .formatted(certificate.path(), key.path(), plaintext.path()));
     }
   }
 

@@ -60,7 +60,16 @@ final class Settings {
             api + ".tls.key-file",
             ValueTypes.protecting(ValueTypes.file()),
             "null",
-            "PEM file with the certificate's unencrypted private key."));
+            "PEM file with the certificate's unencrypted private key."),
+        api.equals("mongodb")
+            ? null
+            : KEYS.define(
+                api + ".plaintext",
+                ValueTypes.flag(),
+                "false",
+                "Allow plain HTTP on an address that other machines can reach, for example behind"
+                    + " a proxy that terminates TLS. Anyone on that network can read the"
+                    + " credentials."));
   }
 
   static final Setting<Path> DATA =

@@ -31,6 +31,10 @@ public final class SharedSettings {
           "shards.zone",
           // Certificates.
           "*.tls.*",
+          "cluster.plaintext",
+          "pinning.plaintext",
+          "admin.plaintext",
+          "ipfs-proxy.plaintext",
           "*.ca-file",
           // Local storage and capacity.
           "data",

@@ -29,6 +29,7 @@ final class Variables {
           "PINFOLD_CREDENTIALS_FILE",
           "PINFOLD_TOKEN_FILE",
           "PINFOLD_CA",
+          "PINFOLD_PLAINTEXT",
           "PINFOLD_PROFILE",
           "PINFOLD_PROFILES");
 

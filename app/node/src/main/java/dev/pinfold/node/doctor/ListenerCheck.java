@@ -48,14 +48,17 @@ final class ListenerCheck {
         date = live && answer != null && answer.date() != null ? answer.date() : date;
         findings.add(inUse(listener, live));
       }
-      if (listener.tls() == null && !listener.listen().isLoopback()) {
+    }
+    for (Endpoint listener : config.listeners()) {
+      if (listener.tls() == null && listener.isReachable()) {
         findings.add(
             Finding.warning(
                 subject(listener),
-                listener.listen() + " is reachable from other machines without TLS",
-                "credentials are sent unencrypted; set "
+                "%s.plaintext lets other machines reach %s without TLS"
+                    .formatted(listener.api(), listener.listen()),
+                "allow connections only from a proxy that terminates TLS, or set "
                     + listener.api()
-                    + ".tls or use a TLS-terminating proxy"));
+                    + ".tls"));
       }
     }
     if (config.endpoints().isEmpty()) {

@@ -21,6 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ApiConfigTest {
 
@@ -249,11 +251,11 @@ class ApiConfigTest {
         "admin.listen: pins.example.org:9096 is reachable from other machines, but the API requires no authentication; allowed: a loopback address such as 127.0.0.1, or"
             + " admin.token-file, or open-to-network: true (pinfold.yaml, line 1)",
         "admin: {listen: pins.example.org:9096}");
-    parse("cluster: {listen: 0.0.0.0:9094}\nopen-to-network: true");
-    parse("cluster: {listen: 0.0.0.0:9094, credentials: {ada: x}}");
+    parse("cluster: {listen: 0.0.0.0:9094, plaintext: true}\nopen-to-network: true");
+    parse("cluster: {listen: 0.0.0.0:9094, plaintext: true, credentials: {ada: x}}");
     parse("cluster: {listen: 0.0.0.0:9094, enabled: false}");
-    parse("pinning: {listen: 0.0.0.0:9097}");
-    parse("admin: {listen: 0.0.0.0:9096, token-file: " + file("token", "t") + "}");
+    parse("pinning: {listen: 0.0.0.0:9097, plaintext: true}");
+    parse("admin: {listen: 0.0.0.0:9096, plaintext: true, token-file: " + file("token", "t") + "}");
   }
 
   @Test
@@ -269,7 +271,30 @@ class ApiConfigTest {
             + " cluster.credentials or cluster.credentials-file, or open-to-network: true"
             + " (pinfold.yaml, line 1)",
         proxy);
-    parse(proxy + "cluster.credentials: {ada: x}");
+    parse(proxy + "cluster.credentials: {ada: x}\nipfs-proxy.plaintext: true");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cluster", "pinning", "admin", "ipfs-proxy", "gateway"})
+  void listener_beyondLoopback_needsTlsOrItsOwnPlaintextKey(String api) throws IOException {
+    String exposed =
+        """
+        %s.listen: 0.0.0.0:1
+        open-to-network: true
+        ipfs-proxy.enabled: true
+        ipfs.add-api: http://127.0.0.1:5001
+        """
+            .formatted(api);
+    String other = api.equals("admin") ? "cluster" : "admin";
+    assertMistake(
+        ("%1$s.listen: 0.0.0.0:1 is reachable from other machines without TLS, which exposes"
+                + " credentials; allowed: a loopback address, or %1$s.tls.certificate-file and"
+                + " %1$s.tls.key-file, or %1$s.plaintext: true (pinfold.yaml, line 1)")
+            .formatted(api),
+        exposed + other + ".plaintext: true");
+    parse(exposed + api + ".plaintext: true");
+    Path pem = file("any.pem", "pem");
+    parse(exposed + api + ".tls: {certificate-file: " + pem + ", key-file: " + pem + "}");
   }
 
   @Test

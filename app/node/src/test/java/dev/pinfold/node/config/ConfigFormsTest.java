@@ -46,6 +46,7 @@ class ConfigFormsTest {
     VALUES.put("pinning.listen", List.of("\"127.0.0.1:21001\"", "\"127.0.0.1:21000\""));
     VALUES.put("admin.listen", List.of("\"[::1]:21002\"", "\"[::]:21002\""));
     VALUES.put("admin.token-file", List.of("FILE"));
+    VALUES.put("admin.plaintext", List.of("true", "false"));
     VALUES.put("open-to-network", List.of("true", "false"));
     VALUES.put("replication.min", List.of("2"));
     VALUES.put("replication.max", List.of("3", "1"));

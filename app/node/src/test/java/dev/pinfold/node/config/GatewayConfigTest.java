@@ -12,7 +12,8 @@ class GatewayConfigTest {
   void read_listenAddress_enablesThePinnedMode() {
     assertFalse(ConfigAssertions.DEFAULTS.gateway().endpoint().enabled());
     GatewayConfig gateway =
-        ConfigAssertions.parse("gateway: {listen: '0.0.0.0:8081', cache-size: 0}").gateway();
+        ConfigAssertions.parse("gateway: {listen: '0.0.0.0:8081', plaintext: true, cache-size: 0}")
+            .gateway();
     assertTrue(gateway.endpoint().enabled());
     assertEquals(GatewayConfig.Mode.PINNED, gateway.mode());
     assertEquals(0, gateway.cacheBytes());

@@ -208,17 +208,17 @@ class DoctorTest {
         Status.FAILED,
         "listener pinning",
         "is not an address of this machine",
-        examine(Map.of("pinning.listen", "192.0.2.1:9097")));
+        examine(Map.of("pinning.listen", "192.0.2.1:9097", "pinning.plaintext", "true")));
     assertFound(
         Status.FAILED,
         "listener pinning",
         "cannot resolve the host name pins.invalid",
-        examine(Map.of("pinning.listen", "pins.invalid:9097")));
+        examine(Map.of("pinning.listen", "pins.invalid:9097", "pinning.plaintext", "true")));
     assertFound(
         Status.WARNING,
         "listener pinning",
         "without TLS",
-        examine(Map.of("pinning.listen", "0.0.0.0:0")));
+        examine(Map.of("pinning.listen", "0.0.0.0:0", "pinning.plaintext", "true")));
   }
 
   @Test

@@ -108,6 +108,7 @@ class DebianPackageTest {
             SERVE
                 + "pinfold pin ls --host $(</tmp/address)"
                 + " --credentials-file /etc/pinfold/cluster.credentials"
+                + " --ca /etc/pinfold/authority.pem"
                 + END);
     assertTrue(pins.contains(CID), pins);
   }

@@ -174,6 +174,9 @@ class ClusterMigrationTest {
       String agent = guide.next("pinfold agent");
       for (int host = 0; host < HOSTS; host++) {
         Files.copy(cluster.home(0).resolve("join.token"), cluster.home(host).resolve("join.token"));
+        Files.copy(
+            cluster.home(0).resolve("pinfold-server/authority.pem"),
+            cluster.home(host).resolve("authority.pem"));
         agents.add(start(host, agent));
       }
       String list = guide.next("pinfold peer ls");

@@ -75,6 +75,7 @@ class LateDnsTest {
         "--admin-listen=api.test:" + admin,
         "--set=replicated.plaintext=true",
         "--set=open-to-network=true",
+        "--set=admin.plaintext=true",
         "--set=host-names=api.test",
         "--set=cluster.enabled=false",
         "--set=pinning.enabled=false");

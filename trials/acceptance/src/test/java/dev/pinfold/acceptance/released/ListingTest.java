@@ -14,10 +14,11 @@ import org.junit.jupiter.api.Test;
 class ListingTest {
 
   /// Lost replicas are replaced by default, and the server rejects agents that do not confirm their
-  /// replicas. Those of 1.0.0 send the field.
+  /// replicas. Those of 1.0.0 send the field. Metrics need a token beyond loopback.
   private static final List<String> ACCEPTED =
       List.of(
           "gone: config reallocate-after defaults to 0s",
+          "gone: http admin GET /metrics is open to anybody",
           "new: http admin PUT /v1/peers/{peer} body needs .confirmation");
 
   @Test

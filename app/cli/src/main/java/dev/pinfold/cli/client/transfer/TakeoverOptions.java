@@ -64,6 +64,9 @@ final class TakeoverOptions {
     if (seconds < 1) {
       throw common.usage("--every must be at least 1");
     }
+    if (credentials != null) {
+      server.checkEncryption(old);
+    }
     Path directory =
         state == null ? Path.of("pinfold-from-" + old.getHost() + "-" + old.getPort()) : state;
     SourceCluster cluster = new SourceCluster(old, TokenFile.line(credentials));
