@@ -2,7 +2,6 @@ package dev.pinfold.pins.reconcile;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinIntent;
-import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.hosts.PeerModes;
@@ -146,9 +145,9 @@ public final class ModeChanges {
   }
 
   /// Returns whether a pass still describes a drain: no other holder has failed, restarted or begun
-  /// to drain, and the peer has gained no replica.
+  /// to drain, and the peer has neither gained a replica nor begun to release one.
   boolean isCurrent(SweepRecord.Pass pass, String peer, FleetState state) {
-    return pass.keepers == keepers(peer, state) && exposure(peer) <= pass.exposure;
+    return pass.keepers == keepers(peer, state) && exposure(peer).isWithin(pass.exposure);
   }
 
   /// Returns the [FleetState#keepers], or 0 while another server may still allocate to the peer.
@@ -159,21 +158,8 @@ public final class ModeChanges {
         : 0;
   }
 
-  /// Returns a number that grows when a peer is assigned a pin, retries a failed one or completes
-  /// one. A pass ignores the fetches that have failed or found no provider.
-  long exposure(String peer) {
-    return store.placementCounts(peer).entrySet().stream()
-        .mapToLong(count -> weight(count.getKey()) * count.getValue())
-        .sum();
-  }
-
-  private static int weight(PlacementStatus status) {
-    return switch (status) {
-      case UNPIN_QUEUED, UNPINNING, UNPIN_FAILED -> 0;
-      case FAILED -> 1;
-      case QUEUED, PINNING -> 2;
-      case PINNED -> 3;
-    };
+  Exposure exposure(String peer) {
+    return Exposure.of(store.placementCounts(peer));
   }
 
   /// Returns the number of pins that a peer has or is fetching.

@@ -264,6 +264,7 @@ public final class Reconciler {
             all.put(id, sweep.record());
           }
         });
+    all.forEach(this::lowerExposure);
     List<Map.Entry<SweepId, SweepRecord>> ready =
         all.entrySet().stream()
             .filter(each -> isReady(each.getKey(), each.getValue(), state))
@@ -283,6 +284,18 @@ public final class Reconciler {
             .toList();
     confirming = ready.stream().anyMatch(each -> each.getValue().level == Urgency.CONFIRMATION);
     return ready;
+  }
+
+  /// Records the unpins of a parked drain, which would otherwise hide later changes of its pins.
+  private void lowerExposure(SweepId id, SweepRecord record) {
+    SweepRecord.Pass result = record.result;
+    if (id.isDrain() && record.parked && result != null) {
+      Exposure now = modes.exposure(id.target());
+      if (now.isWithin(result.exposure) && !now.equals(result.exposure)) {
+        result.exposure = now;
+        context.queue().save(id, record);
+      }
+    }
   }
 
   /// Repairs and drains wait neither for routine visits nor for a scan of all pins.

@@ -350,7 +350,7 @@ final class Sweep {
         return;
       }
       record.pass.ended = state.now();
-      record.pass.exposure = id.isDrain() ? context.modes().exposure(id.target()) : 0;
+      record.pass.exposure = id.isDrain() ? context.modes().exposure(id.target()) : Exposure.NONE;
       record.result = record.pass;
       record.parked = true;
     }

@@ -22,8 +22,8 @@ final class SweepRecord {
     /// For a drain, the [FleetState#keepers] at the start.
     int keepers;
 
-    /// For a drain, the peer's [ModeChanges#exposure] at the end.
-    long exposure;
+    /// For a drain, the peer's placements at the end, or fewer ones that it has had since.
+    Exposure exposure = Exposure.NONE;
 
     long visited;
     Instant ended = Instant.EPOCH;
@@ -32,7 +32,8 @@ final class SweepRecord {
     private void write(ObjectNode json) {
       json.put("fleet", fleet)
           .put("keepers", keepers)
-          .put("held", exposure)
+          .put("held", exposure.held())
+          .put("leaving", exposure.leaving())
           .put("visited", visited)
           .put("ended", ended.toEpochMilli());
       obstacles.forEach(
@@ -46,7 +47,7 @@ final class SweepRecord {
       Pass pass = new Pass();
       pass.fleet = json.path("fleet").asInt();
       pass.keepers = json.path("keepers").asInt();
-      pass.exposure = json.path("held").asLong();
+      pass.exposure = new Exposure(json.path("held").asLong(), json.path("leaving").asLong());
       pass.visited = json.path("visited").asLong();
       pass.ended = Instant.ofEpochMilli(json.path("ended").asLong());
       for (Obstacle.Reason reason : Obstacle.Reason.values()) {
