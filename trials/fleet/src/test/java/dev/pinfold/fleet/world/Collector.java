@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Observes the garbage collections that Pinfold starts, for the invariant `collected`.
 final class Collector {
@@ -45,11 +46,13 @@ final class Collector {
         Contents.TARGETS.stream()
             .filter(root -> root.dag().stream().allMatch(host.daemon.disk::isIntact))
             .toList();
+    Map<Block, List<Block>> linked = new HashMap<>();
+    Contents.TARGETS.forEach(root -> linked.put(root, linkedBlocks(host, root).toList()));
     return block -> {
       for (Block root : Contents.TARGETS) {
         // No check before the collection can reveal a later loss of pins.
         if (host.pinsLostAt < ordered
-            && root.dag().contains(block)
+            && linked.get(root).contains(block)
             && host.daemon.disk.isIntact(block)
             && world.safety.isPromised(root, ordered)
             && !world.lies.isAbout(root)
@@ -60,6 +63,23 @@ final class Collector {
         }
       }
     };
+  }
+
+  /// Returns the blocks of a DAG that its intact nodes on reachable daemons link to. Nothing shows
+  /// that any other block belongs to it.
+  private Stream<Block> linkedBlocks(Host host, Block node) {
+    boolean readable =
+        world
+            .allHosts()
+            .anyMatch(
+                other ->
+                    (other.equals(host) || other.isReachable())
+                        && other.daemon.disk.isIntact(node.whole()));
+    return Stream.concat(
+        Stream.of(node.whole()),
+        readable
+            ? node.links().stream().flatMap(link -> linkedBlocks(host, link))
+            : Stream.empty());
   }
 
   private boolean isNeeded(Host host, Block root, Block block, boolean complete, long ordered) {
