@@ -5,6 +5,7 @@ import dev.pinfold.agent.session.DaemonMonitor;
 import dev.pinfold.agent.space.DiskBudget;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.blocks.AbsentBytes;
+import dev.pinfold.content.blocks.BlockChecker;
 import dev.pinfold.content.blocks.BlockChecker.Damage;
 import dev.pinfold.content.kubo.KuboBlocks;
 import dev.pinfold.model.Cid;
@@ -105,6 +106,9 @@ final class SpaceEstimator {
 
   private long estimateOrUnknown(EstimateRequest request) throws InterruptedException {
     try {
+      if (!request.recursive()) {
+        return estimateBlock(request);
+      }
       long free = disk.freeBytes();
       long fromBackup = request.backup() ? estimateFromBackup(request, free) : UNKNOWN;
       return fromBackup == UNKNOWN ? estimate(request, free) : fromBackup;
@@ -115,6 +119,14 @@ final class SpaceEstimator {
       LOG.log(Level.DEBUG, "cannot estimate the absent bytes: cid=" + request.cid(), e);
       return UNKNOWN;
     }
+  }
+
+  private long estimateBlock(EstimateRequest request) {
+    Damage damage = BlockChecker.check(blocks, Cid.parse(request.cid()));
+    if (damage != null && damage.isCorrupt()) {
+      onCorrupt.accept(damage);
+    }
+    return damage == null ? 0 : request.sizeBytes();
   }
 
   /// Without a backup, the daemon's own blocks or a provider outside the fleet can still suffice.

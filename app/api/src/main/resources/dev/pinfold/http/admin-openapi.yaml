@@ -1499,11 +1499,12 @@ paths:
                     description: Pins that do not fit as a whole. The agent reports their absent bytes in `estimates`.
                     items:
                       type: object
-                      required: [cid, size_bytes, backup]
+                      required: [cid, size_bytes, mode, backup]
                       properties:
                         cid:
                           $ref: "#/components/schemas/Cid"
                         size_bytes: {type: integer}
+                        mode: {enum: [recursive, direct]}
                         backup:
                           type: boolean
                           description: Whether to read the content backup, because no live peer has the pin.

@@ -123,6 +123,7 @@ final class Wire {
           new EstimateRequest(
               text(request, "cid"),
               number(request, "size_bytes"),
+              !request.path("mode").asText().equals("direct"),
               request.path("backup").asBoolean()));
     }
     JsonNode confirmation = node.path("confirmation");

@@ -4,6 +4,7 @@ import dev.pinfold.agent.pool.ZfsDataset;
 import dev.pinfold.agent.protocol.Heartbeat;
 import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.content.blocks.SizeHint;
 import dev.pinfold.content.http.Deadline;
 import dev.pinfold.content.kubo.KuboClient;
 import java.io.IOException;
@@ -69,7 +70,9 @@ final class DiskMeter {
       free = Math.min(free, (usable - used) * BYTES_PER_INODE);
       inodesPercent = Math.clamp(100 * used / usable, 0, 100);
     }
-    if (writeFailed && free > 0) {
+    // A file system without room for one block explains the failure, so the measurement is right.
+    boolean explained = disk != null && disk.freeBytes() < SizeHint.BLOCK_BYTES_MAX;
+    if (writeFailed && free > 0 && !explained) {
       ceiling = repo.repoBytes() - reserveOf(repo.repoBytes());
       ceilingEnd = Deadline.in(CEILING_KEPT);
     }

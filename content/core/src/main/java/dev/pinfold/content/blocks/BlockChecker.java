@@ -44,7 +44,7 @@ public final class BlockChecker {
     }
 
     /// Returns whether the block does not match its hash, also if the daemon has found that out.
-    boolean isCorrupt() {
+    public boolean isCorrupt() {
       return kind == Kind.CORRUPT
           || (kind == Kind.UNREADABLE && detail.contains("has different hash"));
     }

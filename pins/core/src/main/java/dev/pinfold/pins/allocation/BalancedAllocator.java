@@ -5,7 +5,6 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
-import dev.pinfold.model.PinMode;
 import dev.pinfold.model.Tier;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Confirmations;
@@ -49,8 +48,8 @@ public final class BalancedAllocator implements Allocator {
 
   private final Set<String> deferred = new HashSet<>();
 
-  /// The command's pin if it is recursive, so that peers can have a part of its blocks.
-  private @Nullable Cid dag;
+  /// The command's pin, of whose blocks a peer may already have some.
+  private @Nullable Cid root;
 
   public BalancedAllocator(Candidates candidates) {
     this(candidates, _ -> false, false);
@@ -98,7 +97,7 @@ public final class BalancedAllocator implements Allocator {
 
   @Override
   public synchronized long bytesOf(Pin pin) {
-    dag = pin.mode() == PinMode.RECURSIVE ? pin.cid() : null;
+    root = pin.cid();
     return PeerSpace.bytesOf(pin, candidates::space);
   }
 
@@ -125,7 +124,7 @@ public final class BalancedAllocator implements Allocator {
       }
       throw notEnough(demand, selection.assigned(), selection.available());
     }
-    Cid cid = dag;
+    Cid cid = root;
     boolean lacksPeer = count < demand.max() || candidates.topology().areAllDegraded(chosen);
     if (lacksPeer && cid != null && constraints.bytes() > 0) {
       tooSmall(pool, demand, constraints)
@@ -160,7 +159,7 @@ public final class BalancedAllocator implements Allocator {
   }
 
   private long neededBytes(String peer, Constraints constraints) {
-    return candidates.space(peer).neededBytes(dag, constraints.bytes());
+    return candidates.space(peer).neededBytes(root, constraints.bytes());
   }
 
   private boolean fits(String peer, Constraints constraints) {

@@ -7,6 +7,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.base.Problem;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
@@ -62,7 +63,7 @@ public final class SpaceEstimates {
   /// A question for an agent.
   ///
   /// @param backup whether no live peer has the pin, so that the content backup is read first
-  public record Question(Cid cid, long sizeBytes, boolean backup) {}
+  public record Question(Cid cid, long sizeBytes, PinMode mode, boolean backup) {}
 
   private record Key(String peer, Cid cid) {}
 
@@ -191,7 +192,7 @@ public final class SpaceEstimates {
     List<Cid> obsolete = new ArrayList<>(next);
     for (Pin pin : PinBatches.existing(store, next)) {
       if (!pin.isReleased() && pin.size() > 0 && !pin.placements().containsKey(peer)) {
-        questions.add(new Question(pin.cid(), pin.size(), !hasLiveHolder(pin)));
+        questions.add(new Question(pin.cid(), pin.size(), pin.mode(), !hasLiveHolder(pin)));
         obsolete.remove(pin.cid());
       }
     }

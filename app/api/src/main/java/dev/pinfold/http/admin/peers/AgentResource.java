@@ -234,6 +234,7 @@ public final class AgentResource {
       json.beginObject()
           .text("cid", question.cid().toString())
           .number("size_bytes", question.sizeBytes())
+          .text("mode", question.mode() == PinMode.DIRECT ? "direct" : "recursive")
           .bool("backup", question.backup())
           .endObject();
     }
