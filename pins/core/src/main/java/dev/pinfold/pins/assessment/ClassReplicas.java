@@ -4,6 +4,7 @@ import dev.pinfold.model.Requirement;
 import dev.pinfold.pins.Topology;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The part of an [Assessment] that concerns one storage class.
 ///
@@ -134,14 +135,17 @@ public final class ClassReplicas {
       if (replica != null && replica.isPinned()) {
         able += whole.isLive(peer) ? 1 : 0;
         down += whole.isLive(peer) ? 0 : 1;
-      } else if ((replica == null || !replica.state().isStopped()) && canFetch(peer)) {
+      } else if (canFetch(peer, replica)) {
         able++;
       }
     }
     return down < able ? able : able + down;
   }
 
-  private boolean canFetch(String peer) {
-    return whole.isLive(peer) && topology.isActive(peer) && !topology.isFull(peer);
+  private boolean canFetch(String peer, @Nullable Replica replica) {
+    return (replica == null || !(replica.state().isStopped() || replica.state().needsSubstitute()))
+        && whole.isLive(peer)
+        && topology.isActive(peer)
+        && !topology.isFull(peer);
   }
 }

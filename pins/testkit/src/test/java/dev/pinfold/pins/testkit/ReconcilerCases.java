@@ -335,6 +335,24 @@ abstract class ReconcilerCases extends FleetSection {
   }
 
   @Test
+  void drain_pinOnAllPeersDoesNotFitOnOne_releasesItsReplica() {
+    fleet.join("r", "a", "b", "c");
+    fleet.host("c").working = false;
+    Cid cid = Samples.v1(1);
+    store.apply(keyed(ALICE, cid, Samples.some(-1, -1), Samples.firstOf("a", "b", "c"))).orThrow();
+    fleet.until(() -> fleet.copies(cid) == 2);
+    long epoch = pin(cid).placements().get("c").epoch();
+    String error = "not enough disk space: the content needs about 100 bytes, and 54 are free";
+    store
+        .apply(new Command.Acknowledge(cid, "c", epoch, Command.Observation.FAILED, error, 0))
+        .orThrow();
+    set(PeerMode.DRAINING, "a");
+    awaitSafe("a");
+    fleet.until(() -> fleet.host("a").content.isEmpty());
+    assertEquals(Set.of(cid), fleet.host("b").content);
+  }
+
+  @Test
   void unreplicatedUploads_temporaryPin_isListedUntilAPeerHasIt() {
     fleet.join("r", "a", "b");
     Cid cid = Samples.v1(1);
