@@ -197,7 +197,10 @@ final class Restorer {
               block ->
                   (repair || damage.suspects(block)) && BlockChecker.check(blocks, block) != null);
       for (Map.Entry<Cid, byte[]> block : damaged.entrySet()) {
-        try (DiskBudget.Claim _ = disk.claimBytes(run, block.getValue().length)) {
+        // The replacement of a corrupt file needs no further space.
+        BlockChecker.Damage found = BlockChecker.check(blocks, block.getKey());
+        long needed = found != null && found.isCorrupt() ? 0 : block.getValue().length;
+        try (DiskBudget.Claim _ = disk.claimBytes(run, needed)) {
           new BlockReplacer(blocks).overwrite(block.getKey(), block.getValue(), run::touch);
         }
         // Otherwise, new damage to the block would count as known, and start no search.
