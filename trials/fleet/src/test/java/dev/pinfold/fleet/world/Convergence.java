@@ -295,8 +295,7 @@ final class Convergence {
   /// fetching content that was never pinned.
   private boolean awaitsQuota(Host host, Block root) {
     List<String> owners = world.clients.requests(root).map(Clients.Accepted::owner).toList();
-    return isUnfinished(host, root)
-        && world.accounts.mayExceed(root)
+    return world.accounts.mayExceed(root)
         && world.clients.requests(root).noneMatch(world.clients::wasPinned)
         && world.clients.requests().stream()
             .filter(request -> owners.contains(request.owner()))
