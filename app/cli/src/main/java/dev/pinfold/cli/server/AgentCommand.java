@@ -52,7 +52,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  pinfold agent --server https://10.0.0.1:9096 --join-token-file join.token --ca authority.pem",
+      "  pinfold agent --server https://pins:9096 --join-token-file join.token \\",
+      "    --ca authority.pem",
       "  pinfold agent --peer 12D3KooW... --tag region=eu",
       "  pinfold agent --from ~/.ipfs-cluster",
       "With --from or --peer, the agent replaces an IPFS Cluster peer and takes over the",
