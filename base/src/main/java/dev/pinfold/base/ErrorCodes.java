@@ -122,6 +122,7 @@ public final class ErrorCodes {
   public static final String FOREIGN_PAGE = "foreign_page";
   public static final String FORMAT_NEWER = "format_newer";
 
+  public static final String FORWARDED_ANONYMOUS = "forwarded_anonymous";
   /// Garbage collection is paused, or the peer's agent is too old to check its pins first.
   public static final String GC_REFUSED = "gc_refused";
 

@@ -17,9 +17,10 @@ info:
     **Parameters.** Unknown parameters are ignored. `local=true` limits status, recovery and garbage
     collection to the local peer: the one in `ipfs.local-peer`, or else the one whose daemon is `ipfs.add-api`.
 
-    **Authentication.** If no credentials are configured, none are required. Otherwise use basic
-    authentication or a token from `POST /token`. Reads show the pins of all users, and writes change only
-    the calling user's requests.
+    **Authentication.** If no users are configured, send no credentials. Otherwise use basic
+    authentication or a token from `POST /token`. Writes change only the calling user's requests. An
+    operator (`cluster.operators`) sees the pins of all users. Any other user sees and recovers only its
+    own, and gets `403` for metric values, alerts, the graph, bandwidth, garbage collection and peer changes.
 
     **CIDs** are accepted in any base and returned in canonical form. **Times** are RFC 3339, and
     `0001-01-01T00:00:00Z` means no time.

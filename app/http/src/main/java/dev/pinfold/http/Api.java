@@ -48,6 +48,7 @@ public final class Api {
   private final Cors cors;
   private final PageRules pages;
   private final TrustedProxies proxies;
+  private final boolean openToNetwork;
   private final RequestsInFlight inFlight;
   private final AdmissionQueue admission;
   private final Duration queueTimeout;
@@ -72,6 +73,7 @@ public final class Api {
     this.cors = from.cors;
     this.pages = new PageRules(from.cors, from.hostNames);
     this.proxies = from.proxies;
+    this.openToNetwork = from.openToNetwork;
     this.inFlight = from.inFlight;
     this.admission = from.admission;
     this.queueTimeout = from.queueTimeout;
@@ -197,7 +199,12 @@ public final class Api {
         return;
       }
       switch (authenticator.ofRequest(transport::headers)) {
-        case Authentication.Granted granted -> principal = granted.principal();
+        case Authentication.Granted granted -> {
+          if (granted.anonymous()) {
+            checkNotForwarded(transport);
+          }
+          principal = granted.principal();
+        }
         case Authentication.Refused refused -> {
           fail(transport, progress, unauthorized(refused));
           return;
@@ -245,6 +252,25 @@ public final class Api {
         }
         boolean unlimited = match.route().access() == Access.LOCAL_OR_READ;
         run(transport, progress, match, unlimited ? null : principal);
+      }
+    }
+  }
+
+  /// A reverse proxy on this machine would expose a loopback API to the network.
+  private void checkNotForwarded(Transport transport) {
+    if (openToNetwork) {
+      return;
+    }
+    for (Header header : transport.requestHeaders()) {
+      if (TrustedProxies.isProxyHeader(header.name())) {
+        throw Failure.of(
+                403,
+                ErrorCodes.FORWARDED_ANONYMOUS,
+                "A request that a proxy has forwarded needs credentials. Configure them"
+                    + " (admin.token-file, cluster.credentials), or set open-to-network: true if"
+                    + " the proxy controls access.")
+            .with("header", header.name())
+            .raise();
       }
     }
   }
@@ -406,6 +432,12 @@ public final class Api {
   private static @Nullable Failure forbidden(Principal principal, Router.Found.Match match) {
     Access access = match.route().access();
     if (principal.confined() && !access.admitsOwners()) {
+      if (principal.user() != null) {
+        return Failure.of(
+            403,
+            ErrorCodes.RIGHT_MISSING,
+            "This operation is only for the users in cluster.operators.");
+      }
       return Failure.of(
           403, ErrorCodes.RIGHT_MISSING, "An owner's token cannot be used for this operation.");
     }
@@ -512,6 +544,7 @@ public final class Api {
     private Cors cors = Cors.NONE;
     private @Nullable Set<String> hostNames;
     private TrustedProxies proxies = TrustedProxies.NONE;
+    private boolean openToNetwork;
     private RequestsInFlight inFlight = new RequestsInFlight(IN_FLIGHT_MAX);
     private AdmissionQueue admission = new AdmissionQueue();
     private Duration queueTimeout = Duration.ZERO;
@@ -562,6 +595,12 @@ public final class Api {
     /// Sets the proxies that may report a client's address. By default, no proxy is trusted.
     public Builder trustedProxies(TrustedProxies value) {
       proxies = value;
+      return this;
+    }
+
+    /// Sets whether a forwarded request may be accepted without credentials. By default it is not.
+    public Builder openToNetwork(boolean value) {
+      openToNetwork = value;
       return this;
     }
 

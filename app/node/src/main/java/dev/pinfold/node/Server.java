@@ -56,6 +56,7 @@ public final class Server implements AutoCloseable {
       Set.of(
           "cluster.credentials",
           "cluster.credentials-file",
+          "cluster.operators",
           "cluster.owner",
           "cluster.read-only-users",
           "cluster.shared-owner",

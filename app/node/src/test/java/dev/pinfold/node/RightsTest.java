@@ -59,6 +59,7 @@ class RightsTest {
             data: data
             cluster.listen: 127.0.0.1:0
             cluster.credentials: {alice: secret, idle: secret}
+            cluster.operators: [alice, idle]
             pinning.listen: 127.0.0.1:0
             admin.listen: 127.0.0.1:0
             admin.token-file: token

@@ -135,7 +135,7 @@ class RouteRulesTest {
         admin POST /v1/upload-urls
         admin POST /v1/uploads
         """,
-        route -> route.access().admitsOwners());
+        route -> route.access().admitsOwners() && declared("admin").contains(route));
   }
 
   /// Each line gives the form, the maximum bytes and the maximum lines. Clients rely on them.

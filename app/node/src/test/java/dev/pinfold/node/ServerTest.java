@@ -233,7 +233,7 @@ class ServerTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'',                            '',     200, Basic YWxpY2U6c2VjcmV0, cluster",
+    "'',                            key,    200, Basic YWxpY2U6c2VjcmV0, cluster",
     "cluster.credentials: {alice: secret}, '', 401, null,                alice",
     "cluster.credentials: {alice: secret}, key, 401, Basic YWxpY2U6c2VjcmV0, alice",
   })

@@ -2,7 +2,8 @@ package dev.pinfold.http.cluster;
 
 import static dev.pinfold.http.Access.ADMINISTER;
 import static dev.pinfold.http.Access.OPEN;
-import static dev.pinfold.http.Access.PIN;
+import static dev.pinfold.http.Access.OWNER_PIN;
+import static dev.pinfold.http.Access.OWNER_READ;
 import static dev.pinfold.http.Access.READ;
 import static dev.pinfold.http.ForwardingPolicy.FOLLOWER;
 import static dev.pinfold.http.ForwardingPolicy.ONCE;
@@ -35,6 +36,7 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Operation;
+import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinsetEntry;
 import dev.pinfold.pins.ReadCache;
@@ -50,13 +52,14 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The routes of the IPFS Cluster REST API.
-/// Reads show the pinset of all owners, and writes change the caller's own requests. A response is
+/// Reads show the caller's [VisiblePins], and writes change its own requests. A response is
 /// sent once its effect is durable and visible to all later requests. An invalid option changes
 /// nothing, and `mode=direct` is honoured on every route.
 /// `local=true` refers to the [LocalPeer].
@@ -79,7 +82,7 @@ public final class ClusterApi {
               "/peers lists the IPFS peers",
               "/openapi.yaml describes the API"));
 
-  /// The routes. Users have all permissions, but a suspended user may only read.
+  /// The routes. Tenants may call only the `OWNER_` routes, and a suspended user may only read.
   public static final Routes<ClusterApi> ROUTES =
       new Routes<ClusterApi>()
           .add("GET /", OPEN, RETRY, a -> GREETING.linking(a.console))
@@ -87,10 +90,10 @@ public final class ClusterApi {
           // Distinguishes Pinfold from IPFS Cluster.
           .add("GET /health/live", OPEN, RETRY, _ -> exchange -> exchange.empty(204))
           .add("GET /openapi.yaml", OPEN, RETRY, _ -> ApiDescription.of("cluster"))
-          .add("POST /token", READ, RETRY, NONE, a -> a.token)
-          .add("GET /id", READ, RETRY, a -> a.clusterPeers::id)
-          .add("GET /version", READ, RETRY, a -> a.clusterPeers::version)
-          .add("GET /peers", READ, RETRY, a -> a.clusterPeers::list)
+          .add("POST /token", OWNER_READ, RETRY, NONE, a -> a.token)
+          .add("GET /id", OWNER_READ, RETRY, a -> a.clusterPeers::id)
+          .add("GET /version", OWNER_READ, RETRY, a -> a.clusterPeers::version)
+          .add("GET /peers", OWNER_READ, RETRY, a -> a.clusterPeers::list)
           .add("POST /peers", ADMINISTER, ONCE, kib(64), a -> a.changing(a.clusterPeers::add))
           .add(
               "DELETE /peers/{peer}",
@@ -101,7 +104,7 @@ public final class ClusterApi {
           .add("GET /health/graph", READ, RETRY, a -> a.clusterPeers::graph)
           .add("GET /health/alerts", READ, RETRY, a -> a.metrics::alerts)
           .add("GET /health/bandwidth", READ, RETRY, a -> a.clusterPeers::bandwidth)
-          .add("GET /monitor/metrics", READ, RETRY, a -> a.metrics::names)
+          .add("GET /monitor/metrics", OWNER_READ, RETRY, a -> a.metrics::names)
           .add("GET /monitor/metrics/{name}", READ, RETRY, a -> a.metrics::values)
           .add(
               "POST /ipfs/gc",
@@ -111,27 +114,38 @@ public final class ClusterApi {
               a -> a.changing(a.clusterPeers::collectGarbage))
           .add(
               "POST /add",
-              PIN,
+              OWNER_PIN,
               ONCE,
               STREAM,
               a -> a.changing(e -> a.uploadHandler.add(e, () -> a.owner(e))))
-          .add("GET /allocations", READ, FOLLOWER, a -> translatingErrors(a::allocations))
-          .add("GET /allocations/{cid}", READ, FOLLOWER, a -> translatingErrors(a::allocation))
-          .add("GET /pins", READ, FOLLOWER, a -> translatingErrors(a::statuses))
-          .add("GET /pins/{cid}", READ, FOLLOWER, a -> translatingErrors(a::status))
-          .add("POST /pins/recover", PIN, ONCE, NONE, a -> a.changing(a::recoverAll))
-          .add("POST /pins/{cid}/recover", PIN, ONCE, NONE, a -> a.changing(a::recover))
-          .add("POST /pins/{cid}", PIN, OPERATION, NONE, a -> a.changing(e -> a.pin(e, cid(e))))
-          .add("DELETE /pins/{cid}", PIN, OPERATION, NONE, a -> a.changing(e -> a.unpin(e, cid(e))))
+          .add("GET /allocations", OWNER_READ, FOLLOWER, a -> translatingErrors(a::allocations))
+          .add(
+              "GET /allocations/{cid}", OWNER_READ, FOLLOWER, a -> translatingErrors(a::allocation))
+          .add("GET /pins", OWNER_READ, FOLLOWER, a -> translatingErrors(a::statuses))
+          .add("GET /pins/{cid}", OWNER_READ, FOLLOWER, a -> translatingErrors(a::status))
+          .add("POST /pins/recover", OWNER_PIN, ONCE, NONE, a -> a.changing(a::recoverAll))
+          .add("POST /pins/{cid}/recover", OWNER_PIN, ONCE, NONE, a -> a.changing(a::recover))
+          .add(
+              "POST /pins/{cid}",
+              OWNER_PIN,
+              OPERATION,
+              NONE,
+              a -> a.changing(e -> a.pin(e, cid(e))))
+          .add(
+              "DELETE /pins/{cid}",
+              OWNER_PIN,
+              OPERATION,
+              NONE,
+              a -> a.changing(e -> a.unpin(e, cid(e))))
           .add(
               "POST /pins/{keyType:ipfs|ipns|ipld}/{path...}",
-              PIN,
+              OWNER_PIN,
               OPERATION,
               NONE,
               a -> a.changing(e -> a.pin(e, a.resolveAllowed(e))))
           .add(
               "DELETE /pins/{keyType:ipfs|ipns|ipld}/{path...}",
-              PIN,
+              OWNER_PIN,
               OPERATION,
               NONE,
               a -> a.changing(e -> a.unpin(e, a.resolve(e))));
@@ -194,6 +208,10 @@ public final class ClusterApi {
 
   private Owner owner(Exchange exchange) {
     return owners.ensure(exchange.principal().owner());
+  }
+
+  private VisiblePins visible(Exchange exchange) {
+    return VisiblePins.of(exchange.principal(), store, owners, peers);
   }
 
   private static Cid cid(Exchange exchange) {
@@ -262,28 +280,19 @@ public final class ClusterApi {
   }
 
   /// Streams one line for each pin that matches the labels.
-  /// @param all scans all pins; used when the filter is not selective
+  /// @param all scans all pins; used for an operator whose filter is not selective
   private void list(Exchange exchange, ExtensionFilter labels, Line line, Consumer<ItemSink> all) {
+    VisiblePins visible = visible(exchange);
     exchange.hold(PinStreams.HELD_BYTES);
     exchange.stream(
         JSON,
         WhenEmpty.NO_CONTENT,
         sink -> {
-          if (!labels.isNarrow()) {
+          if (visible.isTenant() || labels.isNarrow()) {
+            visible.write(labels, line, sink);
+          } else {
             all.accept(sink);
-            return;
           }
-          JsonWriter json = new JsonWriter();
-          new LabelledPins(store, owners)
-              .forEach(
-                  labels,
-                  pin -> {
-                    line.write(pin, json);
-                    if (json.size() > 0) {
-                      json.endDocument();
-                      sink.item(json.take());
-                    }
-                  });
         });
   }
 
@@ -304,7 +313,7 @@ public final class ClusterApi {
   }
 
   private void allocation(Exchange exchange) {
-    Pin pin = store.cachedPin(cid(exchange));
+    Pin pin = visible(exchange).view(store.cachedPin(cid(exchange)));
     if (pin == null || pin.isReleased()) {
       throw new ProblemException(
           Problem.of(
@@ -319,7 +328,8 @@ public final class ClusterApi {
   private void status(Exchange exchange) {
     Cid cid = cid(exchange);
     exchange.mayBeKept(ReadCache.ofPin(cid));
-    exchange.json(info(local.selected(exchange)).document(cid, store.cachedPin(cid)));
+    Pin pin = visible(exchange).view(store.cachedPin(cid));
+    exchange.json(info(local.selected(exchange)).document(cid, pin));
   }
 
   /// @param peer the one peer to show; null for all
@@ -339,7 +349,8 @@ public final class ClusterApi {
     }
     ExtensionFilter labels = PinOptions.filter(exchange.query());
     PinInfo info = new PinInfo(peers, wanted, local.selected(exchange), clock.instant());
-    Set<PlacementStatus> queued = info.queued(store);
+    // The work queues contain the pins of all owners.
+    Set<PlacementStatus> queued = exchange.principal().confined() ? null : info.queued(store);
     if (queued != null) {
       unsettled(exchange, info, labels, queued);
       return;
@@ -359,6 +370,7 @@ public final class ClusterApi {
       cids.add(ClusterFailures.cid(part));
     }
     PinInfo info = info(local.selected(exchange));
+    VisiblePins visible = visible(exchange);
     exchange.hold(PinStreams.HELD_BYTES);
     exchange.stream(
         JSON,
@@ -368,7 +380,7 @@ public final class ClusterApi {
             List<Cid> some = cids.subList(from, Math.min(cids.size(), from + PinStreams.PINS));
             List<@Nullable Pin> pins = store.pins(some);
             for (int i = 0; i < some.size(); i++) {
-              sink.item(info.document(some.get(i), pins.get(i)));
+              sink.item(info.document(some.get(i), visible.view(pins.get(i))));
             }
           }
         });
@@ -404,38 +416,59 @@ public final class ClusterApi {
     PinSpec spec = PinOptions.read(exchange.query(), service.confirmedClock().forDeadlines());
     Owner owner = owner(exchange);
     Operation operation = IdempotencyKey.relayed(exchange, owner.number(), 0);
-    Pin pin = service.want(owner, PinOptions.wish(cid, spec).as(operation)).pin();
-    if (pin == null) {
-      throw new IllegalStateException("the outcome of a pin has no pin");
-    }
-    exchange.json(ClusterJson.madePin(pin));
+    Outcome.Done done = service.want(owner, PinOptions.wish(cid, spec).as(operation));
+    exchange.json(ClusterJson.madePin(changed(exchange, done)));
   }
 
   private void unpin(Exchange exchange, Cid cid) {
     Owner owner = owner(exchange);
     Operation operation = IdempotencyKey.relayed(exchange, owner.number(), 0);
-    Pin pin =
-        service
-            .release(owner, List.of(Withdrawal.of(cid).as(operation)))
-            .getFirst()
-            .orThrow()
-            .pin();
-    if (pin == null) {
-      throw new IllegalStateException("the outcome of an unpin has no pin");
-    }
-    exchange.json(ClusterJson.pin(pin));
+    Outcome outcome = service.release(owner, List.of(Withdrawal.of(cid).as(operation))).getFirst();
+    exchange.json(ClusterJson.pin(changed(exchange, outcome.orThrow())));
+  }
+
+  /// Returns the caller's view of the pin that it has changed.
+  private Pin changed(Exchange exchange, Outcome.Done done) {
+    Pin pin = Objects.requireNonNull(done.pin(), "pin");
+    return exchange.principal().confined()
+        ? visible(exchange).view(pin, Objects.requireNonNull(done.request(), "request"))
+        : pin;
   }
 
   private void recover(Exchange exchange) {
     Cid cid = cid(exchange);
-    Pin pin = store.pin(cid);
+    VisiblePins visible = visible(exchange);
+    Pin pin = visible.view(store.pin(cid));
     String peer = local.selected(exchange);
-    Pin recovered = pin == null ? null : recovery.recover(cid, peer);
-    exchange.json(info(peer).document(cid, recovered));
+    Pin recovered = pin == null ? null : recovery.recover(cid, peer, visible::includes);
+    exchange.json(info(peer).document(cid, visible.view(recovered)));
+  }
+
+  /// Retries a tenant's failed pins. Agents verify all of their pins only for an operator.
+  private void recoverOwn(Exchange exchange, @Nullable String peer) {
+    VisiblePins visible = visible(exchange);
+    PinInfo info = info(peer);
+    Line retry =
+        (pin, to) -> {
+          if (pin.placements().entrySet().stream()
+              .filter(entry -> peer == null || peer.equals(entry.getKey()))
+              .anyMatch(entry -> entry.getValue().status() == PlacementStatus.FAILED)) {
+            Outcome outcome =
+                service.recover(List.of(pin.cid()), peer, visible::includes).getFirst();
+            info.write(pin.cid(), visible.view(outcome.orThrow().pin()), to);
+          }
+        };
+    exchange.hold(PinStreams.HELD_BYTES);
+    exchange.stream(
+        JSON, WhenEmpty.NO_CONTENT, sink -> visible.write(ExtensionFilter.ANY, retry, sink));
   }
 
   private void recoverAll(Exchange exchange) {
     String peer = local.selected(exchange);
+    if (exchange.principal().confined()) {
+      recoverOwn(exchange, peer);
+      return;
+    }
     if (peer == null) {
       recovery.verifyAllPeers();
     } else {

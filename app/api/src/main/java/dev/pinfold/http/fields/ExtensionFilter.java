@@ -16,6 +16,9 @@ public record ExtensionFilter(Set<String> tags, Set<Priority> priorities) {
   /// The names of the query parameters.
   public static final List<String> PARAMETERS = List.of("tag", "priority");
 
+  /// The filter that every request matches.
+  public static final ExtensionFilter ANY = new ExtensionFilter(Set.of(), Set.of());
+
   private static final int TAGS_MAX = 16;
 
   /// The query parameters of a request, with the syntax and error format of one API.

@@ -9,12 +9,14 @@ import dev.pinfold.http.cluster.UploadCommand.Format;
 import dev.pinfold.http.cluster.UploadHandler;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.pins.service.Owner;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /// Handles the commands that store or read content. `ipfs add`, `block put`, `dag put` and `dag
-/// import` are uploads if they pin, or if their owner has a byte quota. Such an owner can run no
-/// other command that makes the daemon fetch a DAG or keep content.
+/// import` are uploads if they pin, or if the caller is a tenant or has a byte quota. Such a caller
+/// can run no other command that makes the daemon fetch a DAG or keep content, and a tenant reads
+/// only its own pins.
 final class ContentCommands {
 
   /// The commands that store nothing and, with `offline`, fetch only the blocks along a path.
@@ -26,8 +28,15 @@ final class ContentCommands {
   private final Forwarder forwarder;
   private final UploadHandler uploads;
   private final Function<Exchange, Owner> owners;
+  private final BiPredicate<Exchange, String> readable;
 
-  ContentCommands(Forwarder forwarder, UploadHandler uploads, Function<Exchange, Owner> owners) {
+  /// @param readable returns whether a tenant may read a path
+  ContentCommands(
+      Forwarder forwarder,
+      UploadHandler uploads,
+      Function<Exchange, Owner> owners,
+      BiPredicate<Exchange, String> readable) {
+    this.readable = readable;
     this.forwarder = forwarder;
     this.uploads = uploads;
     this.owners = owners;
@@ -39,7 +48,7 @@ final class ContentCommands {
     Query query = exchange.query();
     if (query.first("to-files") != null && isLimited(exchange)) {
       // Garbage collection keeps the files of MFS, and no quota counts them.
-      throw notAllowed("add --to-files");
+      throw notAllowed(exchange, "add --to-files");
     }
     if (Arguments.flag(query, false, "only-hash", "n")) {
       forwarder.pass(exchange);
@@ -108,8 +117,9 @@ final class ContentCommands {
       forwarder.pass(exchange);
       return;
     }
-    if (!READING.matcher(exchange.rawPath()).matches()) {
-      throw notAllowed(exchange.rawPath());
+    if (!READING.matcher(exchange.rawPath()).matches()
+        || (exchange.principal().confined() && !readsOwnPins(exchange))) {
+      throw notAllowed(exchange, exchange.rawPath());
     }
     try (ProxiedDaemon.Answer answer =
         forwarder.call(
@@ -118,11 +128,26 @@ final class ContentCommands {
     }
   }
 
-  private boolean isLimited(Exchange exchange) {
-    return uploads.isLimited(owners.apply(exchange));
+  /// The daemon would read further arguments from a body.
+  private boolean readsOwnPins(Exchange exchange) {
+    return !exchange.hasBody()
+        && exchange.query().all("arg").stream().allMatch(path -> readable.test(exchange, path));
   }
 
-  private static RuntimeException notAllowed(String command) {
+  private boolean isLimited(Exchange exchange) {
+    return exchange.principal().confined() || uploads.isLimited(owners.apply(exchange));
+  }
+
+  private static RuntimeException notAllowed(Exchange exchange, String command) {
+    if (exchange.principal().confined()) {
+      return Failure.of(
+              403,
+              ErrorCodes.COMMAND_NOT_ALLOWED,
+              "A user who is not in cluster.operators can use the proxy only to add and pin"
+                  + " content, and to read its own pins.")
+          .with("command", command)
+          .raise();
+    }
     return Failure.of(
             403,
             ErrorCodes.COMMAND_NOT_ALLOWED,

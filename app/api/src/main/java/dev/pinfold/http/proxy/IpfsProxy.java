@@ -2,7 +2,8 @@ package dev.pinfold.http.proxy;
 
 import static dev.pinfold.http.Access.ADMINISTER;
 import static dev.pinfold.http.Access.OPEN;
-import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.Access.OWNER_PIN;
+import static dev.pinfold.http.Access.OWNER_READ;
 import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.OPERATION;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
@@ -18,6 +19,7 @@ import dev.pinfold.http.Route;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.cluster.Collecting;
 import dev.pinfold.http.cluster.UploadHandler;
+import dev.pinfold.http.cluster.VisiblePins;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.Owner;
@@ -26,12 +28,15 @@ import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /// Serves Kubo's RPC API for programs that know nothing of the cluster. Their pins become pins of
 /// the cluster.
 ///
 /// Like Kubo, the proxy accepts commands by `POST` only. Everything else, such as the web UI and
-/// CORS preflight requests, is forwarded to the daemon unchanged.
+/// CORS preflight requests, is forwarded to the daemon unchanged, as far as [ContentCommands]
+/// allows
+/// it.
 public final class IpfsProxy {
 
   /// The routes.
@@ -59,36 +64,33 @@ public final class IpfsProxy {
       boolean authorizing) {
     this.owners = owners;
     this.forwarder = new Forwarder(daemon, authorizing);
-    this.pins = new PinCommands(service, store, this::owner, resolver);
-    this.content = new ContentCommands(forwarder, uploads, this::owner);
+    Function<Exchange, VisiblePins> visible =
+        exchange -> VisiblePins.of(exchange.principal(), store, owners, peers);
+    this.pins = new PinCommands(service, store, this::owner, visible, resolver);
+    this.content = new ContentCommands(forwarder, uploads, this::owner, pins::isInVisiblePin);
     this.repo = new RepoCommands(forwarder, peers, collecting);
   }
 
   private static Routes<IpfsProxy> routes() {
     Routes<IpfsProxy> routes = new Routes<>();
+    routes = withPinCommand(routes, "POST /api/v0/pin/add", OWNER_PIN, OPERATION, PinCommands::add);
     routes =
-        withPinCommand(routes, "POST /api/v0/pin/add", ADMINISTER, OPERATION, PinCommands::add);
+        withPinCommand(routes, "POST /api/v0/pin/rm", OWNER_PIN, OPERATION, PinCommands::remove);
+    routes = withPinCommand(routes, "POST /api/v0/pin/ls", OWNER_READ, RETRY, PinCommands::list);
     routes =
-        withPinCommand(routes, "POST /api/v0/pin/rm", ADMINISTER, OPERATION, PinCommands::remove);
-    routes = withPinCommand(routes, "POST /api/v0/pin/ls", READ, RETRY, PinCommands::list);
-    routes =
-        withPinCommand(routes, "POST /api/v0/pin/update", ADMINISTER, ONCE, PinCommands::update);
+        withPinCommand(routes, "POST /api/v0/pin/update", OWNER_PIN, ONCE, PinCommands::update);
     return routes
         // Served on every API, so that probes can recognize Pinfold.
         .add("GET /health/live", OPEN, ONCE, _ -> exchange -> exchange.empty(204))
         // The `ipfs` command asks for the version before any other command.
-        .add("POST /api/v0/version", READ, ONCE, STREAM, a -> a.content::other)
-        .add("POST /api/v0/add", ADMINISTER, ONCE, STREAM, a -> a.changing(a.content::add))
+        .add("POST /api/v0/version", OWNER_READ, ONCE, STREAM, a -> a.content::other)
+        .add("POST /api/v0/add", OWNER_PIN, ONCE, STREAM, a -> a.changing(a.content::add))
         .add(
-            "POST /api/v0/block/put",
-            ADMINISTER,
-            ONCE,
-            STREAM,
-            a -> a.changing(a.content::putBlock))
-        .add("POST /api/v0/dag/put", ADMINISTER, ONCE, STREAM, a -> a.changing(a.content::putNode))
+            "POST /api/v0/block/put", OWNER_PIN, ONCE, STREAM, a -> a.changing(a.content::putBlock))
+        .add("POST /api/v0/dag/put", OWNER_PIN, ONCE, STREAM, a -> a.changing(a.content::putNode))
         .add(
             "POST /api/v0/dag/import",
-            ADMINISTER,
+            OWNER_PIN,
             ONCE,
             STREAM,
             a -> a.changing(a.content::importCar))
@@ -99,7 +101,7 @@ public final class IpfsProxy {
             ONCE,
             NONE,
             a -> a.changing(a.forwarder.guarded(a.repo::collect)))
-        .add(Route.ANY, ADMINISTER, ONCE, STREAM, a -> a::pass);
+        .add(Route.ANY, OWNER_PIN, ONCE, STREAM, a -> a::pass);
   }
 
   private Owner owner(Exchange exchange) {
@@ -137,10 +139,15 @@ public final class IpfsProxy {
 
   /// Treats every forwarded command as a write, because the proxy does not know which are
   /// read-only.
-  /// A preflight request has no credentials and is exempt.
+  /// A preflight request has no credentials. Only those for commands are forwarded, because the
+  /// daemon's other handlers, such as `/debug/vars`, respond to any method.
   private void pass(Exchange exchange) {
-    boolean asks = exchange.method().equals("OPTIONS");
-    Handler passing = asks ? forwarder::pass : changing(content::other);
-    passing.handle(exchange);
+    if (!exchange.method().equals("OPTIONS")) {
+      changing(content::other).handle(exchange);
+    } else if (exchange.rawPath().startsWith("/api/v0/") && !exchange.rawPath().contains("..")) {
+      forwarder.pass(exchange);
+    } else {
+      exchange.empty(204);
+    }
   }
 }

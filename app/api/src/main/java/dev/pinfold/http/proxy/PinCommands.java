@@ -6,11 +6,14 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.ItemSink;
 import dev.pinfold.http.Query;
 import dev.pinfold.http.WhenEmpty;
+import dev.pinfold.http.cluster.VisiblePins;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.fields.ExtensionFields;
+import dev.pinfold.http.fields.ExtensionFilter;
 import dev.pinfold.http.idempotency.IdempotencyKey;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
@@ -48,6 +51,7 @@ final class PinCommands {
   private final PinStore store;
   private final PinStreams streams;
   private final Function<Exchange, Owner> owners;
+  private final Function<Exchange, VisiblePins> visible;
   private final BiFunction<Exchange, String, Cid> resolver;
 
   /// @param owners returns the owner of a request's pins
@@ -56,11 +60,13 @@ final class PinCommands {
       PinService service,
       PinStore store,
       Function<Exchange, Owner> owners,
+      Function<Exchange, VisiblePins> visible,
       BiFunction<Exchange, String, Cid> resolver) {
     this.service = service;
     this.store = store;
     this.streams = new PinStreams(store, STREAMS_MAX);
     this.owners = owners;
+    this.visible = visible;
     this.resolver = resolver;
   }
 
@@ -258,8 +264,8 @@ final class PinCommands {
           JSON,
           WhenEmpty.EMPTY_BODY,
           sink ->
-              streams.write(
-                  exchange.principal().owner(),
+              write(
+                  exchange,
                   (pin, json) -> {
                     if (listed.has(pin)) {
                       listed.line(pin, json);
@@ -271,10 +277,29 @@ final class PinCommands {
     }
   }
 
+  private void write(Exchange exchange, PinStreams.Line line, ItemSink sink) {
+    VisiblePins pins = visible.apply(exchange);
+    if (pins.isTenant()) {
+      pins.write(ExtensionFilter.ANY, line, sink);
+    } else {
+      streams.write(exchange.principal().owner(), line, sink);
+    }
+  }
+
+  /// Returns whether a path is a root that the caller can see, or leads down from one.
+  boolean isInVisiblePin(Exchange exchange, String path) {
+    List<String> segments = List.of(path.replaceFirst("^/ip(fs|ld)/", "").split("/", -1));
+    if (segments.getFirst().isEmpty() || segments.contains("..")) {
+      return false;
+    }
+    Pin pin = visible.apply(exchange).view(store.pin(cid(exchange, segments.getFirst())));
+    return pin != null && !pin.isReleased();
+  }
+
   private List<Pin> pinned(Exchange exchange, List<String> paths, Listed listed) {
     List<Pin> pins = new ArrayList<>();
     for (String path : paths) {
-      Pin pin = store.pin(cid(exchange, path));
+      Pin pin = visible.apply(exchange).view(store.pin(cid(exchange, path)));
       if (pin == null || !listed.has(pin)) {
         throw Failure.of(500, ErrorCodes.NOT_PINNED, "path '" + path + "' is not pinned").raise();
       }
@@ -308,8 +333,8 @@ final class PinCommands {
         WhenEmpty.EMPTY_BODY,
         sink -> {
           boolean[] begun = {false};
-          streams.write(
-              exchange.principal().owner(),
+          write(
+              exchange,
               (pin, json) -> {
                 if (listed.has(pin)) {
                   json.beginObject();

@@ -59,7 +59,7 @@ final class TestProxy implements AutoCloseable {
         Api.named("ipfs-proxy")
             .router(IpfsProxy.ROUTES.bind(proxy))
             .errors(ErrorShape.kubo())
-            .authenticator(new OpenAccess(new Principal("cluster")))
+            .authenticator(new OpenAccess(new Principal("cluster"), null, _ -> true))
             .build();
   }
 

@@ -5,8 +5,15 @@ import java.util.List;
 /// The result of checking credentials.
 public sealed interface Authentication {
 
-  /// The credentials are valid and identify `principal`.
-  record Granted(Principal principal) implements Authentication {}
+  /// The request is accepted as `principal`.
+  /// @param anonymous whether it is accepted without credentials
+  record Granted(Principal principal, boolean anonymous) implements Authentication {
+
+    /// Creates the result for valid credentials.
+    public Granted(Principal principal) {
+      this(principal, false);
+    }
+  }
 
   /// The credentials are missing or invalid.
   /// @param message the message of the 401 response

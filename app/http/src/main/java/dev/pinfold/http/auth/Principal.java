@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// An authenticated caller.
 /// @param owner the name under which its pins are stored
 /// @param right its permission
-/// @param confined whether it is an owner on the admin API and restricted to its own data
+/// @param confined whether it is restricted to its own data: an owner on the admin API, or a tenant
+///     on the IPFS Cluster API and the IPFS proxy
 /// @param user the user whose password authenticated the request; null for any other credentials
 /// @param tokenHash the hash of the stored token that authenticated the request, directly or
 /// through

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param value the half in an `HttpOnly` cookie
 public record SessionCookie(String key, String value) {
 
+  static final String KEY_HEADER = "Session-Key";
+
   /// Splits a secret.
   public static SessionCookie of(String secret) {
     return new SessionCookie(
@@ -21,7 +23,7 @@ public record SessionCookie(String key, String value) {
 
   /// Reads the session of a request. Returns null unless both halves are present.
   public static @Nullable SessionCookie read(Function<String, List<String>> headers) {
-    List<String> keys = headers.apply("Session-Key");
+    List<String> keys = headers.apply(KEY_HEADER);
     if (keys.isEmpty()) {
       return null;
     }

@@ -3,6 +3,7 @@ package dev.pinfold.http.auth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +12,7 @@ import dev.pinfold.base.ProblemException;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -207,10 +209,27 @@ class AuthenticatorTest {
   }
 
   @Test
-  void openAccessTakesEverybodyForTheSame() {
-    Authenticator open = new OpenAccess(new Principal("default"));
+  void openAccess_withCredentials_appliesOrRejectsThem() {
+    Principal anonymous = new Principal("default");
+    Authenticator tokens =
+        new TokenAuthenticator(
+            hash ->
+                Arrays.equals(hash, TokenAuthenticator.sha256("valid"))
+                    ? new Principal("alice")
+                    : null,
+            "test");
+    Authenticator open = new OpenAccess(anonymous, tokens, "Bearer placeholder"::equals);
     assertEquals("default", outcome(open.authenticate(null)));
-    assertEquals("default", outcome(open.authenticate("Bearer x")));
+    assertEquals("default", outcome(open.authenticate("Bearer placeholder")));
+    assertEquals("alice", outcome(open.authenticate("Bearer valid")));
+    for (String invalid : List.of("Bearer other", "Bearer ", "Basic YTpi", "")) {
+      assertInstanceOf(Authentication.Refused.class, open.authenticate(invalid), invalid);
+      assertInstanceOf(
+          Authentication.Refused.class, new OpenAccess(anonymous).authenticate(invalid));
+    }
+    assertInstanceOf(
+        Authentication.Refused.class,
+        open.ofRequest(name -> name.equals("Session-Key") ? List.of("expired") : List.of()));
     assertTrue(open.open());
   }
 

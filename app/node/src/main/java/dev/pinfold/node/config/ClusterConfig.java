@@ -17,12 +17,14 @@ public record ClusterConfig(
     @Nullable Map<String, Secret> credentials,
     String owner,
     boolean sharedOwner,
+    List<String> operators,
     List<String> readOnlyUsers,
     List<String> corsOrigins,
     List<String> corsMethods,
     List<String> corsHeaders) {
 
   public ClusterConfig {
+    operators = List.copyOf(operators);
     readOnlyUsers = List.copyOf(readOnlyUsers);
     corsOrigins = List.copyOf(corsOrigins);
     corsMethods = List.copyOf(corsMethods);
@@ -42,25 +44,31 @@ public record ClusterConfig(
       reader.isSecret(Settings.CLUSTER_CREDENTIALS);
     }
     Map<String, Secret> users = credentials == null ? fromFile : credentials;
-    List<String> readOnly = reader.get(Settings.CLUSTER_READ_ONLY_USERS);
-    for (String user : readOnly) {
-      // A misspelled name would leave the user with every permission.
-      if (users == null || !users.containsKey(user)) {
-        reader.wrong(
-            Settings.CLUSTER_READ_ONLY_USERS,
-            "names the unknown user " + user,
-            "users in cluster.credentials or cluster.credentials-file");
-      }
-    }
     return new ClusterConfig(
         Endpoint.read(reader, Settings.CLUSTER),
         users,
         reader.get(Settings.CLUSTER_OWNER),
         reader.get(Settings.CLUSTER_SHARED_OWNER),
-        readOnly,
+        userNames(reader, Settings.CLUSTER_OPERATORS, users),
+        userNames(reader, Settings.CLUSTER_READ_ONLY_USERS, users),
         reader.get(Settings.CLUSTER_CORS_ORIGINS),
         reader.get(Settings.CLUSTER_CORS_METHODS),
         reader.get(Settings.CLUSTER_CORS_HEADERS));
+  }
+
+  /// Reads a list of users. A misspelled name would leave a user with the wrong permissions.
+  private static List<String> userNames(
+      ConfigReader reader, Setting<List<String>> key, @Nullable Map<String, Secret> users) {
+    List<String> names = reader.get(key);
+    for (String user : names) {
+      if (users == null || !users.containsKey(user)) {
+        reader.wrong(
+            key,
+            "names the unknown user " + user,
+            "users in cluster.credentials or cluster.credentials-file");
+      }
+    }
+    return names;
   }
 
   /// Reads the file of users that a key names. Returns null if the key is not set.
@@ -72,6 +80,11 @@ public record ClusterConfig(
   /// Returns the owner that a user with a password acts as.
   public String ownerOf(String user) {
     return sharedOwner ? owner : user;
+  }
+
+  /// Returns whether a user sees only its own pins, and cannot control peers or the daemon.
+  public boolean isTenant(String user) {
+    return !ownerOf(user).equals(owner) && !operators.contains(user);
   }
 
   /// Returns whether authentication is disabled.

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param corsOrigins the allowed CORS origins
 /// @param highestPriority the highest priority that owners may request
 /// @param credentials passwords by user name; null if only tokens are accepted
-/// @param anonymous whether requests without valid credentials are accepted
+/// @param anonymous whether requests without credentials are accepted
 /// @param ownerApi whether the port also serves the console and the owners' routes of the admin API
 /// @param url the public URL; null if it is not configured
 public record PinningConfig(

@@ -140,6 +140,15 @@ final class Settings {
           "Let every user with a password act as cluster.owner, so that all users share one"
               + " pinset, as in IPFS Cluster.");
 
+  static final Setting<List<String>> CLUSTER_OPERATORS =
+      KEYS.define(
+          "cluster.operators",
+          ValueTypes.list(ValueTypes.matching(Pattern.compile(".+"), "a user name", "a user name")),
+          "[]",
+          "Users of the IPFS Cluster API and the IPFS proxy who see the pins of all owners and"
+              + " control peers and the daemon. A user who acts as cluster.owner is always an"
+              + " operator. Other users see only their own pins.");
+
   static final Setting<List<String>> CLUSTER_READ_ONLY_USERS =
       KEYS.define(
           "cluster.read-only-users",
@@ -185,8 +194,8 @@ final class Settings {
           "pinning.anonymous",
           ValueTypes.flag(),
           "false",
-          "Let requests without valid credentials act as cluster.owner, like an IPFS Cluster"
-              + " without credentials.");
+          "Let requests without credentials act as cluster.owner, like an IPFS Cluster without"
+              + " credentials. A placeholder in place of a token counts as no credentials.");
 
   static final Setting<Boolean> PINNING_OWNER_API =
       KEYS.define(
@@ -271,7 +280,7 @@ final class Settings {
           ValueTypes.flag(),
           "false",
           "Allow an API without authentication to listen on an address that other machines"
-              + " can reach.");
+              + " can reach, and to accept requests that a proxy has forwarded.");
 
   static final Setting<List<String>> HOST_NAMES =
       KEYS.define(
@@ -279,8 +288,8 @@ final class Settings {
           ValueTypes.list(ValueTypes.hostName()),
           "[]",
           "Host names that an unauthenticated API on a loopback address accepts in addition"
-              + " to IP addresses and localhost, such as the names that a reverse proxy"
-              + " forwards. Other names are rejected to prevent DNS rebinding attacks.");
+              + " to IP addresses and localhost, such as aliases in the hosts file."
+              + " Other names are rejected to prevent DNS rebinding attacks.");
 
   static final Setting<List<Network>> TRUSTED_PROXIES =
       KEYS.define(
@@ -669,7 +678,7 @@ final class Settings {
     sections.put(
         "ipfs-proxy",
         "A proxy for the RPC API of the daemon at ipfs.add-api, in which pin commands act on"
-            + " the cluster. It uses the credentials of the cluster API. Its users have full"
+            + " the cluster. It uses the credentials of the cluster API. Its operators have full"
             + " control of the daemon.");
     sections.put("ipfs-proxy.tls", "");
     sections.put(

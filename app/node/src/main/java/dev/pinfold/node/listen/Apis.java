@@ -36,6 +36,7 @@ import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.value.Secret;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Token;
+import dev.pinfold.pins.service.Tokens;
 import java.security.MessageDigest;
 import java.time.Clock;
 import java.util.HashMap;
@@ -67,6 +68,7 @@ public final class Apis {
   private final AdmissionQueue admission;
   private final OwnerRateLimit rateLimit;
   private final ConfiguredUsers clusterUsers;
+  private final ConfiguredUsers proxyUsers;
   private final ConfiguredUsers pinningUsers;
   private final ConfiguredUsers operators;
 
@@ -103,6 +105,7 @@ public final class Apis {
     this.admission = budgets.admission();
     this.rateLimit = budgets.rates().at(this::allowed);
     this.clusterUsers = new ConfiguredUsers(clusterUsers(config.cluster()));
+    this.proxyUsers = new ConfiguredUsers(proxyUsers(config.cluster()));
     this.pinningUsers = new ConfiguredUsers(pinningUsers(config));
     this.operators = new ConfiguredUsers(operators(config.admin()));
   }
@@ -125,6 +128,7 @@ public final class Apis {
                   + " change its listen address."));
     }
     clusterUsers.replace(clusterUsers(changed.cluster()));
+    proxyUsers.replace(proxyUsers(changed.cluster()));
     pinningUsers.replace(pinningUsers(changed));
     operators.replace(operators(changed.admin()));
   }
@@ -133,18 +137,38 @@ public final class Apis {
     Map<String, Secret> credentials = cluster.credentials();
     if (credentials == null) {
       clusterTokens = null;
-      return new OpenAccess(new Principal(cluster.owner()));
+      Principal anonymous = new Principal(cluster.owner());
+      // With a shared owner, no password could select another one. IPFS Cluster ignores them too.
+      return cluster.sharedOwner()
+          ? new OpenAccess(anonymous, null, Apis::isForeign)
+          : new OpenAccess(anonymous);
     }
     Passwords passwords = passwords(credentials);
     SignedTokens tokens = new SignedTokens(passwords, clock);
     clusterTokens = tokens;
     return new PasswordAuthenticator(
-        passwords, tokens, PasswordAuthenticator.CLUSTER_REALM, user -> user(cluster, user));
+        passwords,
+        tokens,
+        PasswordAuthenticator.CLUSTER_REALM,
+        user -> user(cluster, user, cluster.isTenant(user)));
   }
 
-  private static Principal user(ClusterConfig cluster, String user) {
+  /// Without users, the proxy passes credentials on to a daemon that requires and validates them.
+  private Authenticator proxyUsers(ClusterConfig cluster) {
+    return cluster.isOpen() && config.ipfs().addAuthorization() != null
+        ? new OpenAccess(new Principal(cluster.owner()), null, Apis::isForeign)
+        : clusterUsers;
+  }
+
+  /// Returns whether an `Authorization` header contains something other than a Pinfold token.
+  private static boolean isForeign(String authorization) {
+    String token = TokenAuthenticator.bearer(authorization);
+    return token == null || !token.startsWith(Tokens.PREFIX);
+  }
+
+  private static Principal user(ClusterConfig cluster, String user, boolean confined) {
     Right right = cluster.readOnlyUsers().contains(user) ? Right.READ : Right.ADMINISTER;
-    return new Principal(cluster.ownerOf(user), right, false, user);
+    return new Principal(cluster.ownerOf(user), right, confined, user);
   }
 
   private Authenticator pinningUsers(NodeConfig current) {
@@ -158,13 +182,18 @@ public final class Apis {
       pinningTokens = tokens;
       Authenticator users =
           new PasswordAuthenticator(
-              passwords, tokens, PINNING_REALM, user -> user(current.cluster(), user));
+              passwords, tokens, PINNING_REALM, user -> user(current.cluster(), user, false));
       accepted = new EitherAuthenticator(users, accepted);
     }
     // Only a restart can disable authentication, so this reads the initial configuration.
-    return config.pinning().anonymous()
-        ? new EitherAuthenticator(accepted, new OpenAccess(new Principal(config.cluster().owner())))
-        : accepted;
+    if (!config.pinning().anonymous()) {
+      return accepted;
+    }
+    // Clients such as Kubo always send a token, so users of an open service enter a placeholder.
+    return new OpenAccess(
+        new Principal(config.cluster().owner()),
+        accepted,
+        header -> credentials == null && isForeign(header));
   }
 
   private static Passwords passwords(Map<String, Secret> credentials) {
@@ -176,7 +205,10 @@ public final class Apis {
   private Authenticator operators(AdminConfig admin) {
     Secret secret = admin.token();
     if (secret == null) {
-      return new OpenAccess(new Principal(OPERATOR));
+      return new OpenAccess(
+          new Principal(OPERATOR),
+          new TokenAuthenticator(this::onAdmin, callers.bySession(), ADMIN_REALM),
+          _ -> false);
     }
     byte[] expected = TokenAuthenticator.sha256(secret.text());
     Secret joinToken = admin.joinToken();
@@ -217,7 +249,7 @@ public final class Apis {
   /// Builds the IPFS proxy. It authenticates the cluster API's users, because it manages their
   /// pins.
   public Api proxy(Router routes) {
-    return api(config.ipfsProxy(), routes, ErrorShape.kubo(), clusterUsers)
+    return api(config.ipfsProxy(), routes, ErrorShape.kubo(), proxyUsers)
         .rateLimit(rateLimit)
         .build();
   }
@@ -302,13 +334,10 @@ public final class Apis {
     Api.Builder api;
     if (endpoint.equals(config.admin().endpoint())) {
       api = api(endpoint, own, ErrorShape.problemDetails(), operators);
+    } else if (endpoint.equals(config.ipfsProxy())) {
+      api = api(endpoint, own, ErrorShape.kubo(), proxyUsers);
     } else {
-      api =
-          api(
-              endpoint,
-              own,
-              endpoint.equals(config.ipfsProxy()) ? ErrorShape.kubo() : ErrorShape.cluster(),
-              clusterUsers);
+      api = api(endpoint, own, ErrorShape.cluster(), clusterUsers);
     }
     return api.relay(relayed, relay).build();
   }
@@ -324,6 +353,7 @@ public final class Apis {
         .errors(errors)
         .authenticator(authenticator)
         .trustedProxies(config.trustedProxies())
+        .openToNetwork(config.openToNetwork())
         .inFlight(new RequestsInFlight(config.limits().requestsInFlight()))
         .admission(admission, config.limits().queueTimeout())
         .memory(memory)

@@ -15,6 +15,7 @@ import dev.pinfold.pins.egress.OwnerGateways;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Token;
+import dev.pinfold.pins.service.Tokens;
 import dev.pinfold.pins.usage.UsageChange;
 import java.time.Clock;
 import java.time.Duration;
@@ -37,6 +38,7 @@ public final class GatewayAccess {
   /// The time for which a server reuses a lookup.
   public static final Duration TTL = Duration.ofSeconds(1);
 
+  private static final int INVALID_TOKEN = -1;
   private static final int ENTRIES_MAX = 10_000;
   private static final long ROOT_BYTES_MAX = 4 << 20;
 
@@ -118,6 +120,10 @@ public final class GatewayAccess {
       @Nullable String token,
       @Nullable String link,
       Predicate<TokenLimits> reachable) {
+    int tokenOwner = token == null ? 0 : ownerOf(token, reachable);
+    if (tokenOwner == INVALID_TOKEN) {
+      return new Refusal(Reason.CREDENTIALS_INVALID, Duration.ZERO);
+    }
     boolean anyBlock = open && host.owner() == 0;
     RootPins found = host.pinsOf(root);
     if (found == null) {
@@ -126,7 +132,6 @@ public final class GatewayAccess {
     if (anyBlock && found.claims().isEmpty()) {
       return new Grant(found.pins(), 0, false, false, 0);
     }
-    int tokenOwner = token == null ? 0 : ownerOf(token, reachable);
     SignedLink signed = link == null ? null : SignedLink.parse(link);
     List<Claim> candidates =
         host.owner() == 0
@@ -219,10 +224,16 @@ public final class GatewayAccess {
         : found;
   }
 
+  /// Returns the number of a token's owner, [#INVALID_TOKEN] if it is revoked or expired, or else
+  /// 0.
+  /// A site can send bearer tokens of its own, which are not Pinfold's to reject.
   private int ownerOf(String secret, Predicate<TokenLimits> reachable) {
     return store.read(
         services -> {
           Token token = services.owners().tokens().authenticate(secret);
+          if (token == null && secret.startsWith(Tokens.PREFIX)) {
+            return INVALID_TOKEN;
+          }
           Owner owner =
               token == null
                       || token.owner() == null

@@ -136,7 +136,7 @@ final class JobPage {
         her ->
             switch (order.action()) {
               case CHANGE -> service.change(her, hers, order.edit());
-              case RETRY -> service.recover(cids, null);
+              case RETRY -> service.recover(cids, null, number -> number == owner);
               case REMOVE ->
                   service.release(
                       her, hers.stream().map(one -> Withdrawal.of(one.cid(), one.id())).toList());

@@ -10,6 +10,7 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.work.Arrivals;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The `recover` operation: retries failed placements, and has the agents confirm with their
@@ -39,7 +40,15 @@ public final class PinRecovery {
   /// @param only the peer on which to recover it; null for all peers
   /// @throws ProblemException `not_pinned`
   public Pin recover(Cid cid, @Nullable String only) {
-    Pin pin = service.recover(cid, only);
+    return recover(cid, only, _ -> true);
+  }
+
+  /// Recovers one pin, but retries the rejected requests of the selected owners only.
+  public Pin recover(Cid cid, @Nullable String only, IntPredicate owners) {
+    Pin pin = service.recover(List.of(cid), only, owners).getFirst().orThrow().pin();
+    if (pin == null) {
+      throw PinService.notPinned();
+    }
     List<String> holders =
         pin.placements().entrySet().stream()
             .filter(entry -> entry.getValue().status() == PlacementStatus.PINNED)

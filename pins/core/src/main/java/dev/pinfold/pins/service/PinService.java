@@ -994,6 +994,11 @@ public final class PinService {
 
   /// Retries the failed placements of pins independently, and the rejected requests that fit now.
   public List<Outcome> recover(List<Cid> cids, @Nullable String peer) {
+    return recover(cids, peer, _ -> true);
+  }
+
+  /// Retries the failed placements of pins, and the rejected requests of the selected owners only.
+  public List<Outcome> recover(List<Cid> cids, @Nullable String peer, IntPredicate owners) {
     // Sweeps skip a pin that has failed on a quota, so its peers may be outdated.
     List<Submission> assignments =
         PinBatches.existing(store, cids).stream()
@@ -1006,7 +1011,7 @@ public final class PinService {
     if (!assignments.isEmpty()) {
       writer.apply(assignments);
     }
-    return recovered.stream().map(outcome -> readmit(outcome, _ -> true)).toList();
+    return recovered.stream().map(outcome -> readmit(outcome, owners)).toList();
   }
 
   /// Retries an owner's rejected requests for a CID that it has just requested again. A root that

@@ -30,10 +30,13 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class Tokens {
 
+  /// The start of every token that Pinfold generates.
+  public static final String PREFIX = "pf_";
+
   private static final int PAGE = 100_000;
   private static final int LABEL_MAX = 255;
   private static final int SECRET_BYTES = 32;
-  private static final Pattern SECRET = Pattern.compile("pf_[A-Za-z0-9_-]{43}");
+  private static final Pattern SECRET = Pattern.compile(PREFIX + "[A-Za-z0-9_-]{43}");
 
   /// The fewest digits of its hash that identify a token.
   private static final int ID_MIN = 6;
@@ -146,7 +149,7 @@ public final class Tokens {
   public static String newSecret(SecureRandom random) {
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
-    return "pf_" + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+    return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
   }
 
   private Issued issued(

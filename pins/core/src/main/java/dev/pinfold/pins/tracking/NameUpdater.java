@@ -72,7 +72,14 @@ record NameUpdater(Services services, NameRecords records) {
         && target != null
         && target.cid().equals(request.cid())
         && !services.pins().isDenied(request.cid())) {
-      VersionWriter.actor(name).run(() -> services.pins().recover(request.cid(), null));
+      VersionWriter.actor(name)
+          .run(
+              () ->
+                  services
+                      .pins()
+                      .recover(List.of(request.cid()), null, owner -> owner == request.owner())
+                      .getFirst()
+                      .orThrow());
     }
   }
 }

@@ -31,6 +31,7 @@ import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.service.Tokens;
 import dev.pinfold.pins.service.UsageLedger;
 import dev.pinfold.pins.service.Wish;
 import java.net.InetAddress;
@@ -219,6 +220,14 @@ abstract class GatewayContract extends ContractSection {
             150));
 
     assertEquals(Reason.NOT_PINNED, anonymous(A));
+  }
+
+  @Test
+  void admit_publicRootWithAnInvalidToken_isRejectedUnlessTheTokenIsForeign() {
+    pinned(ALICE, A);
+    assertEquals(Reason.CREDENTIALS_INVALID, outcome("", A, Tokens.newSecret(random), null));
+    assertEquals(ALICE, outcome("", A, token("bob"), null));
+    assertEquals(ALICE, outcome("", A, "a-token-of-the-site", null));
   }
 
   @Test

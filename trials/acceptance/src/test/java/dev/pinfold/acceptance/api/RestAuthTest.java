@@ -15,8 +15,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterAll;
@@ -189,14 +187,9 @@ class RestAuthTest {
     alice.delete("/pins/" + cid).expect(200);
     alice.delete("/pins/" + cid).expect(404);
     assertEquals("his", bob.get("/allocations/" + cid).expect(200).json().path("name").asText());
-    // All see all.
-    Set<String> seen =
-        alice.get("/allocations").expect(200).lines().stream()
-            .map(pin -> pin.path("cid").asText())
-            .collect(Collectors.toSet());
-    assertTrue(seen.contains(cid));
-    bob.delete("/pins/" + cid).expect(200);
     alice.get("/allocations/" + cid).expect(404);
+    bob.delete("/pins/" + cid).expect(200);
+    bob.get("/allocations/" + cid).expect(404);
   }
 
   private static String jwt(String header, String claims) throws Exception {

@@ -282,6 +282,7 @@ class ClusterOracleTest {
           """
           cluster:
             credentials: {alice: a-long-password}
+            shared-owner: true
             tls: {certificate-file: %s, key-file: %s}
           """
               .formatted(certificate, key));

@@ -235,7 +235,8 @@ public final class PinsResource {
       scope.only().checkMayWrite();
       scope.view(cid, store.pin(cid));
     }
-    Pin recovered = recovery.recover(cid, peer == null ? null : PeerIdRule.check("peer", peer));
+    Pin recovered =
+        recovery.recover(cid, peer == null ? null : PeerIdRule.check("peer", peer), scope::has);
     answer(exchange, cid, recovered);
   }
 }
