@@ -9,6 +9,12 @@
   "users.yaml" (printf "cluster: %q\n" $password)
   "cluster.credentials" (print "cluster:" $password) }}
 {{- $old := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict }}
+{{- /* A join token expires, so new storage pods need a new one. */}}
+{{- $replicas := toString .Values.storage.replicas }}
+{{- if ne (get $old "storage.replicas") (b64enc $replicas) }}
+{{- $old = omit $old "join.token" "storage.replicas" }}
+{{- end }}
+{{- $_ := set $new "storage.replicas" $replicas }}
 apiVersion: v1
 kind: Secret
 metadata:

@@ -30,6 +30,8 @@ spec:
       labels: {{ $labels }}
       annotations:
         checksum/config: {{ include (print .Template.BasePath "/config.yaml") . | sha256sum }}
+        # The servers read the join token at startup, and it changes with this number.
+        pinfold/storage-replicas: {{ quote .Values.storage.replicas }}
     spec:
       {{- include "pinfold.pod" (list . "server") | nindent 6 }}
       {{- with .Values.server.serviceAccountName }}

@@ -221,6 +221,7 @@ public final class ErrorCodes {
   public static final String IO_FAILED = "io_failed";
   public static final String JOB_NOT_FOUND = "job_not_found";
   public static final String JOIN_NO_INDEX = "join_no_index";
+  public static final String JOIN_TOKEN_EXPIRED = "join_token_expired";
   public static final String JOIN_TOO_LARGE = "join_too_large";
   public static final String JOURNAL_DAMAGED = "journal_damaged";
   public static final String JOURNAL_GONE = "journal_gone";
@@ -478,6 +479,7 @@ public final class ErrorCodes {
   public static final String STORE_WRITER_LOST = "store_writer_lost";
   public static final String STORE_WRITERS_BUSY = "store_writers_busy";
   public static final String STORE_WRITERS_EXHAUSTED = "store_writers_exhausted";
+  public static final String TAG_NOT_GRANTED = "tag_not_granted";
   public static final String TAG_TOO_LARGE = "tag_too_large";
   public static final String TARGET_NOT_EMPTY = "target_not_empty";
   public static final String TEST_COPY_PERMANENT = "test_copy_permanent";
@@ -543,6 +545,7 @@ public final class ErrorCodes {
   public static final String UPLOAD_INCOMPLETE = "upload_incomplete";
   public static final String UPLOAD_NOT_FOUND = "upload_not_found";
   public static final String UPLOAD_OFFSET_MISMATCH = "upload_offset_mismatch";
+  public static final String UPLOAD_OUTSIDE_CLASS = "upload_outside_class";
   public static final String UPLOAD_PENDING = "upload_pending";
   public static final String UPLOAD_TOO_LARGE = "upload_too_large";
   public static final String UPLOAD_UNPINNED = "upload_unpinned";

@@ -1110,13 +1110,17 @@ paths:
                     `read` allows reading, `pin` allows changing pins, and `administer` allows managing
                     owners, tokens and the server. Each includes the ones before it. `peer` allows only the
                     agent routes of one peer, and `join` allows only enrolling new peers.
+                tags:
+                  $ref: "#/components/schemas/PeerTags"
+                  description: The tags of the peers that a join token enrolls, or the new tags of a peer token's peer.
                 networks:
                   $ref: "#/components/schemas/TokenNetworks"
                 expires_at:
                   type: string
                   format: date-time
                   description: |-
-                    The expiry time. The token never expires if neither this nor `expires_in` is given.
+                    The expiry time. If neither this nor `expires_in` is given, a join token expires after 24
+                    hours, and any other token never.
                 expires_in:
                   type: string
                   description: The token's lifetime, at least one second.
@@ -1552,11 +1556,16 @@ paths:
                   type: string
                   pattern: "^pf_[A-Za-z0-9_-]{43}$"
                   description: The prefix `pf_` and 32 random bytes in base64url.
+                tags:
+                  $ref: "#/components/schemas/PeerTags"
+                  description: The tags that the agent expects. The peer gets all tags of the join token.
       responses:
         "204":
           description: The token is valid for this peer.
         "409":
-          description: The peer is already registered, or has another token (`peer_enrolled`).
+          description: |-
+            The peer is already registered or has another token (`peer_enrolled`), or the join token lacks one of
+            the tags (`tag_not_granted`).
           content:
             application/problem+json:
               schema:
@@ -2009,6 +2018,41 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/PeerMode"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/peers/{peer}/tags:
+    parameters:
+      - $ref: "#/components/parameters/peer"
+    put:
+      operationId: setPeerTags
+      tags: [peers]
+      summary: Replace a peer's tags
+      description: |-
+        The tags in the peer's heartbeats are ignored from then on. Replicas that no longer match their storage
+        class or tier move to other peers.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [tags]
+              additionalProperties: false
+              properties:
+                tags:
+                  $ref: "#/components/schemas/PeerTags"
+      responses:
+        "200":
+          description: The peer's new tags.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [peer, tags]
+                properties:
+                  peer: {type: string}
+                  tags:
+                    $ref: "#/components/schemas/PeerTags"
         default:
           $ref: "#/components/responses/Problem"
   /v1/peer-gateways:
@@ -5600,6 +5644,9 @@ components:
           type: array
           items: {type: string}
           description: Always empty, because only an owner's token can be limited to storage classes.
+        tags:
+          $ref: "#/components/schemas/PeerTags"
+          description: Only for a join token. The tags of the peers that it enrolls.
         created: {type: string, format: date-time}
         expires_at:
           type: [string, "null"]
@@ -5608,6 +5655,11 @@ components:
     PeerId:
       type: string
       pattern: "^[A-Za-z0-9._:-]{1,128}$"
+    PeerTags:
+      type: object
+      maxProperties: 64
+      additionalProperties: {type: string, maxLength: 255}
+      examples: [{region: eu, rack: r1}]
     PeerMode:
       type: object
       required: [peer, mode]

@@ -1,15 +1,18 @@
 package dev.pinfold.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Sha256;
 import dev.pinfold.http.Access;
 import dev.pinfold.http.Route;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.doctor.Doctor;
 import dev.pinfold.node.doctor.Finding;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.Tokens;
 import java.io.IOException;
 import java.net.URI;
@@ -22,6 +25,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -180,6 +184,11 @@ class PeerTokensTest {
     assertEquals(204, enroll("a", enrolled));
     assertEquals(409, enroll("a", secret()));
 
+    String record = "join-token " + HexFormat.of().formatHex(Sha256.of(join));
+    RecordKind.SERVER.put(server.services().registry(), record, "{\"expires\":1}".getBytes(UTF_8));
+    server.take(withJoinToken(join));
+    assertEquals(403, enroll("b", secret()), "a reload does not renew an expired token");
+
     server.take(NodeConfig.read(directory.resolve("pinfold.yaml"), Map.of(), Map.of()));
     assertEquals(401, enroll("b", secret()));
     assertEquals(200, heartbeat("a", enrolled));
@@ -247,6 +256,40 @@ class PeerTokensTest {
     assertEquals(401, heartbeat("a", tokens().issueForPeer("a", Instant.EPOCH).text()));
     join = tokens().issueForServer("hosts", "join", Instant.EPOCH).text();
     assertEquals(401, enroll("b", secret()));
+  }
+
+  private Map<String, String> tagsAfterClaiming(String peer, String token, String region)
+      throws Exception {
+    String body = "{\"tags\":{\"region\":\"" + region + "\"}," + HEARTBEAT.substring(1);
+    assertEquals(200, admin("PUT /v1/peers/" + peer, token, body));
+    return Objects.requireNonNull(server.services().peers().find(peer)).tags();
+  }
+
+  @Test
+  void heartbeat_withAPeerToken_cannotChooseTheTags() throws Exception {
+    Map<String, String> us = Map.of("region", "us");
+    String token = secret();
+    join = tokens().issueForServer("hosts", "join", null, us).text();
+    String claim = "{\"token\":\"" + token + "\",\"tags\":{\"region\":\"eu\"}}";
+
+    assertEquals(409, admin("POST /v1/peers/a/enrollment", join, claim));
+    assertEquals(401, heartbeat("a", token));
+    assertEquals(204, enroll("a", token));
+    assertEquals(us, tagsAfterClaiming("a", token, "eu"));
+    assertEquals(Map.of(), tagsAfterClaiming("b", tokens().issueForPeer("b", null).text(), "eu"));
+
+    assertEquals(200, admin("PUT /v1/peers/a/tags", "operator", "{\"tags\":{\"rack\":\"1\"}}"));
+    assertEquals(204, enroll("a", token), "a repeated enrollment does not restore its tags");
+    assertEquals(Map.of("rack", "1"), tagsAfterClaiming("a", token, "eu"));
+  }
+
+  @Test
+  void heartbeat_withAnOperatorsToken_setsTheTagsThatAPeerTokenThenKeeps() throws Exception {
+    assertEquals(Map.of("region", "eu"), tagsAfterClaiming("a", "operator", "eu"));
+    assertEquals(Map.of("region", "us"), tagsAfterClaiming("a", "operator", "us"));
+
+    String token = tokens().issueForPeer("a", null).text();
+    assertEquals(Map.of("region", "us"), tagsAfterClaiming("a", token, "eu"));
   }
 
   private List<Finding> warnings() {

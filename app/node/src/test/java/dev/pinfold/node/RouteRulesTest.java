@@ -198,6 +198,7 @@ class RouteRulesTest {
         admin PUT /v1/peers/{peer}/mode WHOLE 4096 0
         admin PUT /v1/peers/{peer}/other-pins WHOLE 524288 0
         admin PUT /v1/peers/{peer}/scrub WHOLE 262144 0
+        admin PUT /v1/peers/{peer}/tags WHOLE 262144 0
         admin PUT /v1/publications/{name} WHOLE 4096 0
         admin PUT /v1/rebalance WHOLE 4096 0
         admin PUT /v1/shards/homes/{name} WHOLE 16384 0
@@ -291,6 +292,7 @@ class RouteRulesTest {
         admin PUT /v1/peers/{peer}/mode
         admin PUT /v1/peers/{peer}/other-pins
         admin PUT /v1/peers/{peer}/scrub
+        admin PUT /v1/peers/{peer}/tags
         admin PUT /v1/rebalance
         cluster POST /token
         ipfs-proxy POST /api/v0/pin/ls

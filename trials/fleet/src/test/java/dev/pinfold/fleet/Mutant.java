@@ -92,6 +92,8 @@ enum Mutant {
       Patch.returning("pins.requests.Retentions", "transfer", false)),
   /// The first size of a pin is accepted without a check of the quota.
   UNCHECKED_SIZE(Patch.returning("pins.quotas.SizeCheck", "fits", true)),
+  /// The receiving daemon stores the uploads of every storage class.
+  UPLOAD_OUTSIDE_CLASS(Patch.returning("http.cluster.UploadClasses", "isOutside", false)),
   /// An upload's size does not count until a peer has reported it.
   UNCHECKED_UPLOAD(Patch.skip("pins.service.ByteQuotas", "storeSizes")),
   /// An owner can request a root that it only retains, whatever its quota.

@@ -2,6 +2,7 @@ package dev.pinfold.agent.protocol;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PathSegment;
 import dev.pinfold.base.Problem;
@@ -20,6 +21,8 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -46,6 +49,8 @@ import org.jspecify.annotations.Nullable;
 /// response that violates the protocol.
 public final class HttpCoordinator implements Coordinator, AutoCloseable {
 
+  private static final Logger LOG = System.getLogger(HttpCoordinator.class.getName());
+
   private static final int LINE_BYTES_MAX = 1 << 16;
   private static final int HEARTBEAT_BYTES_MAX = 8 << 20;
   private static final int ERROR_BYTES_MAX = 4096;
@@ -71,6 +76,9 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
 
   /// Older servers reject the `per_group` parameter.
   private volatile boolean fairQueues;
+
+  /// The peer's tags as last logged, or empty while the server accepts those of the agent.
+  private volatile String assignedTags = "";
 
   /// @param base the URL of the admin API, for example `https://pins.example.org/admin`
   /// @param token the bearer token, if the server requires one
@@ -99,11 +107,15 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   }
 
   /// Registers a new peer's token. This client must have a join token.
-  public void enroll(String peer, String peerToken) {
+  ///
+  /// @param tags the tags that the join token must grant
+  public void enroll(String peer, String peerToken, Map<String, String> tags) {
+    ObjectNode body = JsonNodeFactory.instance.objectNode().put("token", peerToken);
+    tags.forEach(body.putObject("tags")::put);
     send(
         request("POST", peer, "/enrollment")
             .with("Content-Type", "application/json")
-            .body(JsonNodeFactory.instance.objectNode().put("token", peerToken).toString()),
+            .body(body.toString()),
         timeout,
         _ -> true);
   }
@@ -121,8 +133,20 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
         body -> {
           JsonNode answer = JsonLines.object(body, HEARTBEAT_BYTES_MAX);
           fairQueues = answer.path("protocol").asInt(1) >= 2;
+          logIgnoredTags(answer.path("assigned_tags").toString());
           return Wire.heartbeatAnswer(answer);
         });
+  }
+
+  private void logIgnoredTags(String assigned) {
+    if (!assigned.isEmpty() && !assigned.equals(assignedTags)) {
+      LOG.log(
+          Level.WARNING,
+          "the server ignores this agent's tags, and the peer has the tags "
+              + assigned
+              + "; an operator can change them with \"pinfold peer tag\"");
+    }
+    assignedTags = assigned;
   }
 
   @Override

@@ -128,6 +128,7 @@ public final class AdminApi {
           .add("GET /v1/peers/{peer}/last-replicas", READ, RETRY, a -> a.peers::lastReplicas)
           .add("GET /v1/peers/{peer}/mode", READ, RETRY, a -> a.repair::mode)
           .add("PUT /v1/peers/{peer}/mode", ADMINISTER, RETRY, kib(4), a -> a.repair::setMode)
+          .add("PUT /v1/peers/{peer}/tags", ADMINISTER, RETRY, kib(256), a -> a.repair::setTags)
           .add("GET /v1/outage-impact", READ, RETRY, a -> a.repair::impact)
           .add("GET /v1/repair", READ, RETRY, a -> a.repair::status)
           .add("POST /v1/repair/resume", ADMINISTER, ONCE, NONE, a -> a.repair::resume)

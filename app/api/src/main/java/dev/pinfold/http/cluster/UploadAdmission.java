@@ -10,6 +10,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.service.Owner;
@@ -57,6 +58,22 @@ public final class UploadAdmission implements AutoCloseable {
     this.reservation = uploads.quotas().admit(current, prepaid);
     this.upload = uploads.begin();
     this.space = upload.space();
+  }
+
+  /// Checks that the receiving daemon is in the class that the upload names, or else in its owner's
+  /// class. This must precede the first block that is sent to the daemon.
+  ///
+  /// @throws ProblemException `upload_outside_class`
+  public void checkClass(String named) {
+    uploads.classes().check(owner.get(), named);
+  }
+
+  /// Checks the classes that the owner's existing requests for these roots have named.
+  void checkKeptClasses(List<Cid> roots) {
+    Owner current = owner.get();
+    for (Pin pin : PinBatches.abridged(uploads.store(), roots)) {
+      uploads.classes().check(current, PlacementNotes.namedClass(existing(current, pin)));
+    }
   }
 
   /// Reserves quota for the content that is known so far.

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.Query;
 import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.cluster.UploadCommand.Format;
 import dev.pinfold.http.error.Failure;
@@ -86,6 +87,12 @@ public final class UploadHandler {
   /// Fails with status 501 unless a daemon for uploads is configured.
   public void checkEnabled() {
     uploads();
+  }
+
+  /// Checks that the receiving daemon may store an owner's content; see
+  /// [UploadAdmission#checkClass].
+  public void checkClass(Owner owner, Query query) {
+    uploads().classes().check(owner, query.first("class", ""));
   }
 
   /// Returns whether an owner has a byte quota.

@@ -120,8 +120,14 @@ final class UploadRun implements AutoCloseable {
         UploadAdmission admission =
             new UploadAdmission(
                 uploads, owner, source::isWanted, source.isStored() ? source.length() : 0)) {
+      admission.checkClass(storageClass);
       receive(admission);
       owner.get().checkMayWrite();
+      // The owner's class and the daemon's tags can change while the bytes arrive.
+      admission.checkClass(storageClass);
+      if (storageClass.isEmpty() && command.pinned() && uploads.classes().mayReject(owner.get())) {
+        admission.checkKeptClasses(predictRoots());
+      }
       storeUnpinned();
       readResponse(admission);
       if (command.pinned()) {
@@ -283,6 +289,33 @@ final class UploadRun implements AutoCloseable {
     }
   }
 
+  /// Returns the roots without storing a block. A repeated upload keeps the class of its existing
+  /// request, so the roots decide whether the daemon may store it.
+  private List<Cid> predictRoots() {
+    if (command.format() == Format.CARS) {
+      return List.copyOf(rootCids);
+    }
+    if (command.format() != Format.FILES) {
+      throw Failure.of(
+              400,
+              ErrorCodes.UPLOAD_OUTSIDE_CLASS,
+              "The owner has a storage class that excludes this IPFS daemon, and the class of single"
+                  + " blocks is unknown until they are stored. Name a class, or use dag import.")
+          .raise();
+    }
+
+    store(unpinned() + "&only-hash=true", new StallDetector(), source::isWanted);
+    List<Cid> predicted =
+        response.lines().map(command::read).filter(command::isRoot).map(Added::cid).toList();
+    discardResponse();
+    return predicted;
+  }
+
+  private void discardResponse() {
+    response.close();
+    response = uploads.spool().newFile(ownerNumber);
+  }
+
   private void storeUnpinned() {
     StallDetector stall = new StallDetector();
     boolean watched = command.pinned() && command.format() == Format.FILES;
@@ -302,8 +335,7 @@ final class UploadRun implements AutoCloseable {
   }
 
   private void storeAgain(String options) {
-    response.close();
-    response = uploads.spool().newFile(ownerNumber);
+    discardResponse();
     store(options, new StallDetector(), source::isWanted);
   }
 

@@ -77,6 +77,7 @@ public final class Uploads implements AutoCloseable {
   private final Registry registry;
   private final IpfsDaemon daemon;
   private final UploadQuotas quotas;
+  private final UploadClasses classes;
   private final Spool spool;
   private final AtomicLong runningBytes = new AtomicLong();
   private final Clock clock;
@@ -109,6 +110,7 @@ public final class Uploads implements AutoCloseable {
     this.registry = registry;
     this.daemon = daemon;
     this.quotas = new UploadQuotas(byteQuotas);
+    this.classes = new UploadClasses(service.classes(), peers, this::localPeers);
     this.spool = spool;
     this.clock = clock;
   }
@@ -120,6 +122,10 @@ public final class Uploads implements AutoCloseable {
 
   UploadQuotas quotas() {
     return quotas;
+  }
+
+  UploadClasses classes() {
+    return classes;
   }
 
   Spool spool() {

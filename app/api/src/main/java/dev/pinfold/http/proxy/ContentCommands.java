@@ -71,6 +71,7 @@ final class ContentCommands {
 
   private void store(Exchange exchange, Format format, boolean pinned) {
     if (!pinned && !isLimited(exchange)) {
+      uploads.checkClass(owners.apply(exchange), exchange.query());
       // Without a pin, the daemon neither takes its pin lock nor fetches.
       forwarder.pass(exchange);
       return;

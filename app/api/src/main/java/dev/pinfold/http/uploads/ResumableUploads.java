@@ -133,7 +133,7 @@ public final class ResumableUploads implements AutoCloseable {
       throw UploadErrors.used();
     }
     Owner owner = grant.requireOwner(services.owners());
-    grant.settings().check(services.pins(), owner);
+    grant.settings().check(services.pins(), handler, owner);
     UploadRecord record =
         new UploadRecord(
             id,

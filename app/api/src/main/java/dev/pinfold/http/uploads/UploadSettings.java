@@ -55,9 +55,10 @@ record UploadSettings(Query query, UploadHandler.Content content, String name) {
   }
 
   /// Rejects settings that the owner's pins cannot have, before any byte is sent.
-  void check(PinService service, Owner owner) {
+  void check(PinService service, UploadHandler handler, Owner owner) {
     service.checkClass(owner, query.first("class", ""));
     ExtensionFields.tier(query);
     SpecRules.checkName(name);
+    handler.checkClass(owner, query);
   }
 }

@@ -175,8 +175,7 @@ public final class UploadsResource {
     String query = query(body);
     Owner owner = owner(exchange, body.has("owner") ? body.required("owner", 64) : null);
     owner.checkMayWrite();
-    UploadSettings.parse(query).check(services.pins(), owner);
-    handler.checkEnabled();
+    UploadSettings.parse(query).check(services.pins(), handler, owner);
     String base = links.base(exchange);
     String secret =
         urls.create(UploadGrant.of(exchange.principal(), owner, query), bytesMax, expires);

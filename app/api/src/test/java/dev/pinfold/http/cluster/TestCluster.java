@@ -247,7 +247,7 @@ public final class TestCluster implements AutoCloseable {
     return send(new MemoryTransport(method, target).finish());
   }
 
-  MemoryTransport add(String query, Multipart body) {
+  public MemoryTransport add(String query, Multipart body) {
     return send(body.post("/add?" + query));
   }
 

@@ -10,12 +10,14 @@ import dev.pinfold.http.cluster.KuboFixture;
 import dev.pinfold.http.cluster.Multipart;
 import dev.pinfold.http.cluster.TestCluster;
 import dev.pinfold.model.Cid;
+import dev.pinfold.pins.StorageClass;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Quota;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +50,28 @@ class ContentCommandsTest extends KuboFixture {
     List<String> expected = Arrays.stream(cids).sorted().toList();
     assertEquals(expected, proxy.cluster.pinned());
     assertEquals(expected, kubo.pins());
+  }
+
+  @Test
+  void store_classThatExcludesTheDaemon_leavesNoBlock() throws IOException {
+    proxy.cluster.peers.defineClasses(
+        Map.of("eu", new StorageClass(Map.of("region", "eu"), 1, 1, null)));
+    int owner = proxy.owners.ensure("cluster").number();
+    String before = new String(kubo.pipe(new byte[0], "refs", "local"), UTF_8);
+
+    proxy.cluster.services.classes().set(owner, "", List.of("eu"));
+    assertOutsideClass("add?class=eu", "add?pin=false&class=eu", "block/put?pin=true");
+    proxy.cluster.services.classes().set(owner, "eu", null);
+    assertOutsideClass("add", "add?pin=false", "block/put", "dag/put?pin=true", "dag/import");
+
+    assertEquals(before, new String(kubo.pipe(new byte[0], "refs", "local"), UTF_8));
+  }
+
+  private void assertOutsideClass(String... commands) {
+    for (String command : commands) {
+      MemoryTransport response = proxy.upload(command, Multipart.of("\"for eu only\""));
+      assertTrue(response.body().contains("storage class"), command + ": " + response.body());
+    }
   }
 
   // ---- add

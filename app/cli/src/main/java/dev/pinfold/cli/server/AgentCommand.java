@@ -54,7 +54,7 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  pinfold agent --server https://pins:9096 --join-token-file join.token \\",
       "    --ca authority.pem",
-      "  pinfold agent --peer 12D3KooW... --tag region=eu",
+      "  pinfold agent --peer 12D3KooW... --token-file agent.token",
       "  pinfold agent --from ~/.ipfs-cluster",
       "With --from or --peer, the agent replaces an IPFS Cluster peer and takes over the",
       "imported pins allocated to it. Otherwise, it uses the daemon's peer id.",
@@ -135,13 +135,16 @@ public final class AgentCommand implements Callable<Integer> {
   @Option(
       names = "--tag",
       paramLabel = "KEY=VALUE",
-      description = "An allocation tag. Can be repeated.")
+      description = {
+        "An allocation tag. Can be repeated. It needs an operator's token, or a",
+        "join token with the same tag. See also \"pinfold peer tag\"."
+      })
   Map<String, String> tags = Map.of();
 
   @Option(
       names = "--tier",
       paramLabel = "TIER",
-      description = "The peer's tier: hot, warm or cold. Sets the tag `tier`.")
+      description = "The peer's tier: hot, warm or cold. Short for --tag tier=TIER.")
   @Nullable String tier;
 
   @Option(
@@ -405,7 +408,7 @@ public final class AgentCommand implements Callable<Integer> {
       throw common.usage("--token-file and --join-token-file cannot be combined");
     }
     Path directory = stateDirectory == null ? joinTokenFile.resolveSibling("") : stateDirectory;
-    return new Enrollment(joinTokenFile, directory.toAbsolutePath(), servers, common);
+    return new Enrollment(joinTokenFile, directory.toAbsolutePath(), tags, servers, common);
   }
 
   /// Applies the settings of an IPFS Cluster peer to the options that were not given.

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -30,10 +31,12 @@ import org.jspecify.annotations.Nullable;
 /// server has stored it. An agent that stops in between sends the same token again.
 ///
 /// @param directory where the peer's token is kept
+/// @param tags the tags that the join token must grant
 /// @param servers connects to the server with a token
 record Enrollment(
     Path joinTokenFile,
     Path directory,
+    Map<String, String> tags,
     Function<@Nullable String, HttpCoordinator> servers,
     CommonOptions common) {
   private static final Duration RETRY = Duration.ofSeconds(2);
@@ -94,7 +97,7 @@ record Enrollment(
     String logged = "";
     while (true) {
       try {
-        server.enroll(peer, token);
+        server.enroll(peer, token, tags);
         return true;
       } catch (ProblemException e) {
         Object status = e.problem().details().get("status");

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,11 @@ public final class ServerSettings {
   /// Returns `USER:PASSWORD` for the cluster API, or null if it needs no credentials.
   public @Nullable String credentials() {
     return apis.credentials();
+  }
+
+  /// Returns the peer's tags, which its join token must grant.
+  public Map<String, String> tags() {
+    return new TreeMap<>(Objects.requireNonNullElse(json.map("informer.tags.tags"), Map.of()));
   }
 
   /// Returns the settings that were not carried over.

@@ -410,7 +410,11 @@ public final class InitCommand implements Callable<Integer> {
     if (made.migrated() != null) {
       lines.add("  " + program + " import state.json");
     }
-    lines.add("  " + program + " token create --join --expire-in 24h --to join.token");
+    StringBuilder join = new StringBuilder("  " + program + " token create --join");
+    if (made.migrated() != null) {
+      made.migrated().tags().forEach((key, value) -> join.append(" --tag " + key + "=" + value));
+    }
+    lines.add(join + " --expire-in 24h --to join.token");
     lines.add("");
     boolean adminHasTls = made.config().admin().endpoint().tls() != null;
     lines.add("Copy join.token" + (adminHasTls ? " and " + authority : ""));
@@ -429,7 +433,10 @@ public final class InitCommand implements Callable<Integer> {
     lines.add("For a new host's disk and tags, see docs/operations/storage-hosts.md.");
     List<String> tags = made.config().service().allocateBy();
     if (!tags.isEmpty()) {
-      lines.add("A new host needs --tag KEY=VALUE for each of: " + String.join(", ", tags) + ".");
+      lines.add(
+          "A host's join token needs --tag KEY=VALUE for each of: "
+              + String.join(", ", tags)
+              + ".");
     }
     lines.add("");
     if (made.migrated() != null) {

@@ -250,7 +250,7 @@ final class Settings {
           ValueTypes.optional(ValueTypes.file()),
           "null",
           "File with a secret of at least 32 characters that agents can use as a join token. It allows"
-              + " only enrolling new peers, and is valid until it is replaced or this key is unset.");
+              + " only enrolling new peers, and expires 24 hours after a server first loads it.");
 
   static final Setting<@Nullable URI> ADMIN_URL =
       KEYS.define(

@@ -57,8 +57,6 @@ public final class Apis {
   private static final String PINNING_REALM = "pinning service";
   private static final String ADMIN_REALM = "pinfold";
   private static final String OPERATOR = "operator";
-  private static final Principal JOINING_AGENT =
-      new Principal("join-token-file", Right.JOIN, false);
 
   private final NodeConfig config;
   private final Callers callers;
@@ -218,10 +216,21 @@ public final class Apis {
           if (MessageDigest.isEqual(given, expected)) {
             return new Principal(OPERATOR);
           }
-          return MessageDigest.isEqual(given, join) ? JOINING_AGENT : onAdmin(given);
+          return MessageDigest.isEqual(given, join) ? joiningAgent(given) : onAdmin(given);
         },
         callers.bySession(),
         ADMIN_REALM);
+  }
+
+  /// The enrollment route checks the expiry of the declared join token, by its hash.
+  private static Principal joiningAgent(byte[] sha256) {
+    return new Principal(
+        "join-token-file",
+        Right.JOIN,
+        false,
+        null,
+        HexFormat.of().formatHex(sha256),
+        TokenLimits.NONE);
   }
 
   private double allowed(Principal principal) {

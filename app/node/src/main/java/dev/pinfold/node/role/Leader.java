@@ -7,6 +7,7 @@ import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.http.form.Spool;
 import dev.pinfold.node.config.ClusterConfig;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.value.Secret;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
@@ -94,6 +95,7 @@ public record Leader(
         metrics.offer(new ReconcilerMetrics(services.sweeps().reconciler(), services.peers())));
     SettingsWatch.look(config.given(), config.member(), services.registry(), services.audit());
     ensureOwners(config, services);
+    declareJoinToken(config, services);
     DocumentStore documents = openDocuments.apply(services);
     Spool spool = new Spool(scratch.apply("uploads"), config.ipfs().spoolBytes());
     Uploads uploads = createUploads(config, services, spool, closing);
@@ -202,6 +204,13 @@ public record Leader(
         .forEach(services.owners()::ensure);
   }
 
+  private static void declareJoinToken(NodeConfig config, Services services) {
+    Secret token = config.admin().joinToken();
+    if (token != null) {
+      services.owners().tokens().declareJoinToken(token.text());
+    }
+  }
+
   /// Reports readiness, starts the housekeeping and logs `message`. At shutdown, `closing` first
   /// withdraws readiness and ends the agents' long polls.
   public void announce(String message, Closing closing) {
@@ -233,6 +242,7 @@ public record Leader(
   /// Applies the owners and credentials of a reloaded configuration.
   public void take(NodeConfig changed) {
     ensureOwners(changed, services());
+    declareJoinToken(changed, services());
     apis.policies().admit(changed);
   }
 }

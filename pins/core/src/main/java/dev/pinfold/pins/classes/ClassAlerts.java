@@ -95,7 +95,7 @@ public final class ClassAlerts {
                 peer,
                 "the peer is not chosen for pins that are spread by "
                     + String.join(", ", tags)
-                    + ", because it lacks that tag; start its agent with --tag"));
+                    + ", because it lacks that tag; set it with \"pinfold peer tag\""));
       }
     }
     for (String name : used) {

@@ -209,6 +209,13 @@ public final class OwnerClasses {
     }
   }
 
+  /// Returns the classes that an owner's existing requests may have named.
+  public List<String> everUsed(int owner) {
+    return of(owner).accounts().keySet().stream()
+        .filter(key -> ClassRecords.tierOf(key) == null)
+        .toList();
+  }
+
   /// Labels a request with the class that it names, or else with its owner's class. The factors of
   /// the class apply where the request sets none.
   ///

@@ -78,6 +78,7 @@ public enum RecordKind {
       "SettingsWatch",
       "StateImport",
       "StoredBaselines",
+      "Tokens",
       "Uploads"),
 
   // These kinds grow, so a migration copies most of their records before it pauses writes.

@@ -57,6 +57,21 @@ public record Peer(
     return with(error, now, joined);
   }
 
+  Peer withTags(Map<String, String> newTags) {
+    return new Peer(
+        id,
+        name,
+        ipfsId,
+        ipfsAddresses,
+        error,
+        freeBytes,
+        repoBytes,
+        newTags,
+        version,
+        seen,
+        joined);
+  }
+
   Peer with(String newError, Instant now, Instant first) {
     return new Peer(
         id, name, ipfsId, ipfsAddresses, newError, freeBytes, repoBytes, tags, version, now, first);

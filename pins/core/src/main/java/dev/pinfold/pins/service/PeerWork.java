@@ -233,7 +233,7 @@ public final class PeerWork {
     }
     if (peers.heartbeat(told, report)) {
       reconciler.triggers().joined(told.id());
-    } else if (before != null && !before.tags().equals(told.tags())) {
+    } else if (before != null && isRetagged(before)) {
       reconciler.triggers().retagged(told.id());
     } else if (healthBefore != PoolReport.Health.DEGRADED
         && peers.space(told.id()).health() == PoolReport.Health.DEGRADED) {
@@ -247,6 +247,20 @@ public final class PeerWork {
       queue.rereadHead();
     }
     return settings.heartbeat();
+  }
+
+  private boolean isRetagged(Peer before) {
+    Peer now = peers.find(before.id());
+    return now != null && !now.tags().equals(before.tags());
+  }
+
+  /// Replaces the tags of a peer that is registered or has a token, and moves the replicas that no
+  /// longer match them.
+  public void setTags(String peer, Map<String, String> tags) {
+    peers.setTags(peer, tags);
+    if (peers.find(peer) != null) {
+      reconciler.triggers().retagged(peer);
+    }
   }
 
   /// Returns the id of the confirmation that a peer has to complete, or 0 while it is down.

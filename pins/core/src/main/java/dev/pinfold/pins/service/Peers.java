@@ -18,6 +18,7 @@ import dev.pinfold.pins.allocation.Candidates;
 import dev.pinfold.pins.allocation.Candidates.Absence;
 import dev.pinfold.pins.allocation.JoinGracePeriod;
 import dev.pinfold.pins.hosts.AgentSessions;
+import dev.pinfold.pins.hosts.Enrollments;
 import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.hosts.HostState;
 import dev.pinfold.pins.hosts.HostStates;
@@ -25,6 +26,7 @@ import dev.pinfold.pins.hosts.LivenessHorizon;
 import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.hosts.PeerModes;
 import dev.pinfold.pins.hosts.PeerSpace;
+import dev.pinfold.pins.hosts.PeerTags;
 import dev.pinfold.pins.hosts.PeerView;
 import dev.pinfold.pins.hosts.PoolReport;
 import dev.pinfold.pins.reconcile.FleetState;
@@ -75,6 +77,7 @@ public final class Peers {
   private final JoinGracePeriod gracePeriod;
   private final PinChecks checks;
   private final PeerModes modes;
+  private final PeerTags tags;
   private final AgentSessions sessions;
   private final LivenessHorizon horizon;
   private final ConcurrentSkipListMap<String, Peer> peers = new ConcurrentSkipListMap<>();
@@ -125,6 +128,7 @@ public final class Peers {
     this.checks = new PinChecks(registry);
     this.awaited = new AwaitedPeers(registry, this::isOver);
     this.modes = new PeerModes(registry);
+    this.tags = new PeerTags(new Enrollments(registry, PEERS_MAX));
     this.sessions = new AgentSessions(registry, silence(), clock);
     this.horizon = new LivenessHorizon(settings.heartbeat());
     this.started = clock.instant();
@@ -146,7 +150,29 @@ public final class Peers {
     if (PeerRecord.predatesByteCounters(record) && peer.seen().isAfter(uncounted)) {
       uncounted = peer.seen();
     }
-    peers.put(peer.id(), peer);
+    peers.put(peer.id(), tagged(peer));
+  }
+
+  /// Applies the tags that the operator has given a peer.
+  private Peer tagged(Peer peer) {
+    Map<String, String> given = tags.of(peer.id());
+    return given == null || given.equals(peer.tags()) ? peer : peer.withTags(given);
+  }
+
+  /// Replaces the tags in the heartbeat of a host that has only its peer's token. The peer keeps
+  /// its current tags, which also freezes those that a host reported to release 1.0.0.
+  public Peer withoutOwnTags(Peer reported) {
+    Peer known = peers.get(reported.id());
+    return reported.withTags(known == null ? Map.of() : known.tags());
+  }
+
+  /// Replaces a peer's tags. From then on, the tags in its heartbeats are ignored.
+  void setTags(String id, Map<String, String> given) {
+    tags.set(id, given);
+    synchronized (this) {
+      peers.computeIfPresent(id, (_, peer) -> tagged(peer));
+      changes++;
+    }
   }
 
   /// The server ran at least until the last heartbeat, and a peer alive then was persisted at most
@@ -262,8 +288,10 @@ public final class Peers {
     SortedMap<String, byte[]> records = RecordKind.PEERS.list(registry, "", PEERS_MAX);
     gracePeriod.refresh();
     modes.refresh();
+    tags.refresh();
     synchronized (this) {
       records.forEach(this::learn);
+      peers.replaceAll((_, peer) -> tagged(peer));
       for (String id : List.copyOf(peers.keySet())) {
         // A peer that came meanwhile is not in the list, and is not gone.
         if (!records.containsKey(id) && RecordKind.PEERS.get(registry, id) == null) {
@@ -335,8 +363,11 @@ public final class Peers {
       Peer known = peers.get(told.id());
       if (known != null) {
         sessions.admit(known, hosts.of(known), isAlive(known), report.session());
+      } else {
+        // The peer may have enrolled since the last refresh.
+        tags.refresh(told.id());
       }
-      return accept(told, report);
+      return accept(tagged(told), report);
     } catch (ProblemException e) {
       if (StoreFailures.isRetryable(e.problem())) {
         horizon.storeFailed();
@@ -614,6 +645,7 @@ public final class Peers {
       RecordKind.PEER_ESTIMATES.remove(registry, id);
       RecordKind.PEER_CORRUPT_BLOCKS.remove(registry, id);
       sessions.remove(id);
+      tags.peerRemoved(id, removed.tags());
       modes.update(id, _ -> PeerModes.Setting.ACTIVE);
       forget(id);
       changes++;

@@ -273,6 +273,11 @@ public final class PinService {
     evidence.forSyncs(pin);
   }
 
+  /// Returns the storage classes of owners.
+  public OwnerClasses classes() {
+    return classes;
+  }
+
   /// Returns the requests to peers for hashes and syncs.
   public EvidenceRequests evidence() {
     return evidence;

@@ -6,6 +6,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Sha256;
+import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.hosts.Enrollments;
@@ -13,11 +14,14 @@ import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -33,6 +37,11 @@ public final class Tokens {
   /// The start of every token that Pinfold generates.
   public static final String PREFIX = "pf_";
 
+  /// The lifetime of a join token that is declared, or issued without one.
+  public static final Duration JOIN_LIFETIME = Duration.ofHours(24);
+
+  private static final String JOIN = "join";
+  private static final String DECLARED_JOIN_KEY = "join-token ";
   private static final int PAGE = 100_000;
   private static final int LABEL_MAX = 255;
   private static final int SECRET_BYTES = 32;
@@ -87,9 +96,17 @@ public final class Tokens {
   ///
   /// @param name who uses it, as events will say; there may be several tokens of one name
   /// @param right the word for what may be done with it
-  /// @param expires null for never
+  /// @param expires null for never, or for [#JOIN_LIFETIME] if it is a join token
   /// @throws ProblemException `invalid_label`
   public Issued issueForServer(String name, String right, @Nullable Instant expires) {
+    return issueForServer(name, right, expires, Map.of());
+  }
+
+  /// Issues a token of the admin API.
+  ///
+  /// @param tags the tags of the peers that a join token enrolls
+  public Issued issueForServer(
+      String name, String right, @Nullable Instant expires, Map<String, String> tags) {
     if (!Owners.NAME.matcher(name).matches()) {
       throw new ProblemException(
           Problem.of(
@@ -98,7 +115,47 @@ public final class Tokens {
                   "a name must consist of 1 to 64 letters, digits, '.', '_', '-' or '@'")
               .with("found", name));
     }
-    return issued(null, name, right, expires);
+    String text = newSecret(random);
+    Instant now = clock.instant();
+    Token token = new Token(hash(text), null, name, right, now, expiry(right, now, expires));
+    ObjectNode json = RecordJson.read(encode(token));
+    if (!tags.isEmpty()) {
+      tags.forEach(json.putObject("tags")::put);
+    }
+    RecordKind.TOKENS.put(registry, token.hash(), RecordJson.write(json));
+    return new Issued(text, token);
+  }
+
+  /// Every join token expires, including those that release 1.0.0 has stored without an expiry.
+  private static @Nullable Instant expiry(
+      @Nullable String right, Instant created, @Nullable Instant expires) {
+    return expires == null && JOIN.equals(TokenLimits.permission(right))
+        ? created.plus(JOIN_LIFETIME)
+        : expires;
+  }
+
+  /// Starts the lifetime of the join token in the configuration, unless a server has already done
+  /// so. The record is never removed, so that a restart cannot renew the token.
+  public void declareJoinToken(String text) {
+    String key = DECLARED_JOIN_KEY + hash(text);
+    if (RecordKind.SERVER.get(registry, key) == null) {
+      long expires = clock.instant().plus(JOIN_LIFETIME).toEpochMilli();
+      byte[] json = RecordJson.write(JsonNodeFactory.instance.objectNode().put("expires", expires));
+      RecordKind.SERVER.update(registry, key, old -> old == null ? json : old);
+    }
+  }
+
+  /// Returns whether the token with this hash is stored, or is declared and has not expired.
+  public boolean isStoredOrDeclared(String hash) {
+    byte[] json = RecordKind.SERVER.get(registry, DECLARED_JOIN_KEY + hash);
+    return (json != null && RecordJson.read(json).path("expires").asLong() > clock.millis())
+        || stored(hash) != null;
+  }
+
+  /// Returns the tags that the join token with this hash gives to peers.
+  public Map<String, String> joinTags(String hash) {
+    return Objects.requireNonNullElse(
+        Enrollments.tags(RecordKind.TOKENS.get(registry, hash)), Map.of());
   }
 
   /// Issues a token that can do only one peer's work. The peer need not exist yet, and may have
@@ -113,14 +170,20 @@ public final class Tokens {
     return new Issued(text, store(text, null, peer, Token.PEER, expires));
   }
 
-  /// Stores the first token of a new peer. The peer chooses the secret, so that it can repeat the
+  /// Enrolls a peer without tags; see [#enroll(String, String, Map)].
+  public @Nullable Token enroll(String peer, String text) {
+    return enroll(peer, text, Map.of());
+  }
+
+  /// Stores the first token and the tags of a new peer. The peer chooses the secret, so that it can
+  /// repeat the
   /// call if the response is lost.
   ///
   /// @param text a secret from [#newSecret]
   /// @return the token, or null if an earlier call has stored it
   /// @throws ProblemException `peer_enrolled` if the peer is registered or has another token;
   ///     `invalid_peer`, `invalid_token`, `too_many_peers`
-  public @Nullable Token enroll(String peer, String text) {
+  public @Nullable Token enroll(String peer, String text, Map<String, String> tags) {
     Peers.requireId(peer);
     String hash = hash(text);
     Token existing = stored(hash);
@@ -134,7 +197,7 @@ public final class Tokens {
     if (existing != null) {
       return null;
     }
-    enrollments.claim(peer, hash);
+    enrollments.claim(peer, hash, tags);
     Token token = new Token(hash, null, peer, Token.PEER, clock.instant(), null);
     RecordKind.TOKENS.update(registry, hash, old -> old == null ? encode(token) : old);
     // A revocation removes the claim first, so a concurrent call cannot restore a revoked token.
@@ -332,13 +395,17 @@ public final class Tokens {
 
   private static Token decode(String hash, byte[] json) {
     ObjectNode node = RecordJson.read(json);
+    String right = node.path("right").textValue();
+    Instant created = Instant.ofEpochMilli(node.path("created").asLong());
+    Instant expires =
+        node.has("expires") ? Instant.ofEpochMilli(node.path("expires").asLong()) : null;
     return new Token(
         hash,
         node.path("owner").textValue(),
         node.path("label").asText(),
-        node.path("right").textValue(),
-        Instant.ofEpochMilli(node.path("created").asLong()),
-        node.has("expires") ? Instant.ofEpochMilli(node.path("expires").asLong()) : null);
+        right,
+        created,
+        expiry(right, created, expires));
   }
 
   static String hash(String text) {

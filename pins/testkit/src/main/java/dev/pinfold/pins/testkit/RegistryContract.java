@@ -9,16 +9,19 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Sha256;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.egress.Egress;
 import dev.pinfold.pins.egress.EgressBatch;
 import dev.pinfold.pins.egress.EgressLedger;
+import dev.pinfold.pins.hosts.Enrollments;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peer;
+import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Tokens;
@@ -30,6 +33,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -174,6 +178,65 @@ public abstract class RegistryContract {
     assertEquals(1, winners.size(), winners.toString());
     assertEquals(
         winners, secrets.stream().filter(secret -> tokens().authenticate(secret) != null).toList());
+  }
+
+  private Peers peers() {
+    return new Peers(registry, ServiceSettings.DEFAULT, Clock.systemUTC());
+  }
+
+  /// Sends the heartbeat of a host with a peer token, which claims to be in the region `claimed`.
+  private static Map<String, String> tagsAfterClaim(Peers server, String id, String session) {
+    server.heartbeat(server.withoutOwnTags(peerIn(id, "claimed")), session);
+    return Objects.requireNonNull(server.find(id)).tags();
+  }
+
+  private static Peer peerIn(String id, String region) {
+    Instant now = Instant.now();
+    return new Peer(id, id, id, List.of(), "", 1, 0, Map.of("region", region), "1", now, now);
+  }
+
+  @Test
+  void peerTags_enrolledOrFrozen_holdOnEveryServerAndAfterARemoval() {
+    Map<String, String> eu = Map.of("region", "eu");
+    Peers started = peers();
+    // Release 1.0.0 has stored the tags that this host reported, and none with its token.
+    tokens().issueForPeer("old", null);
+    started.heartbeat(peerIn("old", "eu"), "1");
+    tokens().enroll("new", Tokens.newSecret(new SecureRandom()), eu);
+
+    for (String id : List.of("old", "new")) {
+      assertEquals(eu, tagsAfterClaim(started, id, "1"), id);
+      started.remove(id);
+    }
+    registry = reopen();
+    assertEquals(eu, tagsAfterClaim(peers(), "old", "2"));
+    assertEquals(eu, tagsAfterClaim(peers(), "new", "2"));
+
+    Peers other = peers();
+    new Enrollments(registry, 2).setTags("old", Map.of());
+    other.refresh();
+    assertEquals(Map.of(), Objects.requireNonNull(other.find("old")).tags());
+  }
+
+  @Test
+  void joinTokens_issuedDeclaredOrOfRelease1_expireAfterADay() {
+    SettableClock clock = new SettableClock(ContractSection.START);
+    Tokens tokens = new Owners(registry, clock, new SecureRandom()).tokens();
+    String issued = tokens.issueForServer("hosts", "join", null).text();
+    String declared = HexFormat.of().formatHex(Sha256.of("declared"));
+    tokens.declareJoinToken("declared");
+    registry.put(
+        "tokens",
+        HexFormat.of().formatHex(Sha256.of("old")),
+        json("{\"label\":\"join\",\"right\":\"join\",\"created\":" + clock.millis() + "}"));
+
+    for (boolean valid : List.of(true, false)) {
+      clock.advance(Duration.ofHours(13));
+      tokens.declareJoinToken("declared");
+      assertEquals(valid, tokens.isStoredOrDeclared(declared));
+      assertEquals(valid, tokens.authenticate(issued) != null);
+      assertEquals(valid, tokens.authenticate("old") != null);
+    }
   }
 
   @Test

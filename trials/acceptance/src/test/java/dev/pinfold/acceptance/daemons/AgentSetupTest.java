@@ -47,6 +47,7 @@ class AgentSetupTest {
               "--token-file",
               operator.toString(),
               "--join",
+              "--tag=region=eu",
               "--to",
               join)
           .orFail();
@@ -100,6 +101,28 @@ class AgentSetupTest {
                 .errors();
         assertTrue(refusal.contains("peer_enrolled"), refusal);
         assertTrue(refusal.contains("pinfold token create --peer"), refusal);
+
+        String ungranted =
+            PinfoldCommand.run(
+                    "agent",
+                    "--server=" + url,
+                    "--ipfs=" + daemon.api(),
+                    "--peer=other",
+                    "--tag=region=us",
+                    "--join-token-file=" + join,
+                    "--state-dir=" + elsewhere)
+                .expect(4)
+                .errors();
+        assertTrue(ungranted.contains("token create --join --tag region=us"), ungranted);
+        PinfoldCommand.run(
+                "peer",
+                "tag",
+                "--server=" + url,
+                "--token-file=" + operator,
+                "setup-agent",
+                "rack=1")
+            .orFail();
+        assertEquals(2, admin.get("/v1/peers/" + PEER).json().path("tags").size());
 
         agent.kill();
         Files.delete(Path.of(join));

@@ -138,7 +138,7 @@ public final class Generator {
           // Storage classes.
           "class $owner eu|us",
           "class alice eu|us; pin alice $c $factor; wait $time; class alice|alice,eu|alice,us",
-          PIN + " eu|us");
+          "pin|pin|upload $owner $c $factor eu|us");
 
   /// The episodes of the seeds with a content backup.
   private static final List<String> BACKUP_EPISODES =

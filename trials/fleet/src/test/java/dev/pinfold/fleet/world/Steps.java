@@ -39,7 +39,8 @@ final class Steps {
               word(),
               Stream.of(word().split("\\+", -1)).map(Contents::named).toList(),
               number(),
-              number());
+              number(),
+              optionalWord());
       case "import" -> clients.importPin(word(), block(), number(), number(), word());
       case "unpin" -> clients.unpin(block());
       case "factor" -> clients.change(block(), spec -> spec.replication(number(), number()));

@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// The owners' own record of their storage classes, with the invariant `class`.
+/// The owners' own record of their storage classes, with the invariants `class` and `upload-class`.
 final class StorageClasses {
   static final List<String> NAMES = List.of("eu", "us");
 
@@ -102,6 +103,19 @@ final class StorageClasses {
       permitted.add(replica);
     } else {
       permitted.remove(replica);
+    }
+  }
+
+  /// Checks the daemon that is about to store the blocks of an upload.
+  ///
+  /// @param host null for the separate daemon, which is in no class
+  void checkUpload(@Nullable Host host, String owner, PinSpec spec) {
+    String name = of(owner, spec);
+    if (!name.isEmpty() && (host == null || !host.location.isIn(name))) {
+      throw new Violation(
+          "upload-class",
+          "an upload of %s in the class %s leaves blocks on %s"
+              .formatted(owner, name, host == null ? "the separate daemon" : host));
     }
   }
 

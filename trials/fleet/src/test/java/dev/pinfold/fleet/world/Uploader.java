@@ -11,6 +11,7 @@ import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.http.form.Spool;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.service.Services;
@@ -24,8 +25,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Uploads through the first server. An upload starts with its blocks on the receiving daemon, as
-/// after `dag import`, and then passes the real admission.
+/// Uploads through the first server and its real admission. Once the class is checked, the blocks
+/// are on the receiving daemon, as after `dag import`.
 final class Uploader {
   private final World world;
 
@@ -70,18 +71,17 @@ final class Uploader {
     return host() == null ? separate : host().daemon;
   }
 
-  void upload(String owner, List<Block> roots, int min, int max) {
+  void upload(String owner, List<Block> roots, int min, int max, String storageClass) {
     Daemon daemon = daemon();
     if (host() != null && !host().canStore(roots.stream().mapToLong(Block::dagBytes).sum())) {
       return;
     }
 
     long started = world.scheduler.now();
-    roots.forEach(daemon::add);
-    recent.addAll(roots);
-    roots.forEach(root -> received.add(new Replica(daemon.toString(), root)));
     List<Cid> cids = roots.stream().map(Block::cid).toList();
-    PinSpec spec = PinSpec.DEFAULT.toBuilder().replication(min, max).build();
+    PinSpec spec =
+        PlacementNotes.naming(
+            PinSpec.DEFAULT.toBuilder().replication(min, max).build(), storageClass);
     List<RequestId> ids =
         world.clients.submit(
             owner,
@@ -93,6 +93,9 @@ final class Uploader {
                       world.servers.running.getFirst().uploads(),
                       () -> services.owners().require(owner),
                       () -> true)) {
+                admission.checkClass(storageClass);
+                world.classes.checkUpload(host(), owner, spec);
+                receive(daemon, roots);
                 admission.protect(cids, true);
                 admission.request(cids, _ -> spec);
                 int number = services.owners().require(owner).number();
@@ -108,6 +111,12 @@ final class Uploader {
       roots.forEach(root -> uploaded.put(root.whole(), started));
       roots.forEach(root -> world.safety.checkDurable(daemon, root));
     }
+  }
+
+  private void receive(Daemon daemon, List<Block> roots) {
+    roots.forEach(daemon::add);
+    recent.addAll(roots);
+    roots.forEach(root -> received.add(new Replica(daemon.toString(), root)));
   }
 
   /// Returns whether an upload may have left a temporary pin on a host.

@@ -19,6 +19,7 @@ import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
+import dev.pinfold.pins.service.PeerWork;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Token;
@@ -29,6 +30,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -49,6 +51,7 @@ public final class TokensResource {
 
   private final Owners owners;
   private final PinService pins;
+  private final PeerWork work;
   private final Tokens tokens;
   private final DerivedTokens derived;
   private final Clock clock;
@@ -57,6 +60,7 @@ public final class TokensResource {
   public TokensResource(Services services, Audit audit) {
     this.owners = services.owners();
     this.pins = services.pins();
+    this.work = services.work();
     this.tokens = owners.tokens();
     this.derived = new DerivedTokens(tokens, services.registry());
     this.clock = services.clock();
@@ -137,7 +141,7 @@ public final class TokensResource {
 
   public void issueForServer(Exchange exchange) {
     Members body = Members.body(exchange);
-    body.only("label", "right", "expires_at", "expires_in", "networks");
+    body.only("label", "right", "expires_at", "expires_in", "networks", "tags");
     String label = body.required("label", LABEL_CHARS_MAX);
     String right = right(body, OF_SERVER);
     Instant expires = body.end("expires_at", "expires_in", clock);
@@ -145,12 +149,49 @@ public final class TokensResource {
     if (right.equals(Token.PEER) && body.has("networks")) {
       throw Members.invalid("$.right", right, "another permission for a token with networks");
     }
-    issued(
-        exchange,
+    Map<String, String> tags = PeersResource.tags(body);
+    if (body.has("tags") && !right.equals(Token.PEER) && !right.equals(Right.JOIN.word())) {
+      throw Members.invalid("$.right", right, "join or peer for a token with tags");
+    }
+
+    Tokens.Issued made =
         right.equals(Token.PEER)
             ? tokens.issueForPeer(label, expires)
-            : tokens.issueForServer(label, right + limits.suffix(), expires),
-        null);
+            : tokens.issueForServer(label, right + limits.suffix(), expires, tags);
+    if (right.equals(Token.PEER) && body.has("tags")) {
+      work.setTags(label, tags);
+    }
+    issued(exchange, made, null);
+  }
+
+  /// Returns the tags of a peer that the caller enrolls. Only an operator can choose them.
+  private Map<String, String> grantedTags(Principal caller, Map<String, String> wanted) {
+    if (caller.right() != Right.JOIN) {
+      return wanted;
+    }
+    String hash = Objects.requireNonNull(caller.tokenHash());
+    if (!tokens.isStoredOrDeclared(hash)) {
+      throw Failure.of(
+              403,
+              ErrorCodes.JOIN_TOKEN_EXPIRED,
+              "The join token has expired. Create one with \"pinfold token create --join\", or put"
+                  + " a new secret into admin.join-token-file and reload the servers.")
+          .raise();
+    }
+
+    Map<String, String> granted = tokens.joinTags(hash);
+    if (!granted.entrySet().containsAll(wanted.entrySet())) {
+      throw Failure.of(
+              409,
+              ErrorCodes.TAG_NOT_GRANTED,
+              "The join token does not grant the agent's tags. Create one with \"pinfold token"
+                  + " create --join"
+                  + new TreeMap<>(wanted)
+                      .entrySet().stream().map(tag -> " --tag " + tag).collect(Collectors.joining())
+                  + "\", or start the agent without tags and run \"pinfold peer tag\".")
+          .raise();
+    }
+    return granted;
   }
 
   /// Stores the token that a new peer has generated.
@@ -158,7 +199,10 @@ public final class TokensResource {
     Parameters.of(exchange);
     Members body = Members.body(exchange);
     Token token =
-        tokens.enroll(PeersResource.id(exchange), body.required("token", LABEL_CHARS_MAX));
+        tokens.enroll(
+            PeersResource.id(exchange),
+            body.required("token", LABEL_CHARS_MAX),
+            grantedTags(exchange.principal(), PeersResource.tags(body)));
     if (token != null) {
       audit.note(exchange, AuditEvent.Kind.TOKEN_CREATED, null, named(token));
     }
@@ -203,7 +247,7 @@ public final class TokensResource {
     list(exchange, tokens.ofServer(), Map.of());
   }
 
-  private static void list(Exchange exchange, List<Token> found, Map<String, String> creators) {
+  private void list(Exchange exchange, List<Token> found, Map<String, String> creators) {
     exchange.json(
         Json.document(
             json -> {
@@ -254,9 +298,12 @@ public final class TokensResource {
         .collect(Collectors.joining(" "));
   }
 
-  private static JsonWriter print(Token token, @Nullable String creator, JsonWriter json) {
+  private JsonWriter print(Token token, @Nullable String creator, JsonWriter json) {
     Instant expires = token.expires();
     TokenLimits limits = TokenLimits.of(token.right());
+    if (Right.JOIN.word().equals(TokenLimits.permission(token.right()))) {
+      json.texts("tags", tokens.joinTags(token.hash()));
+    }
     return json.text("id", token.id())
         .text("owner", token.owner())
         .text("label", token.label())

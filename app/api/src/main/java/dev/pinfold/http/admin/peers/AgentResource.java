@@ -11,6 +11,7 @@ import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.admin.support.Ndjson;
 import dev.pinfold.http.admin.support.Parameters;
+import dev.pinfold.http.auth.Right;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonObject;
@@ -117,7 +118,13 @@ public final class AgentResource {
     Heartbeat heartbeat = Heartbeat.read(peer, body, clock.instant());
     PeerGateways.Report gateway = GatewayReports.read(exchange, body);
     work.outside().announce(peer, body.bool("pins_offline", false));
-    Duration interval = work.heartbeat(heartbeat.peer(), heartbeat.host());
+    // Only the operator decides where a peer is, and so which content it may store.
+    Duration interval =
+        work.heartbeat(
+            exchange.principal().right() == Right.PEER
+                ? peers.withoutOwnTags(heartbeat.peer())
+                : heartbeat.peer(),
+            heartbeat.host());
     if (body.has("clock")) {
       Members reading = Members.of(body.object().required("clock").asObject());
       reading.object().required("time");
@@ -162,12 +169,20 @@ public final class AgentResource {
                 json.text("gc", collection);
               }
               printOtherPins(peer, json);
+              printIgnoredTags(heartbeat.peer(), json);
               RestoreMark.Restore restore = work.restoreMark().last();
               if (restore != null) {
                 json.text("restore", restore.id());
               }
               json.endObject();
             }));
+  }
+
+  private void printIgnoredTags(Peer reported, JsonWriter json) {
+    Peer known = peers.find(reported.id());
+    if (known != null && !known.tags().entrySet().containsAll(reported.tags().entrySet())) {
+      json.texts("assigned_tags", known.tags());
+    }
   }
 
   private void printOtherPins(String peer, JsonWriter json) {

@@ -168,7 +168,8 @@ record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, Swarm sw
         .toList();
   }
 
-  private static Map<String, String> tags(JsonObject body) {
+  /// Reads the optional field `tags`.
+  static Map<String, String> tags(JsonObject body) {
     JsonValue value = body.optional("tags");
     if (value == null) {
       return Map.of();

@@ -3,6 +3,7 @@ package dev.pinfold.http.admin.peers;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Audit;
+import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.admin.support.PinJson;
 import dev.pinfold.http.error.Failure;
@@ -59,6 +60,11 @@ public final class PeersResource {
       peers.sessions().check(id, session);
     }
     return id;
+  }
+
+  /// Reads the optional field `tags` of a request.
+  public static Map<String, String> tags(Members body) {
+    return Heartbeat.tags(body.object());
   }
 
   static RuntimeException notFound(String id) {

@@ -22,9 +22,11 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
-/// Serves the routes for peer modes, the impact of an outage, and the state of repairs.
+/// Serves the routes for peer modes and tags, the impact of an outage, and the state of repairs.
 public record RepairResource(Services services, Audit audit) {
 
   private static final int PEERS_MAX = 1_000;
@@ -75,6 +77,18 @@ public record RepairResource(Services services, Audit audit) {
     }
     audit.note(exchange, AuditEvent.Kind.CLUSTER_CHANGED, null, details);
     mode(exchange);
+  }
+
+  public void setTags(Exchange exchange) {
+    Parameters.of(exchange);
+    String id = PeersResource.known(exchange, services.peers());
+    Members body = Members.body(exchange).only("tags");
+    body.object().required("tags");
+    Map<String, String> tags = new TreeMap<>(PeersResource.tags(body));
+    services.work().setTags(id, tags);
+    audit.note(exchange, AuditEvent.Kind.CLUSTER_CHANGED, null, "peer " + id + ": tags " + tags);
+    exchange.json(
+        Json.document(json -> json.beginObject().text("peer", id).texts("tags", tags).endObject()));
   }
 
   /// Writes the fields for a peer's mode and drain.

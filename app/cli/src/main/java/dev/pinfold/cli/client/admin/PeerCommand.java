@@ -48,6 +48,7 @@ public final class PeerCommand {
             .with("gc", PeerGcCommand::new)
             .with("scrub", PeerScrubCommand::new)
             .with("gateway", PeerGatewayCommand::new)
+            .with("tag", PeerTagCommand::new)
             .with("impact", PeerModeCommands.Impact::new)
             .with("cordon", PeerModeCommands.Cordon::new)
             .with("maintenance", PeerModeCommands.Maintenance::new)
@@ -126,10 +127,6 @@ public final class PeerCommand {
       JsonNode placements = peer.path("placements");
       boolean alive = peer.path("alive").asBoolean();
       boolean hasDaemon = ipfs.path("up").asBoolean(true);
-      List<String> tags = new ArrayList<>();
-      peer.path("tags")
-          .properties()
-          .forEach(tag -> tags.add(tag.getKey() + "=" + tag.getValue().asText()));
       List<String> cells =
           new ArrayList<>(
               List.of(
@@ -143,7 +140,7 @@ public final class PeerCommand {
                   output.time(peer.path("seen").asText()),
                   peer.path("agent_version").asText(),
                   ipfs.path("version").asText(),
-                  String.join(",", tags)));
+                  PeerTagCommand.describe(peer)));
       storage.forEach(each -> cells.add(each.cell().apply(peer)));
       table.row(peer, cells.toArray(String[]::new));
       if (alive && hasDaemon && !peer.at("/pool/health").asText("online").equals("online")) {

@@ -64,7 +64,7 @@ public final class TokenCommand {
         "  pinfold token create alice --label laptop --expire-in 720h",
         "  pinfold token create alice --right read",
         "  pinfold token create alice --network 192.0.2.0/24 --class eu",
-        "  pinfold token create --join --expire-in 24h --to join.token",
+        "  pinfold token create --join --tag region=eu --to join.token",
         "  pinfold token create --peer 12D3KooW... --to agent.token"
       })
   static final class Create implements Callable<Integer> {
@@ -110,7 +110,8 @@ public final class TokenCommand {
     @Option(
         names = "--expire-in",
         paramLabel = "TIME",
-        description = "The token's lifetime, such as 720h (default: no expiry).")
+        description =
+            "The token's lifetime, such as 720h (default: 24h for a join token, otherwise no expiry).")
     @Nullable String expireIn;
 
     @Option(
@@ -127,6 +128,14 @@ public final class TokenCommand {
         description =
             "Let an owner's token create, change and remove only requests of these storage classes.")
     @Nullable List<String> classes;
+
+    @Option(
+        names = "--tag",
+        paramLabel = "KEY=VALUE",
+        description =
+            "A tag for the peers that a join token enrolls, or for the peer of --peer. Can be"
+                + " repeated.")
+    @Nullable Map<String, String> tags;
 
     @Option(
         names = "--to",
@@ -172,6 +181,9 @@ public final class TokenCommand {
       }
       if (classes != null) {
         body.put("classes", classes);
+      }
+      if (tags != null) {
+        body.put("tags", tags);
       }
       JsonNode token = server.admin().ask("POST", tokens(owner), Json.text(body));
       Output output = common.output();
@@ -222,7 +234,8 @@ public final class TokenCommand {
               Column.whole("EXPIRES"),
               Column.text("LABEL", LABEL_LEAST),
               Column.whole("NETWORKS").wide(),
-              Column.whole("CLASSES").wide())) {
+              Column.whole("CLASSES").wide(),
+              Column.whole("TAGS").wide())) {
         if (found != null) {
           found.path("tokens").forEach(token -> row(table, token, output));
         }
@@ -241,7 +254,8 @@ public final class TokenCommand {
               : "never",
           token.path("label").asText(),
           joined(token.path("networks")),
-          joined(token.path("classes")));
+          joined(token.path("classes")),
+          PeerTagCommand.describe(token));
     }
 
     private static String joined(JsonNode list) {
