@@ -141,8 +141,9 @@ public final class FetchLimits {
     return undecided;
   }
 
+  /// Also returns true if a clock that was ahead by that much recorded the report.
   private boolean isOlder(Placement placement, Duration age) {
-    return !placement.observed().plus(age).isAfter(clock.instant());
+    return Duration.between(placement.observed(), clock.instant()).abs().compareTo(age) >= 0;
   }
 
   /// Applies acknowledgements, after checking the sizes in them against the quotas.

@@ -113,7 +113,7 @@ final class SizeDispute {
   }
 
   boolean isOlderThan(Duration age) {
-    return opened.plus(age).isBefore(now);
+    return Duration.between(opened, now).abs().compareTo(age) > 0;
   }
 
   /// Returns the lower median of the votes. One peer can never raise it, and cannot lower it
