@@ -72,7 +72,7 @@ import picocli.CommandLine.Parameters;
       "  single-copy  pins currently stored on only one peer",
       "  peer-loss    pins and bytes lost if a given peer fails",
       "",
-      "Without a Parquet feed, usage, hours and daily are read from the server's ledger.",
+      "usage, hours and daily are read from the server's ledger, unless you pass --from.",
       "",
       "Examples:",
       "  pinfold report usage --month 2026-11 --to november.csv",
@@ -94,9 +94,8 @@ public final class ReportCommand implements Callable<Integer> {
   @Mixin NodeOptions node = new NodeOptions();
   @Mixin ServerOptions server = new ServerOptions();
 
-  @Option(
-      names = "--ledger",
-      description = "Read the server's usage ledger, even if a Parquet feed is configured.")
+  /// The ledger is the default. Scripts for 1.0.0 pass this option.
+  @Option(names = "--ledger", hidden = true)
   boolean ledger;
 
   @Parameters(
@@ -143,7 +142,7 @@ public final class ReportCommand implements Callable<Integer> {
       throw common.usage(
           "--ledger supports the reports usage, hours, daily, classes, tiers, egress and daily-egress, without --sql and --from");
     }
-    if (inLedger && (ledger || onlyLedger || configuredFeeds().isEmpty())) {
+    if (inLedger) {
       print(LedgerReport.read(server.admin(), asked, days.getFirst(), days.getLast()));
       return ExitCode.DONE.number();
     }
@@ -257,7 +256,7 @@ public final class ReportCommand implements Callable<Integer> {
                 ? extent
                 : "warning: "
                     + extent
-                    + ", and the last known state is counted for the rest of the period; check \"pinfold feed status\", or use --ledger");
+                    + ", and the last known state is counted for the rest of the period; check \"pinfold feed status\"");
     if (report.lacking() != null) {
       common
           .output()
@@ -265,7 +264,7 @@ public final class ReportCommand implements Callable<Integer> {
               Json.object("files_missing", report.lacking()),
               "warning: files of "
                   + report.lacking()
-                  + " were deleted, so amounts for this period may be wrong; report a later month, or use --ledger");
+                  + " were deleted, so amounts for this period may be wrong; report a later month");
     }
   }
 

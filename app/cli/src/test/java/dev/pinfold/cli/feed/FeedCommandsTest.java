@@ -8,6 +8,7 @@ import dev.pinfold.cli.client.RunningServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Feeds, search and reports as an operator types them.
 class FeedCommandsTest {
+  private static final String OTHER_CID = "QmbFMke1KXqnYyBBWxB74N4c5SBnJMVAiMNRcGu6x1AwQH";
   private static final String CID = "QmP63DkAFEnDYNjDYBpyNDfttu1fvUw99x1brscPzpqmmq";
 
   @TempDir Path directory;
@@ -42,6 +44,14 @@ class FeedCommandsTest {
       assertSays(1, "lake", server.run("feed", "status", "pond"));
       assertSays(0, "paused", server.run("feed", "pause", "lake"));
       assertSays(0, "paused", server.run("feed", "ls"));
+      // The paused feed misses this pin.
+      assertSays(0, OTHER_CID, server.run("pin", "add", "--no-status", OTHER_CID));
+      String[] feed = {"--set=feeds.lake.to=parquet", "--set=feeds.lake.url=" + lake};
+      for (String report : List.of("usage", "daily")) {
+        assertSays(0, "\"pins\":2", server.run("report", report, "--json", feed[0], feed[1]));
+      }
+      assertSays(0, "\"pins\":1", server.run("report", "--from=lake", "--json", feed[0], feed[1]));
+      assertSays(0, OTHER_CID, server.run("pin", "rm", "--no-status", OTHER_CID));
       assertSays(0, "no rebuild is running", server.run("feed", "rebuild", "index", "--cancel"));
       assertSays(0, "paused", server.run("feed", "pause", "index"));
       assertSays(0, "submitted", server.run("feed", "rebuild", "index", "--no-wait"));
