@@ -357,6 +357,7 @@ public final class ErrorCodes {
   public static final String OWNER_LEAVING = "owner_leaving";
   public static final String OWNER_NOT_FOUND = "owner_not_found";
   public static final String OWNER_RECEIVES = "owner_receives";
+  public static final String OWNER_RESTRICTED = "owner_restricted";
   public static final String OWNER_SUSPENDED = "owner_suspended";
   public static final String OWNER_UNKNOWN = "owner_unknown";
   public static final String PAGE_GONE = "page_gone";

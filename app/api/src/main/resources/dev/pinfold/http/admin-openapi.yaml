@@ -5157,7 +5157,8 @@ components:
     CannotLeave:
       description: |-
         The owner has pins (`owner_has_pins`) or is receiving another owner's pins (`owner_receives`), or
-        the receiving owner is itself being removed (`owner_leaving`).
+        the receiving owner is itself being removed (`owner_leaving`) or would make restricted content
+        public (`owner_restricted`).
       content:
         application/problem+json:
           schema:
@@ -5610,7 +5611,7 @@ components:
           description: The tag that a published request must have, or null.
         active:
           type: boolean
-          description: False if the listing is not served, because its owner was removed or handed over.
+          description: False if the listing is not served, because its owner is restricted, removed or handed over.
         path:
           type: string
           description: The path of the listing in the Pinning Service API.

@@ -11,6 +11,8 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.pins.Command;
+import dev.pinfold.pins.egress.GatewaySettings;
+import dev.pinfold.pins.egress.OwnerGateways;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Wish;
@@ -19,6 +21,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -166,6 +169,46 @@ class PublishedPinsetsTest {
     }
   }
 
+  private void restrict(Owner owner, boolean restricted) {
+    new OwnerGateways(server.services().registry())
+        .change(
+            owner.number(),
+            _ -> new GatewaySettings("", "", restricted, 0, 0),
+            Instant.now(),
+            new SecureRandom());
+  }
+
+  @Test
+  void listing_restrictedOwner_omitsItsRequestsAndEarlierPages() throws Exception {
+    pin(alice, 1, PinMode.RECURSIVE, "public");
+    pin(alice, 2, PinMode.RECURSIVE, "public", "of-alice");
+    pin(bob, 2, PinMode.DIRECT, "public");
+    Map<String, String> selections = Map.of("all", "{'all':true}", "tag", "{'tag':'public'}");
+    Map<String, HttpResponse<String>> before = new HashMap<>();
+    for (String name : selections.keySet()) {
+      admin("PUT", name, selections.get(name));
+      before.put(name, awaitIndex(name, "none"));
+    }
+    admin("PUT", "own", "{'owner':'alice'}");
+    String own = version(awaitIndex("own", "none"));
+
+    restrict(alice, true);
+
+    for (String name : selections.keySet()) {
+      assertEquals(
+          Set.of(line(2, ",'mode':'direct','tags':['public']")),
+          lines(name, awaitIndex(name, version(before.get(name)))));
+      assertEquals(404, get(name + "/" + pages(before.get(name)).getFirst(), "none").statusCode());
+    }
+    int status =
+        Poll.every(50, Duration.ofMinutes(1))
+            .until("the index changes", () -> get("own", own).statusCode(), code -> code != 304);
+    assertEquals(404, status);
+    assertEquals(409, admin("PUT", "other", "{'owner':'alice'}"));
+    restrict(alice, false);
+    assertEquals(2, lines("own", awaitIndex("own", "none")).size());
+  }
+
   @Test
   void invalidDefinitionsPublishNothing() throws Exception {
     assertEquals(400, admin("PUT", "set", "{}"));
@@ -243,5 +286,10 @@ class PublishedPinsetsTest {
     assertEquals(
         Set.of(line(1, ",'size_bytes':50,'tags':['public']")),
         lines("set", awaitIndex("set", "none")));
+    restrict(alice, true);
+    admin("PUT", "all", "{'all':true}");
+    assertEquals(
+        Set.of(line(2, ",'size_bytes':5000,'tags':['public']")),
+        lines("all", awaitIndex("all", "none")));
   }
 }

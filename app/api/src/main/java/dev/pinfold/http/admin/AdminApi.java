@@ -306,8 +306,7 @@ public final class AdminApi {
     this.ownerGateway = new OwnerGatewayResource(services, gateway, audit);
     this.tokens = new TokensResource(services, audit);
     this.publications =
-        new PublicationsResource(
-            new Publications(services.registry()), ownerList, services.departures(), audit);
+        new PublicationsResource(new Publications(services.registry()), services, audit);
     this.peers =
         new PeersResource(services.peers(), services.sweeps(), store, services.health(), audit);
     this.agent =

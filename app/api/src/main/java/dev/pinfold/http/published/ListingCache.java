@@ -1,12 +1,13 @@
 package dev.pinfold.http.published;
 
-import dev.pinfold.pins.PinStore;
-import dev.pinfold.pins.service.Departures;
+import dev.pinfold.pins.egress.OwnerGateways;
+import dev.pinfold.pins.service.Services;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -32,8 +33,7 @@ final class ListingCache implements AutoCloseable {
   private static final int REST = 9;
 
   private final Publication publication;
-  private final PinStore store;
-  private final Departures departures;
+  private final Services services;
   private final Executor scanner;
   private @Nullable PagedListing current;
   private @Nullable PagedListing previous;
@@ -44,11 +44,13 @@ final class ListingCache implements AutoCloseable {
   /// The store's last change before the current listing was scanned. Used only by the scanner.
   private long scannedChange = -1;
 
+  /// The restricted owners at that time. Used only by the scanner.
+  private Set<Integer> scannedRestricted = Set.of();
+
   /// @param scanner a single thread that all publications share
-  ListingCache(Publication publication, PinStore store, Departures departures, Executor scanner) {
+  ListingCache(Publication publication, Services services, Executor scanner) {
     this.publication = publication;
-    this.store = store;
-    this.departures = departures;
+    this.services = services;
     this.scanner = scanner;
   }
 
@@ -96,24 +98,33 @@ final class ListingCache implements AutoCloseable {
   }
 
   private void scan() throws IOException, InterruptedException {
-    long change = store.lastChange();
-    if (change == scannedChange || !publication.isSettled(departures)) {
+    long change = services.store().lastChange();
+    Set<Integer> restricted =
+        publication.owner() == null
+            ? new OwnerGateways(services.registry()).restricted()
+            : Set.of();
+    if ((change == scannedChange && restricted.equals(scannedRestricted))
+        || !publication.isSettled(services)) {
       return;
     }
-    PagedListing listing = PagedListing.of(publication, store);
+    PagedListing listing = PagedListing.of(publication, services);
+    boolean installed = false;
     try {
-      if (publication.isSettled(departures)) {
-        install(listing);
+      if (publication.isSettled(services)) {
+        install(listing, scannedRestricted.containsAll(restricted));
+        installed = true;
         scannedChange = change;
+        scannedRestricted = restricted;
       }
     } finally {
-      if (scannedChange != change) {
+      if (!installed) {
         listing.close();
       }
     }
   }
 
-  private synchronized void install(PagedListing listing) {
+  /// @param keepsPrevious false if the replaced listing may show an owner that is restricted now
+  private synchronized void install(PagedListing listing, boolean keepsPrevious) {
     if (closed || (current != null && current.version().equals(listing.version()))) {
       listing.close();
       return;
@@ -121,7 +132,10 @@ final class ListingCache implements AutoCloseable {
     if (previous != null) {
       previous.close();
     }
-    previous = current;
+    if (!keepsPrevious && current != null) {
+      current.close();
+    }
+    previous = keepsPrevious ? current : null;
     current = listing;
   }
 

@@ -14,6 +14,7 @@ import dev.pinfold.model.PinType;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.service.Services;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -21,10 +22,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -68,12 +71,12 @@ final class PagedListing implements AutoCloseable {
   }
 
   /// Scans the store.
-  static PagedListing of(Publication publication, PinStore store)
+  static PagedListing of(Publication publication, Services services)
       throws IOException, InterruptedException {
     PagedListing listing = new PagedListing();
     boolean complete = false;
     try {
-      listing.fill(publication, store);
+      listing.fill(publication, services);
       complete = true;
       return listing;
     } finally {
@@ -83,16 +86,23 @@ final class PagedListing implements AutoCloseable {
     }
   }
 
-  private void fill(Publication publication, PinStore store)
+  private void fill(Publication publication, Services services)
       throws IOException, InterruptedException {
+    PinStore store = services.store();
     for (List<Pin> batch = PinBatches.page(store, null, BATCH);
         !batch.isEmpty();
         batch = PinBatches.page(store, batch.getLast().cid(), BATCH)) {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
+      // Settings are read after the pins, so a pin that was created after a restriction is omitted.
+      Map<Integer, Boolean> isPublic = new HashMap<>();
+      IntPredicate owners =
+          owner ->
+              publication.includesOwner(owner)
+                  && isPublic.computeIfAbsent(owner, _ -> Publication.isPublic(owner, services));
       for (Pin pin : batch) {
-        add(pin, published(pin, publication, store));
+        add(pin, published(pin, publication, owners, store));
       }
     }
     endPage();
@@ -109,7 +119,8 @@ final class PagedListing implements AutoCloseable {
   }
 
   /// Returns the options of the published requests on a pin. Nothing else may reach the listing.
-  private static List<PinSpec> published(Pin pin, Publication publication, PinStore store) {
+  private static List<PinSpec> published(
+      Pin pin, Publication publication, IntPredicate owners, PinStore store) {
     // A failed pin with a size was once stored, and followers may have its last replicas.
     if (pin.status() == PinStatus.FAILED && pin.size() == 0) {
       return List.of();
@@ -117,14 +128,14 @@ final class PagedListing implements AutoCloseable {
     List<PinSpec> specs = new ArrayList<>();
     for (RequestRef ref : pin.requests()) {
       // A retained root stays listed for as long as the peers keep it.
-      if (ref.isActive() && publication.includesOwner(ref.id().payer())) {
+      if (ref.isActive() && owners.test(ref.id().payer())) {
         PinSpec spec = ref.id().equals(pin.lead()) ? pin.spec() : spec(store.request(ref.id()));
         // A hand-over or a replacement may have just given the request another id.
         Pin current = spec == null ? store.pin(pin.cid()) : null;
         if (current != null
             && current.version() > pin.version()
             && !current.requests().contains(ref)) {
-          return published(current, publication, store);
+          return published(current, publication, owners, store);
         }
         // A meta-pin stands for shards, which are listed themselves.
         if (spec != null && spec.type() != PinType.META && publication.includesTags(spec.tags())) {

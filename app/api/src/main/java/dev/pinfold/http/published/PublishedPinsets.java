@@ -3,8 +3,6 @@ package dev.pinfold.http.published;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.error.Failure;
-import dev.pinfold.pins.PinStore;
-import dev.pinfold.pins.service.Departures;
 import dev.pinfold.pins.service.Services;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,8 +22,7 @@ public final class PublishedPinsets implements AutoCloseable {
   private static final Duration DEFINITIONS_AGE = Duration.ofSeconds(1);
 
   private final Publications publications;
-  private final PinStore store;
-  private final Departures departures;
+  private final Services services;
   private final ExecutorService scanner =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("published pinsets").daemon().factory());
@@ -35,8 +32,7 @@ public final class PublishedPinsets implements AutoCloseable {
 
   public PublishedPinsets(Services services) {
     this.publications = new Publications(services.registry());
-    this.store = services.store();
-    this.departures = services.departures();
+    this.services = services;
   }
 
   /// Serves `GET /pinsets/{name}`.
@@ -95,7 +91,7 @@ public final class PublishedPinsets implements AutoCloseable {
   /// Discards the listings of changed and removed publications, which may reveal too much now.
   private void readDefinitions() {
     List<Publication> all =
-        publications.all().stream().filter(one -> one.isActive(departures)).toList();
+        publications.all().stream().filter(one -> one.isActive(services)).toList();
     for (ListingCache cache : List.copyOf(caches.values())) {
       if (!all.contains(cache.publication())) {
         caches.remove(cache.publication().name());
@@ -103,9 +99,7 @@ public final class PublishedPinsets implements AutoCloseable {
       }
     }
     all.forEach(
-        one ->
-            caches.computeIfAbsent(
-                one.name(), _ -> new ListingCache(one, store, departures, scanner)));
+        one -> caches.computeIfAbsent(one.name(), _ -> new ListingCache(one, services, scanner)));
     readNanos = System.nanoTime();
   }
 

@@ -12,7 +12,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
@@ -41,6 +43,19 @@ public final class OwnerGateways {
 
   public GatewaySettings of(int owner) {
     return decode(stored(owner));
+  }
+
+  /// Returns the numbers of the restricted owners. Reads the settings of all owners.
+  public Set<Integer> restricted() {
+    Set<Integer> owners = new HashSet<>();
+    RecordKind.OWNER_GATEWAYS.forEach(
+        registry,
+        (owner, record) -> {
+          if (decode(RecordJson.readOrEmpty(record)).restricted()) {
+            owners.add(Integer.valueOf(owner));
+          }
+        });
+    return owners;
   }
 
   /// Returns the key that signs an owner's links, or an empty string if it is not created yet.

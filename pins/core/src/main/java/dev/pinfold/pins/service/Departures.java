@@ -12,6 +12,7 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.classes.OwnerClasses;
+import dev.pinfold.pins.egress.OwnerGateways;
 import dev.pinfold.pins.records.RecordCache;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.requests.Retentions;
@@ -124,7 +125,7 @@ public final class Departures {
   /// Begins to remove an owner whose requests become another's.
   ///
   /// @throws ProblemException `owner_not_found`, `invalid_owner`, `owner_leaving`,
-  ///     `owner_receives`, `quota_exceeded`
+  ///     `owner_receives`, `owner_restricted`, `quota_exceeded`
   public synchronized Departure handOver(String name, String to) {
     Owner owner = owners.require(name);
     Owner heir = owners.require(to);
@@ -137,6 +138,7 @@ public final class Departures {
               .with("owner", name));
     }
     heir.checkStays();
+    checkRestriction(owner, heir);
     long requests = requests(owner);
     long used = requests(heir);
     long allowed = heir.quota().pinsMax();
@@ -158,6 +160,21 @@ public final class Departures {
       }
     }
     return begin(owner, to, requests);
+  }
+
+  /// Access is a setting of the owner, so only a restricted owner can keep restricted pins private.
+  private void checkRestriction(Owner owner, Owner heir) {
+    OwnerGateways gateways = new OwnerGateways(registry);
+    if (gateways.of(owner.number()).restricted() && !gateways.of(heir.number()).restricted()) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.CONFLICT,
+                  ErrorCodes.OWNER_RESTRICTED,
+                  "the hand-over would make restricted content public; restrict the receiving owner"
+                      + " with \"pinfold owner gateway OWNER --access restricted\"")
+              .with("owner", owner.name())
+              .with("to", heir.name()));
+    }
   }
 
   private Departure begin(Owner owner, @Nullable String to, long requests) {
@@ -272,7 +289,10 @@ public final class Departures {
                           null)))
           .toList();
     }
-    int heir = owners.require(to).number();
+    Owner receiver = owners.require(to);
+    // The receiver may have become public since the hand-over began.
+    checkRestriction(owner, receiver);
+    int heir = receiver.number();
     Outcome failure = retentions.handOver(requests, heir);
     if (failure != null) {
       failure.orThrow();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
@@ -27,6 +28,7 @@ import dev.pinfold.pins.egress.EgressLedger;
 import dev.pinfold.pins.egress.GatewaySettings;
 import dev.pinfold.pins.egress.OwnerGateways;
 import dev.pinfold.pins.rules.OverQuota;
+import dev.pinfold.pins.service.Departures;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.ServiceSettings;
@@ -203,6 +205,28 @@ abstract class GatewayContract extends ContractSection {
     assertEquals(0, anonymous(C));
     assertEquals(Reason.NOT_PINNED, outcome(HOST, B, token("bob"), null));
     assertEquals(Reason.NOT_PINNED, outcome(HOST, C, null, null));
+  }
+
+  @Test
+  void handOver_restrictedOwner_neverMakesItsContentPublic() {
+    pinned(ALICE, A);
+    set(ALICE, RESTRICTED);
+    Departures departures = services.departures();
+
+    ProblemException refused =
+        assertThrows(ProblemException.class, () -> departures.handOver("alice", "bob"));
+
+    assertEquals("owner_restricted", refused.problem().code());
+    assertEquals(ALICE, outcome("", A, token("alice"), null));
+    set(BOB, RESTRICTED);
+    departures.handOver("alice", "bob");
+    set(BOB, GatewaySettings.DEFAULT);
+    assertThrows(ProblemException.class, departures::step);
+    assertEquals(Reason.CREDENTIALS_MISSING, anonymous(A));
+    set(BOB, RESTRICTED);
+    assertTrue(departures.step());
+    assertEquals(Reason.CREDENTIALS_MISSING, anonymous(A));
+    assertEquals(BOB, outcome("", A, token("bob"), null));
   }
 
   @Test

@@ -1,5 +1,8 @@
 package dev.pinfold.http.admin.pins;
 
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.admin.support.Members;
@@ -9,13 +12,11 @@ import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.http.published.Publication;
 import dev.pinfold.http.published.Publications;
 import dev.pinfold.pins.service.AuditEvent;
-import dev.pinfold.pins.service.Departures;
-import dev.pinfold.pins.service.Owners;
+import dev.pinfold.pins.service.Services;
 import java.util.List;
 
 /// Serves the routes that publish pinsets for followers.
-public record PublicationsResource(
-    Publications publications, Owners owners, Departures departures, Audit audit) {
+public record PublicationsResource(Publications publications, Services services, Audit audit) {
   private static final int TEXT_CHARS_MAX = 255;
 
   public void list(Exchange exchange) {
@@ -43,7 +44,18 @@ public record PublicationsResource(
     }
     Publication publication =
         new Publication(
-            exchange.path("name"), owner == null ? null : owners.require(owner).number(), tag);
+            exchange.path("name"),
+            owner == null ? null : services.owners().require(owner).number(),
+            tag);
+    Integer number = publication.owner();
+    if (number != null && !Publication.isPublic(number, services)) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              ErrorCodes.OWNER_RESTRICTED,
+              "a restricted owner's pins are not published; make them public with"
+                  + " \"pinfold owner gateway OWNER --access public\""));
+    }
     publications.put(publication);
     String scope =
         (owner == null ? "all owners" : "owner " + owner) + (tag == null ? "" : ", tag " + tag);
@@ -67,9 +79,9 @@ public record PublicationsResource(
     Integer owner = publication.owner();
     json.beginObject()
         .text("name", publication.name())
-        .text("owner", owner == null ? null : owners.nameOf(owner))
+        .text("owner", owner == null ? null : services.owners().nameOf(owner))
         .text("tag", publication.tag())
-        .bool("active", publication.isActive(departures))
+        .bool("active", publication.isActive(services))
         .text("path", "/pinsets/" + publication.name())
         .endObject();
   }
