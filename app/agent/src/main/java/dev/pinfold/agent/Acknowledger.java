@@ -2,6 +2,7 @@ package dev.pinfold.agent;
 
 import dev.pinfold.agent.protocol.Acknowledgement;
 import dev.pinfold.agent.protocol.Coordinator;
+import dev.pinfold.agent.protocol.NamedOrigins;
 import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.agent.session.Counter;
@@ -135,7 +136,8 @@ final class Acknowledger {
                       false,
                       WorkItem.Backup.NONE,
                       false,
-                      false));
+                      false,
+                      NamedOrigins.NONE));
         }
       }
     }

@@ -1,6 +1,11 @@
 package dev.pinfold.agent;
 
+import static java.util.regex.Matcher.quoteReplacement;
+
+import dev.pinfold.base.access.AddressPolicy;
+import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,11 +25,10 @@ final class Origins {
     PUBLIC
   }
 
-  private static final int SHARED_NET = 100;
-  private static final int SHARED_FIRST = 64;
-  private static final int SHARED_LAST = 127;
-  private static final int UNIQUE_LOCAL = 0xfc;
-  private static final int UNIQUE_LOCAL_MASK = 0xfe;
+  /// Looks up the addresses of a host name.
+  interface Resolver {
+    InetAddress[] resolve(String host) throws UnknownHostException;
+  }
 
   private Origins() {}
 
@@ -48,6 +52,27 @@ final class Origins {
             known -> known.getOrDefault(Reach.PUBLIC, known.getOrDefault(Reach.PRIVATE, List.of())))
         .limit(peersMax)
         .toList();
+  }
+
+  /// Replaces the host name of an origin with each of its allowed addresses. The daemon gets no
+  /// name
+  /// to resolve, so a DNS record that changes after the check cannot bypass the policy.
+  static List<String> resolve(String origin, AddressPolicy policy, Resolver resolver)
+      throws UnknownHostException {
+    // The parts are "", the protocol, the name and the rest.
+    String[] parts = origin.split("/", 4);
+    // A secure WebSocket needs the name for its certificate.
+    String rest =
+        (parts.length < 4 ? "" : "/" + parts[3])
+            .replaceFirst("/(wss|tls/ws)(?=/|$)", quoteReplacement("/tls/sni/" + parts[2] + "/ws"));
+    List<String> addresses = new ArrayList<>();
+    for (InetAddress address : resolver.resolve(parts[2])) {
+      String version = address instanceof Inet4Address ? "4" : "6";
+      if (policy.allows(address) && (parts[1].equals("dns") || parts[1].endsWith(version))) {
+        addresses.add("/ip" + version + "/" + address.getHostAddress() + rest);
+      }
+    }
+    return addresses;
   }
 
   /// Returns the last peer id in the address. For a relay address, that is the target peer.
@@ -86,13 +111,6 @@ final class Origins {
         || address.isMulticastAddress()) {
       return Reach.NONE;
     }
-    byte[] bytes = address.getAddress();
-    int first = bytes[0] & 0xff;
-    int second = bytes[1] & 0xff;
-    boolean shared =
-        bytes.length == 4
-            ? first == SHARED_NET && second >= SHARED_FIRST && second <= SHARED_LAST
-            : (first & UNIQUE_LOCAL_MASK) == UNIQUE_LOCAL;
-    return shared || address.isSiteLocalAddress() ? Reach.PRIVATE : Reach.PUBLIC;
+    return AddressPolicy.PUBLIC.allows(address) ? Reach.PUBLIC : Reach.PRIVATE;
   }
 }

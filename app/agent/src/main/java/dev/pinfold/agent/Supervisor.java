@@ -2,6 +2,7 @@ package dev.pinfold.agent;
 
 import dev.pinfold.agent.protocol.Acknowledgement;
 import dev.pinfold.agent.protocol.Acknowledgement.State;
+import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.agent.session.Outbox;
 import dev.pinfold.base.ProblemException;
@@ -42,10 +43,10 @@ final class Supervisor {
     Duration nextReport = Duration.ZERO;
     boolean emptyBlockStored;
     boolean reconnected;
-    List<String> origins;
+    WorkItem item;
 
     Attention(Run run) {
-      origins = run.item.origins();
+      item = run.item;
     }
   }
 
@@ -87,10 +88,10 @@ final class Supervisor {
       for (Run run : slow) {
         Attention attention = watched.computeIfAbsent(run, Attention::new);
         run.unlessEnded(() -> report(run, attention));
-        List<String> origins = table.current(run).origins();
-        if (!origins.equals(attention.origins)) {
-          attention.origins = origins;
-          dialer.update(run, origins);
+        WorkItem item = table.current(run);
+        if (!item.equals(attention.item)) {
+          attention.item = item;
+          dialer.update(run, item);
         }
         boolean fetching = run.stage == Stage.SEARCH || run.stage == Stage.TRANSFER;
         if (fetching && !attention.emptyBlockStored && run.idle().toSeconds() >= 1) {
@@ -100,7 +101,7 @@ final class Supervisor {
         Duration suspicious = daemon.timeouts().pinStall().dividedBy(RECONNECT_FRACTION);
         if (fetching && !attention.reconnected && run.idle().compareTo(suspicious) >= 0) {
           attention.reconnected = true;
-          swarm.reconnect(origins);
+          swarm.reconnect(item.origins());
         }
       }
       if (!stalledCids.isEmpty()) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.agent.protocol.NamedOrigins;
 import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.agent.session.AgentOptions.Limits;
 import dev.pinfold.model.Priority;
@@ -65,7 +66,8 @@ final class AgentBatchesTest extends AgentFixture {
                     false,
                     WorkItem.Backup.NONE,
                     true,
-                    false))
+                    false,
+                    NamedOrigins.NONE))
         .toList();
   }
 

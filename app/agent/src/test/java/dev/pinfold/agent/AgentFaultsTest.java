@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.agent.protocol.NamedOrigins;
 import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.agent.session.DaemonMonitor;
@@ -88,7 +89,8 @@ final class AgentFaultsTest extends AgentFixture {
         true,
         WorkItem.Backup.NONE,
         false,
-        false);
+        false,
+        NamedOrigins.NONE);
   }
 
   @Test

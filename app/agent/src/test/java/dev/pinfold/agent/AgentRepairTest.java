@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.agent.protocol.Acknowledgement;
+import dev.pinfold.agent.protocol.NamedOrigins;
 import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.agent.protocol.ScrubState;
 import dev.pinfold.agent.protocol.WorkItem;
@@ -74,7 +75,8 @@ final class AgentRepairTest extends AgentFixture {
             false,
             WorkItem.Backup.NONE,
             false,
-            false));
+            false,
+            NamedOrigins.NONE));
     return cid;
   }
 

@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.agent.protocol.Heartbeat;
+import dev.pinfold.agent.protocol.NamedOrigins;
 import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.agent.session.AgentOptions.Limits;
+import dev.pinfold.base.access.AddressPolicy;
+import dev.pinfold.base.access.Network;
 import dev.pinfold.model.Priority;
 import java.io.IOException;
 import java.time.Duration;
@@ -70,7 +73,8 @@ final class AgentSchedulingTest extends AgentFixture {
             false,
             WorkItem.Backup.NONE,
             false,
-            false));
+            false,
+            NamedOrigins.NONE));
     await(checked, Status.PINNED);
   }
 
@@ -219,5 +223,44 @@ final class AgentSchedulingTest extends AgentFixture {
     await(cid, Status.PINNED);
     assertEquals(Set.of(origins.get(0), origins.get(2), origins.get(4)), Set.copyOf(dialed));
     assertEquals(3, dialed.size());
+  }
+
+  /// The hosts are IP addresses, so nothing is looked up, and the scripted daemon dials nothing.
+  @Test
+  void dial_namedOrigins_reachTheDaemonOnlyAsAllowedAddresses() {
+    List<String> dialed = new CopyOnWriteArrayList<>();
+    proxy.script(
+        "swarm/connect",
+        exchange -> {
+          dialed.add(exchange.arg());
+          exchange.send(200, "{\"Strings\":[\"connect success\"]}");
+        });
+    NamedOrigins named =
+        new NamedOrigins(
+            List.of("/dns4/127.0.0.1/tcp/1/p2p/a", "/dns4/127.0.0.2/tcp/1/p2p/a"),
+            new AddressPolicy(List.of(Network.parse("127.0.0.2"))));
+    server.want(
+        new WorkItem(
+            absent(),
+            WorkItem.Action.PIN,
+            true,
+            1,
+            0,
+            List.of(),
+            null,
+            0,
+            Priority.NORMAL,
+            WorkItem.UNLIMITED,
+            false,
+            false,
+            WorkItem.Backup.NONE,
+            false,
+            false,
+            named));
+
+    agent();
+
+    Await.until("the origin is dialed", () -> !dialed.isEmpty());
+    assertEquals(List.of("/ip4/127.0.0.2/tcp/1/p2p/a"), dialed);
   }
 }

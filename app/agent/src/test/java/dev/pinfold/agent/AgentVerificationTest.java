@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.agent.protocol.Acknowledgement;
 import dev.pinfold.agent.protocol.Drift;
+import dev.pinfold.agent.protocol.NamedOrigins;
 import dev.pinfold.agent.protocol.Placement.Status;
 import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.agent.session.AgentOptions.Limits;
@@ -88,7 +89,8 @@ final class AgentVerificationTest extends AgentFixture {
             false,
             WorkItem.Backup.NONE,
             false,
-            false));
+            false,
+            NamedOrigins.NONE));
     await(cid, Status.FAILED);
 
     provide(leaf);

@@ -2,15 +2,20 @@ package dev.pinfold.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.pinfold.base.access.AddressPolicy;
+import dev.pinfold.base.access.Network;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests the selection alone. Nothing here opens a connection or looks up a name.
 final class OriginsTest {
 
-  private static final String PUBLIC = "/ip4/192.0.2.7/tcp/4001/p2p/a";
+  private static final String PUBLIC = "/ip4/11.0.0.7/tcp/4001/p2p/a";
 
   @ParameterizedTest
   @ValueSource(
@@ -55,9 +60,9 @@ final class OriginsTest {
       strings = {
         "/ip4/100.128.0.1/tcp/4001/p2p/a",
         "/ip4/172.32.0.1/tcp/4001/p2p/a",
-        "/ip6/2001:db8::1/udp/4001/quic-v1/p2p/a",
+        "/ip6/2600::1/udp/4001/quic-v1/p2p/a",
         "/dnsaddr/ipfs.example.org",
-        "/ip4/192.0.2.9/tcp/4001/p2p/relay/p2p-circuit/p2p/a",
+        "/ip4/11.0.0.9/tcp/4001/p2p/relay/p2p-circuit/p2p/a",
         "/p2p/a"
       })
   void anyOtherAddressIsPublic(String address) {
@@ -67,20 +72,40 @@ final class OriginsTest {
   }
 
   @Test
+  void resolve_nameWithSeveralAddresses_givesOnlyTheAllowedOnesAsLiterals() throws Exception {
+    AddressPolicy policy =
+        new AddressPolicy(List.of(Network.parse("10.1.0.0/16"), Network.parse("fd01::/16")));
+    Origins.Resolver records =
+        _ ->
+            Stream.of("127.0.0.1", "10.2.0.1", "10.1.0.1", "fd00::1", "fd01::1")
+                .map(InetAddress::ofLiteral)
+                .toArray(InetAddress[]::new);
+
+    assertEquals(
+        List.of("/ip4/10.1.0.1/tcp/1/p2p/a", "/ip6/fd01:0:0:0:0:0:0:1/tcp/1/p2p/a"),
+        Origins.resolve("/dns/ipfs.example/tcp/1/p2p/a", policy, records));
+    assertEquals(
+        List.of("/ip4/10.1.0.1/tcp/443/tls/sni/ipfs.example/ws/p2p/a"),
+        Origins.resolve("/dns4/ipfs.example/tcp/443/wss/p2p/a", policy, records));
+    assertEquals(
+        List.of(), Origins.resolve("/dns/ipfs.example/tcp/1/p2p/a", AddressPolicy.PUBLIC, records));
+  }
+
+  @Test
   void addressesAreGroupedByPeerAndNotOnlyTheFirstOnesCount() {
     List<String> origins = new ArrayList<>();
     for (int port = 1; port <= 12; port++) {
       origins.add("/ip4/127.0.0.1/tcp/" + port + "/p2p/a");
       origins.add("/ip4/192.168.0.1/tcp/" + port + "/p2p/a");
     }
-    origins.add("/ip4/192.0.2.1/tcp/1/p2p/a");
-    origins.add("/ip4/192.0.2.2/tcp/1/ipfs/b");
-    origins.add("/ip4/192.0.2.1/tcp/2/p2p/a");
-    origins.add("/ip4/192.0.2.3/tcp/1/p2p/c");
+    origins.add("/ip4/11.0.0.1/tcp/1/p2p/a");
+    origins.add("/ip4/11.0.0.2/tcp/1/ipfs/b");
+    origins.add("/ip4/11.0.0.1/tcp/2/p2p/a");
+    origins.add("/ip4/11.0.0.3/tcp/1/p2p/c");
     assertEquals(
         List.of(
-            List.of("/ip4/192.0.2.1/tcp/1/p2p/a", "/ip4/192.0.2.1/tcp/2/p2p/a"),
-            List.of("/ip4/192.0.2.2/tcp/1/ipfs/b")),
+            List.of("/ip4/11.0.0.1/tcp/1/p2p/a", "/ip4/11.0.0.1/tcp/2/p2p/a"),
+            List.of("/ip4/11.0.0.2/tcp/1/ipfs/b")),
         Origins.byPeer(origins, 2));
   }
 }

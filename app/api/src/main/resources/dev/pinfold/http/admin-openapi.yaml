@@ -5970,7 +5970,15 @@ components:
         priority: {enum: [critical, high, normal, low]}
         origins:
           type: array
-          description: The origins of all requests, and the addresses of peers that have the content.
+          description: The allowed origins of all requests, and the addresses of peers that have the content.
+          items: {type: string}
+        named_origins:
+          type: array
+          description: Origins with a host name, which the agent dials only at public addresses and in `allowed_networks`.
+          items: {type: string}
+        allowed_networks:
+          type: array
+          description: The non-public networks that `named_origins` may reach, in CIDR notation.
           items: {type: string}
         update_from:
           type: string

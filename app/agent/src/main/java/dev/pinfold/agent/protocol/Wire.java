@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.SteadyClock;
+import dev.pinfold.base.access.AddressPolicy;
+import dev.pinfold.base.access.Network;
 import dev.pinfold.content.http.JsonLines;
 import dev.pinfold.model.Priority;
 import java.time.Duration;
@@ -230,7 +232,20 @@ final class Wire {
           default -> WorkItem.Backup.NONE;
         },
         node.path("fresh").asBoolean(),
-        node.path("offline").asBoolean());
+        node.path("offline").asBoolean(),
+        namedOrigins(node));
+  }
+
+  private static NamedOrigins namedOrigins(JsonNode item) throws JsonLines.BadAnswerException {
+    List<Network> allowed = new ArrayList<>();
+    for (String network : texts(item.path("allowed_networks"))) {
+      try {
+        allowed.add(Network.parse(network));
+      } catch (IllegalArgumentException _) {
+        throw unknown("network", network);
+      }
+    }
+    return new NamedOrigins(texts(item.path("named_origins")), new AddressPolicy(allowed));
   }
 
   static ObjectNode encode(Acknowledgement acknowledgement) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param narrow whether to convert a recursive pin of the CID into a direct one
 /// @param fresh whether the server knows of no upload or earlier attempt that may have left a pin
 /// @param offline whether the peer must not fetch any block
+/// @param named further origins, which need a check before they are dialled
 public record WorkItem(
     String cid,
     Action action,
@@ -33,7 +34,8 @@ public record WorkItem(
     boolean narrow,
     Backup backup,
     boolean fresh,
-    boolean offline) {
+    boolean offline,
+    NamedOrigins named) {
 
   public static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -63,7 +65,8 @@ public record WorkItem(
         false,
         Backup.NONE,
         false,
-        false);
+        false,
+        NamedOrigins.NONE);
   }
 
   /// An item of normal priority whose owner is unknown.

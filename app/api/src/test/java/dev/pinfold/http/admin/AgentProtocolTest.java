@@ -208,7 +208,7 @@ class AgentProtocolTest {
   void followsAPinFromItsRequestToItsEnd() {
     server.beat("p1", "s1");
     String origin =
-        "/ip4/192.0.2.1/tcp/4001/p2p/12D3KooWGHTKzeT4KaLGLrbKKyT8zKrBPXAUBRzCAN6ZMDMo4M6M";
+        "/ip4/11.0.0.1/tcp/4001/p2p/12D3KooWGHTKzeT4KaLGLrbKKyT8zKrBPXAUBRzCAN6ZMDMo4M6M";
     pin(CID, "{\"mode\":\"direct\",\"origins\":[\"" + origin + "\"]}");
     JsonNode item = work().getFirst();
     assertEquals(CID, item.path("cid").asText());

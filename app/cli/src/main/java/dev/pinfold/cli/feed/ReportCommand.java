@@ -94,8 +94,9 @@ public final class ReportCommand implements Callable<Integer> {
   @Mixin NodeOptions node = new NodeOptions();
   @Mixin ServerOptions server = new ServerOptions();
 
-  /// The ledger is the default. Scripts for 1.0.0 pass this option.
-  @Option(names = "--ledger", hidden = true)
+  @Option(
+      names = "--ledger",
+      description = "Fail if the report would not come from the server's usage ledger.")
   boolean ledger;
 
   @Parameters(

@@ -17,8 +17,8 @@ public record WebhooksConfig(
           "webhooks.allowed-networks",
           ValueTypes.list(ValueTypes.network()),
           "[]",
-          "Loopback, private and other non-public addresses that the webhooks of all owners may"
-              + " reach.");
+          "Loopback, private and other non-public addresses that the webhooks and pin origins of"
+              + " all owners may reach.");
   private static final Setting<Duration> TIMEOUT =
       new Setting<>(
           "webhooks.timeout",

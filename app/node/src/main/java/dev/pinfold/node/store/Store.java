@@ -2,6 +2,7 @@ package dev.pinfold.node.store;
 
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
+import dev.pinfold.base.access.AddressPolicy;
 import dev.pinfold.documents.Database;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.limit.OwnerRateLimit;
@@ -14,6 +15,7 @@ import dev.pinfold.pins.move.Serving;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.state.StateImport;
+import dev.pinfold.pins.work.OriginPolicy;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
@@ -79,6 +81,12 @@ public record Store(
     services.peers().defineClasses(config.allocation().classes());
     services.peers().restrictAllocation(config.allocation()::allows);
     services.work().space().collections().setWatermark(config.allocation().gcWatermark());
+    services
+        .work()
+        .allowOrigins(
+            new OriginPolicy(
+                new AddressPolicy(config.webhooks().allowedNetworks()),
+                owner -> services.owners().nameOf(owner).equals(config.cluster().owner())));
     serving.onSwitch(services.work()::storeSwitched);
     return new Store(
         config,

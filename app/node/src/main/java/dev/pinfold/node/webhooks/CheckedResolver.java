@@ -1,5 +1,6 @@
 package dev.pinfold.node.webhooks;
 
+import dev.pinfold.base.access.AddressPolicy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;

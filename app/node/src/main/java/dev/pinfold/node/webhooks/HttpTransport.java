@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.access.AddressPolicy;
 import dev.pinfold.content.http.Response;
 import dev.pinfold.feeds.webhooks.Transport;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.pinfold.node.webhooks;
 
+import dev.pinfold.base.access.AddressPolicy;
 import dev.pinfold.feeds.webhooks.Dispatcher;
 import dev.pinfold.feeds.webhooks.DispatcherStatus;
 import dev.pinfold.feeds.webhooks.Webhooks;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.access.AddressPolicy;
 import dev.pinfold.base.access.Network;
 import dev.pinfold.node.config.NodeConfig;
 import java.io.IOException;

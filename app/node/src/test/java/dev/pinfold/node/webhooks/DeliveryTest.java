@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.access.AddressPolicy;
 import dev.pinfold.base.access.Network;
 import dev.pinfold.cql.capacity.Demand;
 import dev.pinfold.documents.Database;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.pinfold.base.access.AddressPolicy;
 import dev.pinfold.base.access.Network;
 import dev.pinfold.base.tls.Authority;
 import dev.pinfold.base.tls.PemContext;

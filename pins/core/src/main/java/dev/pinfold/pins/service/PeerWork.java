@@ -36,6 +36,7 @@ import dev.pinfold.pins.work.BackupTransfers;
 import dev.pinfold.pins.work.DeniedWork;
 import dev.pinfold.pins.work.FairQueue;
 import dev.pinfold.pins.work.Leases;
+import dev.pinfold.pins.work.OriginPolicy;
 import dev.pinfold.pins.work.OutsideWork;
 import dev.pinfold.pins.work.PinWriter;
 import dev.pinfold.pins.work.RecentWork;
@@ -51,6 +52,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +89,7 @@ public final class PeerWork {
   private final Map<String, FairQueue> queues = new ConcurrentHashMap<>();
   private final FairQueue.ScanBudget scanBudget = new FairQueue.ScanBudget();
   private volatile @Nullable BackupTransfers backup;
+  private volatile OriginPolicy originPolicy = OriginPolicy.PUBLIC;
 
   /// Creates the service with a [RestoreMark] that it reads from the registry of `peers`.
   ///
@@ -371,7 +374,24 @@ public final class PeerWork {
 
   /// Returns the work item for a pin that was handed out to a peer.
   public Assignment assignment(String peer, Pin pin) {
-    return Assignment.of(pin, peer, store, peers);
+    return assignment(peer, pin, _ -> {});
+  }
+
+  /// Returns the work item for a pin that was handed out to a peer.
+  ///
+  /// @param named receives the origins whose host names the agent must resolve and check
+  public Assignment assignment(String peer, Pin pin, Consumer<String> named) {
+    return Assignment.of(pin, peer, store, peers, originPolicy, named);
+  }
+
+  /// Sets the origins that requests may name. By default, they are the public addresses.
+  public void allowOrigins(OriginPolicy policy) {
+    originPolicy = policy;
+  }
+
+  /// Returns the policy for the origins of requests.
+  public OriginPolicy originPolicy() {
+    return originPolicy;
   }
 
   /// Returns the pins whose peers report different sizes.

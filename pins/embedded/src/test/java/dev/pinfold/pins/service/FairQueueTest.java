@@ -45,7 +45,7 @@ final class FairQueueTest {
   private static final int PER_GROUP = 40;
   private static final int BACKLOG = 3 * RecentWork.GROUP_MAX;
   private static final String ORIGIN =
-      "/ip4/192.0.2.%d/tcp/4001/p2p/QmNnooDu7bfjPFoTZYxMNLWUQJyrVwtbZg5gBMjTezGAJN";
+      "/ip4/11.0.0.%d/tcp/4001/p2p/QmNnooDu7bfjPFoTZYxMNLWUQJyrVwtbZg5gBMjTezGAJN";
 
   private Stage stage;
   private Owner alice;

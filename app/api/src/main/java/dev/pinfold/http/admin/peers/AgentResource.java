@@ -45,6 +45,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -78,8 +79,8 @@ public final class AgentResource {
 
   private static final int WAIT_MILLIS_MAX = 60_000;
 
-  /// Limits the origins of one item, because agents accept lines of up to 64 KiB.
-  private static final int ORIGINS_CHARS_MAX = 16_000;
+  /// Limits each list of origins in an item, because agents accept lines of up to 64 KiB.
+  private static final int ORIGINS_BYTES_MAX = 16_000;
 
   private static final int NEIGHBOR_ADDRESSES_MAX = 32;
   private static final Pattern BUCKET = Pattern.compile("[0-9]{1,3}");
@@ -303,15 +304,37 @@ public final class AgentResource {
         WhenEmpty.EMPTY_BODY,
         sink -> {
           for (Pin pin : pins) {
-            Assignment assignment = work.assignment(peer, pin);
+            Set<String> named = new LinkedHashSet<>();
+            Assignment assignment = work.assignment(peer, pin, named::add);
             sink.item(
-                Json.document(json -> item(peer, assignment, work.bytesMax(pin), fresh, json)));
+                Json.document(
+                    json -> item(peer, assignment, named, work.bytesMax(pin), fresh, json)));
           }
         });
   }
 
+  private static void origins(String field, Collection<String> origins, JsonWriter json) {
+    if (origins.isEmpty()) {
+      return;
+    }
+    json.beginArray(field);
+    int bytes = 0;
+    for (String origin : origins) {
+      bytes += Json.document(one -> one.text(origin)).length + 1;
+      if (bytes <= ORIGINS_BYTES_MAX) {
+        json.text(origin);
+      }
+    }
+    json.endArray();
+  }
+
   private void item(
-      String peer, Assignment assignment, long bytesMax, boolean fresh, JsonWriter json) {
+      String peer,
+      Assignment assignment,
+      Set<String> named,
+      long bytesMax,
+      boolean fresh,
+      JsonWriter json) {
     Pin pin = assignment.pin();
     Placement placement = assignment.placement();
     boolean held = placement.status().intent() == PinIntent.HELD;
@@ -324,16 +347,14 @@ public final class AgentResource {
       json.text("mode", pin.mode().word())
           .number("owner", assignment.owner())
           .text("priority", assignment.priority().word());
-      if (!assignment.origins().isEmpty()) {
-        json.beginArray("origins");
-        int chars = 0;
-        for (String origin : assignment.origins()) {
-          chars += origin.length() + 3;
-          if (chars <= ORIGINS_CHARS_MAX) {
-            json.text(origin);
-          }
-        }
-        json.endArray();
+      origins("origins", assignment.origins(), json);
+      if (!named.isEmpty()) {
+        origins("named_origins", named, json);
+        json.texts(
+            "allowed_networks",
+            work.originPolicy().addresses().allowed().stream()
+                .map(network -> network.base().getHostAddress() + "/" + network.prefixBits())
+                .toList());
       }
       if (bytesMax != ByteQuotas.UNLIMITED) {
         json.number("bytes_max", bytesMax);

@@ -120,7 +120,7 @@ public final class PublishCommand {
                 one.path("tag").asText("(any)"),
                 one.path("active").asBoolean(true)
                     ? one.path("path").asText()
-                    : "(not served: the owner was removed)");
+                    : "(not served: the owner is restricted or removed)");
           }
         }
       }

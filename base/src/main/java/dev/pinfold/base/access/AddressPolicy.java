@@ -1,14 +1,15 @@
-package dev.pinfold.node.webhooks;
+package dev.pinfold.base.access;
 
-import dev.pinfold.base.access.Network;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Decides which IP addresses a webhook may reach: public unicast addresses, and the networks that
-/// the operator allows.
-record AddressPolicy(List<Network> allowed) {
+/// Decides which IP addresses an owner's webhook or origin may reach: public unicast addresses, and
+/// the networks that the operator allows.
+public record AddressPolicy(List<Network> allowed) {
+
+  public static final AddressPolicy PUBLIC = new AddressPolicy(List.of());
 
   /// IPv4-mapped addresses, which [InetAddress] cannot represent as a network.
   private static final byte[] MAPPED = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1};
@@ -41,7 +42,7 @@ record AddressPolicy(List<Network> allowed) {
           .map(Network::parse)
           .toList();
 
-  boolean allows(InetAddress address) {
+  public boolean allows(InetAddress address) {
     byte[] bytes = destination(address.getAddress());
     return allowed.stream().anyMatch(network -> network.contains(bytes))
         || ((bytes.length == 4 || IPV6_GLOBAL.contains(bytes))
