@@ -395,11 +395,7 @@ class ClusterMigrationTest {
           "the server is ready",
           () -> {
             assertTrue(server.isAlive(), Files.readString(log));
-            try {
-              return IpfsCluster.http(0, 9098).get("/health/ready").status() == 200;
-            } catch (IOException _) {
-              return false;
-            }
+            return start(0, "pinfold wait --timeout 0").waitFor() == 0;
           });
       return server;
     }
