@@ -18,11 +18,12 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -44,18 +45,18 @@ public final class MongoServer implements AutoCloseable {
   ///
   /// @param tls the TLS context, or null to listen without TLS
   /// @param password the password of the user `root`, or null for no such user
-  /// @param tokens returns the account for an API token, or null
+  /// @param tokens returns the account for an API token and the address of its client, or null
   /// @param foreign additional collections that are not stored in the database; their databases are
   ///     read-only
   public record Options(
       InetSocketAddress address,
       @Nullable SSLContext tls,
       @Nullable String password,
-      Function<String, @Nullable Account> tokens,
+      BiFunction<String, InetAddress, @Nullable Account> tokens,
       Map<Namespace, VirtualCollection> foreign,
       Clock clock) {
     public static Options at(InetSocketAddress address) {
-      return new Options(address, null, null, _ -> null, Map.of(), Clock.systemUTC());
+      return new Options(address, null, null, (_, _) -> null, Map.of(), Clock.systemUTC());
     }
 
     public Options secured(@Nullable SSLContext shown, @Nullable String ofRoot) {
@@ -208,9 +209,10 @@ public final class MongoServer implements AutoCloseable {
   }
 
   private Duration accept() throws IOException {
-    Client client =
-        new Client(
-            listener.accept(), commands, new Login(users, options.tokens()), uploads, clients);
+    Socket socket = listener.accept();
+    InetAddress source = socket.getInetAddress();
+    Login login = new Login(users, token -> options.tokens().apply(token, source));
+    Client client = new Client(socket, commands, login, uploads, clients);
     // Use a platform thread: the engine's native calls would pin a virtual thread's carrier.
     Thread thread =
         Thread.ofPlatform()

@@ -202,7 +202,7 @@ final class AccessTest {
                 Served.HERE.address(),
                 null,
                 null,
-                _ -> null,
+                (_, _) -> null,
                 Map.of(),
                 failing.withZone(ZoneOffset.UTC)))) {
       assertTrue(failures.await(1, TimeUnit.MINUTES));

@@ -64,7 +64,7 @@ final class DocumentsTest {
                 Served.HERE.address(),
                 null,
                 null,
-                _ -> null,
+                (_, _) -> null,
                 Map.of(),
                 time.withZone(ZoneOffset.UTC)));
   }

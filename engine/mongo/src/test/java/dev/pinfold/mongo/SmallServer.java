@@ -48,7 +48,7 @@ final class SmallServer implements AutoCloseable {
                     Served.HERE.address(),
                     null,
                     "password",
-                    Account::root,
+                    (token, _) -> Account.root(token),
                     Map.of(),
                     Clock.systemUTC()))) {
       System.out.println(server.address().getPort());

@@ -13,6 +13,7 @@ import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Token;
 import dev.pinfold.shards.ShardNode;
+import java.net.InetAddress;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +47,7 @@ public final class DocumentsListener implements AutoCloseable {
                 config.mongodb().listen().socketAddress(),
                 tls(config),
                 password(config),
-                text -> account(authenticate(pins, text)),
+                (text, client) -> account(authenticate(pins, text), client),
                 Map.of(PinsCollection.NAME, new PinsCollection(pins)),
                 clock));
     ShardNode node = documents.node();
@@ -76,17 +77,16 @@ public final class DocumentsListener implements AutoCloseable {
     return config.admin().token() == null ? null : config.admin().token().text();
   }
 
-  /// Maps a token to an account. Only administrator tokens may access more than the pins. The
-  /// listener does not report the client's address, so a token with source networks is rejected.
-  static @Nullable Account account(@Nullable Token token) {
+  /// Maps a token to an account. Only administrator tokens may access more than the pins.
+  static @Nullable Account account(@Nullable Token token, InetAddress client) {
     if (token == null
-        || !TokenLimits.of(token.right()).networks().isEmpty()
+        || !TokenLimits.of(token.right()).allows(client)
         || !Right.ofToken(TokenLimits.permission(token.right()), token.owner() != null)
             .isGeneral()) {
       return null;
     }
     String name = "token " + token.id();
-    return token.owner() == null && "administer".equals(token.right())
+    return token.owner() == null && "administer".equals(TokenLimits.permission(token.right()))
         ? Account.root(name)
         : new Account(
             name, Map.of(PinsCollection.NAME.database(), Account.Right.READ), token.owner());

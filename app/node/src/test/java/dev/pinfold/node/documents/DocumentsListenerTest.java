@@ -3,6 +3,7 @@ package dev.pinfold.node.documents;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinfold.pins.service.Token;
+import java.net.InetAddress;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ class DocumentsListenerTest {
   void aTokenNeedsARightThatIsKnown(
       @Nullable String owner, @Nullable String right, boolean isLetIn) {
     Token token = new Token("0".repeat(64), owner, "label", right, Instant.EPOCH, null);
-    assertEquals(isLetIn, DocumentsListener.account(token) != null);
+    assertEquals(
+        isLetIn, DocumentsListener.account(token, InetAddress.getLoopbackAddress()) != null);
   }
 }

@@ -145,7 +145,7 @@ class ShardOutageTest {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 null,
                 null,
-                token -> token.equals(TOKEN) ? Account.root(TOKEN) : null,
+                (token, _) -> token.equals(TOKEN) ? Account.root(TOKEN) : null,
                 Map.of(),
                 Clock.systemUTC())));
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.mongodb.MongoException;
+import com.mongodb.MongoSecurityException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
@@ -291,6 +292,39 @@ class DriversTest {
         acknowledged.incrementAndGet(writer);
       }
     }
+  }
+
+  @Test
+  void login_tokenLimitedToNetworks_worksOnlyFromThem() throws Exception {
+    String address = "127.0.0.1:" + Ports.free();
+    try (ServerProcess node =
+        ServerProcess.start(
+            "limited-tokens",
+            directory.resolve("data"),
+            "--set=mongodb.enabled=true",
+            "--set=mongodb.listen=" + address)) {
+      node.newOwner("alice");
+      try (MongoClient inside = limitedClient(node, address, "127.0.0.0/8");
+          MongoClient outside = limitedClient(node, address, "192.0.2.0/24")) {
+        assertEquals(0, inside.getDatabase("pinfold").getCollection("pins").countDocuments());
+        assertThrows(
+            MongoSecurityException.class,
+            outside.getDatabase("pinfold").getCollection("pins")::countDocuments);
+      }
+    }
+  }
+
+  private static MongoClient limitedClient(ServerProcess node, String address, String network)
+      throws Exception {
+    String token =
+        node.admin()
+            .post("/v1/owners/alice/tokens", "{\"networks\": [\"" + network + "\"]}")
+            .expect(201)
+            .json()
+            .path("token")
+            .asText();
+    return MongoClients.create(
+        "mongodb://alice:" + token + "@" + address + "/?authMechanism=PLAIN");
   }
 
   @Test
