@@ -1,4 +1,5 @@
 # Both nodes use this file. README.md gives each its own name, region, directory and ports.
+store: embedded # Each node has its own pins, which this example does not use.
 shards:
   nodes: ["eu1=127.0.0.1:9200", "us1=127.0.0.1:9300"]
   copies: 1 # In production, keep the default of 3 and run three nodes in each region.

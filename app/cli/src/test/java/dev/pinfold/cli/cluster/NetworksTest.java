@@ -57,7 +57,15 @@ class NetworksTest {
     Map<String, String> keys = new HashMap<>(more);
     keys.putAll(
         section.equals("shards")
-            ? Map.of("shards.nodes", nodes, "shards.initial", "1", "shards.copies", "1")
+            ? Map.of(
+                "store",
+                "embedded",
+                "shards.nodes",
+                nodes,
+                "shards.initial",
+                "1",
+                "shards.copies",
+                "1")
             : Map.of("store", "replicated", "replicated.members", nodes));
     keys.put(section + ".name", name);
     keys.put(section + ".tls", directory + "/tls/" + name);

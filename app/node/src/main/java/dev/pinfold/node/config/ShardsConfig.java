@@ -81,7 +81,22 @@ public record ShardsConfig(
             tls == null ? null : new MutualTls(tls),
             steering(reader, nodes, 2L * nodes.size(), false));
     config.checkTls(reader, nodes);
+    if (nodes.size() > 1) {
+      checkPinStore(reader);
+    }
     return config;
+  }
+
+  /// With the default store, a pin that one node has accepted would be unknown to the others.
+  private static void checkPinStore(ConfigReader reader) {
+    if (!reader.isSet(Settings.STORE)
+        && (reader.get(Settings.CLUSTER.enabled()) || reader.get(Settings.PINNING.enabled()))) {
+      reader.wrong(
+          Settings.STORE,
+          "must be set, because this shard node accepts pins and shards do not store them",
+          "cql to share the pins, embedded to keep them on this node alone, or no value with"
+              + " cluster.enabled and pinning.enabled set to false");
+    }
   }
 
   /// Reads the `shards.*` keys of a cluster member, which is a shard node if it serves documents.

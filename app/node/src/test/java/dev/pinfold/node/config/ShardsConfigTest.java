@@ -19,7 +19,8 @@ class ShardsConfigTest {
   @Test
   void aNodeIsTheOneAtAnAddressOfThisMachine() {
     ShardsConfig config =
-        parse("shards: {nodes: [\"here=127.0.0.1:9200\", \"far=192.0.2.77:9200\"], tls: keys}")
+        parse(
+                "store: embedded\nshards: {nodes: [\"here=127.0.0.1:9200\", \"far=192.0.2.77:9200\"], tls: keys}")
             .shards();
     assertEquals("here", config.self().name());
     assertEquals(List.of("192.0.2.77:9200", "127.0.0.1:9200"), config.steering().founders());
@@ -38,7 +39,17 @@ class ShardsConfigTest {
           shards.datasets | nodes: ["a=127.0.0.1:9200"], datasets: [cold=slow/shards]
           """)
   void refuses(String key, String shards) {
-    assertRejected(key, "shards: {" + shards + "}");
+    assertRejected(key, "store: embedded\nshards: {" + shards + "}");
+  }
+
+  @Test
+  void parse_severalNodesThatAcceptPins_needsAnExplicitStore() {
+    String shards = "shards: {nodes: [a=127.0.0.1:9200, b=127.0.0.1:9300], name: a}\n";
+    assertRejected("store", shards);
+    assertRejected("store", shards + "cluster.enabled: false");
+    assertEquals(
+        "a",
+        parse(shards + "cluster.enabled: false\npinning.enabled: false").shards().self().name());
   }
 
   @Test

@@ -1,7 +1,6 @@
 package dev.pinfold.node.shards;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.tls.Authority;
 import dev.pinfold.node.Parts;
@@ -55,8 +54,5 @@ class ShardsPartTest {
               .map(Finding::status)
               .toList());
     }
-    assertTrue(
-        doctor.examine(config).stream()
-            .anyMatch(finding -> finding.toString().contains("pins into a store of its own")));
   }
 }

@@ -286,7 +286,7 @@ class DocumentChangesTest {
     for (int node = 0; node < 3; node++) {
       serve(
           "changes-shards",
-          "shards: {name: n%s, nodes: %s, initial: 2, balance: false, election-timeout: 2s}"
+          "store: embedded\nshards: {name: n%s, nodes: %s, initial: 2, balance: false, election-timeout: 2s}"
               .formatted(node, nodes(0)));
     }
     MongoClient client = createOrders();

@@ -351,7 +351,7 @@ class ClusterRestoreTest {
     for (int node = 0; node < 3; node++) {
       configure(
           node,
-          "shards: {name: n%d, nodes: %s, initial: 2, election-timeout: 3s}"
+          "store: embedded\nshards: {name: n%d, nodes: %s, initial: 2, election-timeout: 3s}"
               .formatted(node, list(0, 1, 2)));
       servers.add(serve(node));
     }

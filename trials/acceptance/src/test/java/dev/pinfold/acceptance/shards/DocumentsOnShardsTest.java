@@ -86,7 +86,7 @@ class DocumentsOnShardsTest {
             + "\"}\n"
             + (shards.isEmpty()
                 ? ""
-                : "shards: {name: n"
+                : "store: embedded\nshards: {name: n"
                     + node
                     + ", tls: tls/n"
                     + node

@@ -342,6 +342,7 @@ class OneClusterTest {
   private String shardNode(int node) {
     return """
         data: n%1$d
+        store: embedded
         shards: {name: n%1$d, tls: tls/n%1$d, election-timeout: 2s, initial: 1, nodes: [%2$s]}
         """
             .formatted(node, members(0, 1, 2))

@@ -211,6 +211,8 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
         plan,
         sets.empty("n" + node),
         "--set",
+        "store=embedded",
+        "--set",
         "shards.nodes=" + all,
         "--set",
         "shards.name=n" + node,
