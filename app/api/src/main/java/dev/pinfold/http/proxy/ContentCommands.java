@@ -115,6 +115,9 @@ final class ContentCommands {
   /// Forwards a command that the proxy does not handle itself.
   void other(Exchange exchange) {
     if (!isLimited(exchange)) {
+      if (exchange.rawPath().equals("/api/v0/files/write")) {
+        uploads.checkClass(owners.apply(exchange), exchange.query());
+      }
       forwarder.pass(exchange);
       return;
     }

@@ -63,6 +63,7 @@ class ContentCommandsTest extends KuboFixture {
     assertOutsideClass("add?class=eu", "add?pin=false&class=eu", "block/put?pin=true");
     proxy.cluster.services.classes().set(owner, "eu", null);
     assertOutsideClass("add", "add?pin=false", "block/put", "dag/put?pin=true", "dag/import");
+    assertOutsideClass("files/write?arg=/file&create=true");
 
     assertEquals(before, new String(kubo.pipe(new byte[0], "refs", "local"), UTF_8));
   }
