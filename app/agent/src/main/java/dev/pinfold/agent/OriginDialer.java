@@ -23,9 +23,13 @@ final class OriginDialer {
 
   private static final Logger LOG = System.getLogger(OriginDialer.class.getName());
 
-  /// A DNS lookup cannot be interrupted, and would block the carrier of a virtual thread.
-  private static final ExecutorService LOOKUPS =
-      Executors.newFixedThreadPool(4, Thread.ofPlatform().name("origin lookup").daemon().factory());
+  /// A DNS lookup cannot be interrupted, and would block the carrier of a virtual thread. The pool
+  /// is created at the first lookup.
+  private static final class Lookups {
+    static final ExecutorService POOL =
+        Executors.newFixedThreadPool(
+            4, Thread.ofPlatform().name("origin lookup").daemon().factory());
+  }
 
   private final KuboClient daemon;
   private final int peersMax;
@@ -73,7 +77,7 @@ final class OriginDialer {
     List<String> addresses = new ArrayList<>();
     for (String name : names) {
       Future<List<String>> lookup =
-          LOOKUPS.submit(() -> Origins.resolve(name, policy, InetAddress::getAllByName));
+          Lookups.POOL.submit(() -> Origins.resolve(name, policy, InetAddress::getAllByName));
       try {
         addresses.addAll(lookup.get());
       } catch (ExecutionException e) {
