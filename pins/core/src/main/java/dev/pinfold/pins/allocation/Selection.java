@@ -66,7 +66,8 @@ final class Selection {
         evacuating = true;
       } else if (!demand.failed().contains(peer)) {
         if (!candidates.isKept(peer)) {
-          lost++;
+          // A peer that has never joined cannot return with a replica.
+          lost += candidates.topology().nodes().containsKey(peer) ? 1 : 0;
 
         } else {
           present.add(peer);

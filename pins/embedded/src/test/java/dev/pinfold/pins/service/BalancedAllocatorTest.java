@@ -37,7 +37,13 @@ class BalancedAllocatorTest {
   private final Set<Absence> missing = new HashSet<>();
 
   private Candidates candidates(List<String> tags, List<Peer> alive, Set<String> kept) {
+    return candidates(tags, alive, kept, Set.of());
+  }
+
+  private Candidates candidates(
+      List<String> tags, List<Peer> alive, Set<String> kept, Set<String> lost) {
     Set<String> known = new HashSet<>(kept);
+    known.addAll(lost);
     alive.forEach(peer -> known.add(peer.id()));
     Map<String, Topology.Node> nodes = new TreeMap<>();
     known.forEach(id -> nodes.put(id, new Topology.Node(Map.of(), true, false, false)));
@@ -167,7 +173,12 @@ class BalancedAllocatorTest {
         new BalancedAllocator(candidates(List.of(), alive, Set.of("a", "b", "c")))
             .allocate(on(both, 2, 2)),
         "one is away");
-    Candidates lost = candidates(List.of(), alive, Set.of("b", "c"));
+    assertEquals(
+        List.of("b", "c", "a"),
+        new BalancedAllocator(candidates(List.of(), alive, Set.of("b", "c")))
+            .allocate(on(both, 1, 2)),
+        "one has never joined");
+    Candidates lost = candidates(List.of(), alive, Set.of("b", "c"), Set.of("a"));
     assertEquals(
         List.of("b", "a"), new BalancedAllocator(lost).allocate(on(both, 1, 2)), "one is lost");
     assertEquals(
