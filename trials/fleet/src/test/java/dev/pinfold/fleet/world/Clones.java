@@ -33,6 +33,7 @@ final class Clones {
       Host clone = new Host(world, original.name, original.kind, original.location);
       clone.daemon.copyId(original.daemon);
       clone.daemon.disk.restore(image);
+      clone.space.standIn(original.space);
       byName.put(clone.name, clone);
       clone.start();
     }

@@ -7,6 +7,7 @@ import dev.pinfold.fleet.runtime.Scheduler;
 import dev.pinfold.fleet.scenario.Violation;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The limits of one host's disk, with the invariant `reserve`.
 final class DiskSpace {
@@ -38,6 +39,9 @@ final class DiskSpace {
   private long changed;
 
   private boolean wasSmall;
+
+  /// For a clone, the disk of the host whose peer it reports as.
+  private @Nullable DiskSpace original;
 
   /// The free bytes in each peer's last heartbeat with a running daemon; negative if unknown.
   private final Map<String, Long> reported = new HashMap<>();
@@ -76,12 +80,24 @@ final class DiskSpace {
     recordRoom(Repository.LARGE);
   }
 
+  /// Makes this the disk of a clone, which is as large as its original's.
+  void standIn(DiskSpace other) {
+    original = other;
+    disk.size = other.disk.size;
+    disk.storageMax = other.disk.storageMax;
+    wasSmall = other.wasSmall;
+  }
+
   /// Records a heartbeat. The previous size applies until a restarted agent has measured its disk.
   void report(String peer, long freeBytes) {
     if (freeBytes < 0) {
       recordRoom(reported.getOrDefault(peer, -1L));
     }
     reported.put(peer, freeBytes);
+    if (original != null) {
+      recordRoom(visibleRoom());
+      fitted.forEach((root, time) -> original.fitted.merge(root, time, Math::max));
+    }
   }
 
   /// A server learns nothing while it is down.
