@@ -52,10 +52,21 @@ class PlaintextTest {
     assertEquals(0, init.code(), init.err());
   }
 
-  /// Replaces the generated configuration with a file that 1.0.0 wrote, and keeps the secrets.
+  /// Replaces the generated configuration with a file that 1.0.0 wrote, and keeps only the secrets
+  /// that 1.0.0 also generated.
   private void useReleased(String name) throws IOException {
     try (InputStream in = getClass().getResourceAsStream("1.0.0-" + name + ".yaml")) {
       Files.write(configuration(), Objects.requireNonNull(in).readAllBytes());
+    }
+    String released =
+        "pinfold.yaml|profiles.yaml|users.yaml|cluster.credentials|(admin|join).token"
+            + "|(authority|server).(pem|key)|ca.crt|tls.(crt|key)";
+    try (Stream<Path> files = Files.list(directory.resolve("a"))) {
+      for (Path file : files.toList()) {
+        if (!String.valueOf(file.getFileName()).matches(released)) {
+          Files.delete(file);
+        }
+      }
     }
   }
 
