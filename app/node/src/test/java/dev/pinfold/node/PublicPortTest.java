@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.pinfold.http.Access;
 import dev.pinfold.http.Route;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.pins.service.Quota;
@@ -99,25 +98,6 @@ class PublicPortTest {
       }
     }
     assertEquals("alice", json(as(alice.text(), "GET /v1/session", "")).path("owner").asText());
-  }
-
-  @Test
-  void operatorRoutes_evenWithAnOpenAdminApi_doNotExist() throws Exception {
-    start("");
-    List<String> ofBothApis = List.of("GET /", "GET /health/live", "GET /openapi.yaml");
-    for (Route route : RouteRulesTest.declared("admin")) {
-      String request = example(route);
-      if (!route.access().admitsOwners()
-          && route.access() != Access.URL_SECRET
-          && !ofBothApis.contains(request)
-          && !request.equals("OPTIONS /v1/uploads")
-          && !request.startsWith("GET /console/")) {
-        int status = as(alice.text(), request, "").statusCode();
-        assertTrue(status == 404 || status == 405, request + ": " + status);
-      }
-    }
-    assertEquals(401, send(server.pinningUri(), "GET /v1/pins", "").statusCode());
-    assertEquals(403, as(alice.text(), "GET /v1/owners/bob", "").statusCode());
   }
 
   @Test

@@ -99,11 +99,13 @@ class RelayedOperationsTest {
             HttpListener.start(
                 ListenerConfig.of(api, "127.0.0.1", 0), front, Exposure.LOOPBACK_ONLY);
         HttpClient client = HttpClient.newHttpClient()) {
+      HttpRequest.Builder builder =
+          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + listener.port() + path));
+      if (api.equals("pinning")) {
+        builder.header("Authorization", "Bearer " + token);
+      }
       HttpRequest request =
-          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + listener.port() + path))
-              .header("Authorization", "Bearer " + token)
-              .method(method, HttpRequest.BodyPublishers.ofString(body))
-              .build();
+          builder.method(method, HttpRequest.BodyPublishers.ofString(body)).build();
       HttpResponse<String> first = client.send(request, HttpResponse.BodyHandlers.ofString());
       assertEquals(2, first.statusCode() / 100, first.body());
       PinStore store = node.leader().services().store();

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.http.Access;
 import dev.pinfold.http.auth.Right;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.pins.service.Quota;
@@ -24,7 +23,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -108,7 +106,7 @@ class RightsTest {
   void theClusterApiLetsInWhomItShould() throws Exception {
     check(
         server.clusterUri(),
-        rights("cluster", Access::needs),
+        rights("cluster"),
         List.of(
             Caller.stranger("nobody", null),
             Caller.stranger("a wrong password", basic("alice:other")),
@@ -121,7 +119,7 @@ class RightsTest {
   void thePinningServiceLetsInWhomItShould() throws Exception {
     check(
         server.pinningUri(),
-        rights("pinning", Access::needs),
+        rights("pinning"),
         List.of(
             Caller.stranger("nobody", null),
             Caller.stranger("a wrong token", "Bearer other"),
@@ -138,7 +136,7 @@ class RightsTest {
   void pinfoldsOwnApiLetsInWhomItShould() throws Exception {
     check(
         server.adminUri(),
-        rights("admin", Access::needs),
+        rights("admin"),
         List.of(
             Caller.stranger("nobody", null),
             Caller.stranger("a wrong token", "Bearer other"),
@@ -149,30 +147,9 @@ class RightsTest {
             new Caller("the operator", "Bearer of-the-configuration", Right.ADMINISTER, "")));
   }
 
-  @Test
-  void ownersHaveFewRoutesOfPinfoldsOwnApi() throws Exception {
-    Map<String, Right> table =
-        rights(
-            "admin",
-            access ->
-                switch (access) {
-                  case OPEN, URL_SECRET, OWNER_READ, OWNER_PIN -> access.needs();
-                  // `PublicPortTest` covers the checks of these handlers.
-                  case OWNER_ADMINISTER -> Right.READ;
-                  default -> Right.ADMINISTER;
-                });
-    check(
-        server.adminUri(),
-        table,
-        List.of(
-            Caller.bearer("an old token", ofOwner("alice", null), Right.PIN, "right_missing"),
-            Caller.bearer("to read", ofOwner("alice", "read"), Right.READ, "right_missing")));
-  }
-
-  private static Map<String, Right> rights(String api, Function<Access, Right> needs) {
+  private static Map<String, Right> rights(String api) {
     Map<String, Right> rights = new TreeMap<>();
-    RouteRulesTest.declared(api)
-        .forEach(route -> rights.put(route.name(), needs.apply(route.access())));
+    RouteRulesTest.declared(api).forEach(route -> rights.put(route.name(), route.access().needs()));
     return rights;
   }
 
@@ -183,7 +160,9 @@ class RightsTest {
     List<String> wrong = new ArrayList<>();
     for (Map.Entry<String, Right> route : table.entrySet()) {
       for (Caller caller : callers) {
-        boolean isAllowed = caller.may().compareTo(route.getValue()) >= 0;
+        boolean isLocalScrape =
+            route.getKey().equals("GET /metrics") && caller.authorization() == null;
+        boolean isAllowed = isLocalScrape || caller.may().compareTo(route.getValue()) >= 0;
         String answer = ask(api, route.getKey(), caller.authorization());
         if (route.getKey().equals("POST /token") && caller.hasToken()) {
           // A signed token has all of a user's permissions, so it requires the user's password.

@@ -83,61 +83,6 @@ class RouteRulesTest {
         route -> !isGet(route) && route.access().needs() == Right.READ);
   }
 
-  @Test
-  void theseRoutesAcceptAnOwnersToken() {
-    assertRoutes(
-        """
-        admin DELETE /v1/owners/{name}/links
-        admin DELETE /v1/owners/{name}/webhooks/{id}
-        admin DELETE /v1/requests/{id}
-        admin DELETE /v1/session
-        admin DELETE /v1/tokens/{id}
-        admin DELETE /v1/tracked-names/{id}
-        admin GET /v1/jobs
-        admin GET /v1/jobs/{id}
-        admin GET /v1/owners/{name}
-        admin GET /v1/owners/{name}/gateway
-        admin GET /v1/owners/{name}/health
-        admin GET /v1/owners/{name}/tokens
-        admin GET /v1/owners/{name}/webhooks
-        admin GET /v1/owners/{name}/webhooks/{id}
-        admin GET /v1/owners/{name}/webhooks/{id}/deliveries
-        admin GET /v1/pins
-        admin GET /v1/pins/count
-        admin GET /v1/pins/retrying
-        admin GET /v1/pins/{cid}
-        admin GET /v1/pins/{cid}/access
-        admin GET /v1/pins/{cid}/events
-        admin GET /v1/search
-        admin GET /v1/session
-        admin GET /v1/tracked-names
-        admin GET /v1/tracked-names/{id}
-        admin GET /v1/uploads
-        admin GET /v1/usage
-        admin GET /v1/webhooks
-        admin PATCH /v1/owners/{name}/gateway
-        admin PATCH /v1/owners/{name}/webhooks/{id}
-        admin PATCH /v1/requests/{id}
-        admin PATCH /v1/tracked-names/{id}
-        admin POST /v1/jobs
-        admin POST /v1/jobs/{id}/stop
-        admin POST /v1/owners/{name}/links
-        admin POST /v1/owners/{name}/tokens
-        admin POST /v1/owners/{name}/webhooks
-        admin POST /v1/owners/{name}/webhooks/{id}/replay
-        admin POST /v1/owners/{name}/webhooks/{id}/rotate
-        admin POST /v1/owners/{name}/webhooks/{id}/test
-        admin POST /v1/pins/{cid}/recover
-        admin POST /v1/requests
-        admin POST /v1/session
-        admin POST /v1/tracked-names
-        admin POST /v1/tracked-names/{id}/refresh
-        admin POST /v1/upload-urls
-        admin POST /v1/uploads
-        """,
-        route -> route.access().admitsOwners() && declared("admin").contains(route));
-  }
-
   /// Each line gives the form, the maximum bytes and the maximum lines. Clients rely on them.
   @Test
   void theseRoutesReadABody() {

@@ -119,6 +119,13 @@ class ForwarderTest extends KuboFixture {
     assertEquals(own, response.headers().get("Access-Control-Allow-Origin"));
   }
 
+  /// These requests need no credentials, and the daemon would respond as it does to `GET`.
+  @ParameterizedTest
+  @ValueSource(strings = {"/debug/vars", "/debug/stack", "/api/v0/../../debug/vars"})
+  void optionsRequest_outsideTheCommands_isNotForwarded(String path) {
+    assertEquals(204, ask("OPTIONS", path).status());
+  }
+
   // ---- browsers
 
   @ParameterizedTest

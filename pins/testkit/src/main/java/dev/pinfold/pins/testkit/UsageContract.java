@@ -378,6 +378,8 @@ abstract class UsageContract extends ContractSection {
     Invariants.check(store);
 
     limit(alice, 300);
+    services.pins().recover(List.of(B), null, owner -> owner == bob.number());
+    assertEquals(List.of(id), failed(alice));
     services.pins().recover(B, null);
     assertEquals(PinStatus.PINNED, request(id).status());
     releaseRetentions();
