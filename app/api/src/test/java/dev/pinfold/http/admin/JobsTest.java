@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.access.TokenLimits;
+import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.auth.Right;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.pins.Command;
@@ -13,10 +16,13 @@ import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.TimedCache;
+import dev.pinfold.pins.service.Token;
+import dev.pinfold.pins.service.Tokens;
 import dev.pinfold.pins.service.Wish;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -178,6 +184,26 @@ class JobsTest {
     server.post(job + "/stop", "");
     assertEquals("stopped 200 0 0", finish(server.jobs, job));
     assertEquals(300, count("owner=*"));
+  }
+
+  @Test
+  void job_tokenRevokedOrExpired_stopsAfterItsPageAndOthersContinue() {
+    Tokens tokens = server.owners.tokens();
+    Token revoked = tokens.issue("alice", "", null, null).token();
+    Token expiring = tokens.issueForServer("carol", "pin", server.now().plusSeconds(5)).token();
+    Token kept = tokens.issue("alice", "", null, null).token();
+    List<String> jobs = new ArrayList<>();
+    for (Token token : List.of(revoked, expiring, kept)) {
+      server.askAs(new Principal("alice", Right.PIN, true, null, token.hash(), TokenLimits.NONE));
+      jobs.add(begin("{'action':'change','filter':'owner=alice','change':{'name':'other'}}"));
+    }
+    server.jobs.round();
+    tokens.revoke(revoked.hash());
+    server.pass(Duration.ofSeconds(6));
+    assertEquals(
+        List.of("stopped 200 0 0", "stopped 200 0 0", "done 300 0 0"),
+        jobs.stream().map(job -> finish(server.jobs, job)).toList());
+    assertEquals(Map.of(), server.services.registry().list("job-orders", "", 1));
   }
 
   @Test

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param restore the id of the store's last restore when the job started, or an empty string
 /// @param updated when the job last changed
 /// @param runner the server that holds the job's lease
-/// @param reason why the job failed, or null
+/// @param reason why the job failed or the server stopped it, or null
 public record Job(
     String id,
     Action action,

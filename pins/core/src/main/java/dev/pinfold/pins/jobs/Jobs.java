@@ -25,10 +25,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Stores bulk jobs and runs them round-robin, one page at a time. A job resumes after a restart or
 /// failover, or on another server of the same store. It does not resume after a restore, because
-/// the restore may have been meant to undo it.
+/// the restore may have been meant to undo it. It stops when its token is revoked or expires.
 ///
 /// Thread-safe.
 public final class Jobs implements AutoCloseable {
@@ -45,6 +46,13 @@ public final class Jobs implements AutoCloseable {
   private static final int ENDED_MAX = 200;
   private static final Duration LEASE = Duration.ofSeconds(15);
   private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+
+  /// The suffix of the ID of a job's [Authority].
+  private static final String TOKEN = "-token";
+
+  /// The hash of a job's token. It has its own record, because release 1.0.0 rejects a job or an
+  /// order with an unknown field.
+  private record Authority(String token) {}
 
   private final Services services;
   private final Registry registry;
@@ -80,8 +88,9 @@ public final class Jobs implements AutoCloseable {
 
   /// Puts a job on record.
   ///
+  /// @param token the hash of the stored token that starts it; null for other credentials
   /// @throws ProblemException `too_many_jobs`, `too_many_owners`
-  public Job begin(Order order, Job.Origin origin) {
+  public Job begin(Order order, Job.Origin origin, @Nullable String token) {
     PinStore.Tally tally = count(order.selection());
     Instant now = clock.instant();
     String id = "%012x%.8s".formatted(now.toEpochMilli(), UUID.randomUUID());
@@ -102,6 +111,9 @@ public final class Jobs implements AutoCloseable {
     synchronized (this) {
       makeRoom(origin.owner());
       RecordKind.JOB_ORDERS.put(registry, id, StateJson.write(order));
+      if (token != null) {
+        RecordKind.JOB_ORDERS.put(registry, id + TOKEN, StateJson.write(new Authority(token)));
+      }
       RecordKind.JOBS.put(registry, id, StateJson.write(job));
     }
     news.release();
@@ -120,9 +132,21 @@ public final class Jobs implements AutoCloseable {
               "too many jobs are running; wait for one to finish or stop one"));
     }
     for (Job old : all.stream().filter(job -> !job.isRunning()).skip(ENDED_MAX).toList()) {
-      RecordKind.JOB_ORDERS.remove(registry, old.id());
+      removeOrder(old);
       RecordKind.JOBS.remove(registry, old.id());
     }
+  }
+
+  private void removeOrder(Job job) {
+    RecordKind.JOB_ORDERS.remove(registry, job.id());
+    RecordKind.JOB_ORDERS.remove(registry, job.id() + TOKEN);
+  }
+
+  private boolean hasLostToken(Job job) {
+    byte[] stored = RecordKind.JOB_ORDERS.get(registry, job.id() + TOKEN);
+    return stored != null
+        && services.owners().tokens().holding(StateJson.read(stored, Authority.class).token())
+            == null;
   }
 
   private String restore() {
@@ -151,7 +175,7 @@ public final class Jobs implements AutoCloseable {
                 old == null ? null : StateJson.write(change.apply(StateJson.read(old, Job.class))));
     Job changed = record == null ? job : StateJson.read(record, Job.class);
     if (!changed.isRunning()) {
-      RecordKind.JOB_ORDERS.remove(registry, job.id());
+      removeOrder(job);
     }
     return changed;
   }
@@ -206,6 +230,11 @@ public final class Jobs implements AutoCloseable {
     }
     if (!job.runner().equals(runner)) {
       return takeOver(job);
+    }
+    if (hasLostToken(job)) {
+      String reason = "the token that started the job was revoked or has expired";
+      update(job, now -> now.ended(Job.State.STOPPED, reason, clock.instant()));
+      return false;
     }
     byte[] order = RecordKind.JOB_ORDERS.get(registry, job.id());
     if (order == null) {

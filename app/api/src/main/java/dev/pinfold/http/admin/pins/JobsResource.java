@@ -54,7 +54,8 @@ public record JobsResource(Jobs jobs, Owners owners, EditJson edits, Audit audit
     Job job =
         jobs.begin(
             order,
-            new Job.Origin(exchange.principal().owner(), only == null ? 0 : only.number(), filter));
+            new Job.Origin(exchange.principal().owner(), only == null ? 0 : only.number(), filter),
+            exchange.principal().tokenHash());
     note(exchange, AuditEvent.Kind.JOB_BEGUN, job);
     exchange.answer(202, "application/json", Json.document(json -> print(job, json)));
   }
