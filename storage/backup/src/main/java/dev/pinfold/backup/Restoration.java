@@ -17,9 +17,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
@@ -27,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -82,9 +85,27 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
       BiConsumer<Database, Restored> finish,
       Consumer<String> warnings)
       throws IOException {
+    return run(moment, directory, null, finish, warnings);
+  }
+
+  /// Like [#run(Moment, Path, BiConsumer, Consumer)], but first opens the states that the restore
+  /// abandons, one after another in the same disk space.
+  ///
+  /// @param later receives the last readable state of each timeline that continues after the
+  ///     restore point, with its time; null to read none
+  public Restored run(
+      Moment moment,
+      Path directory,
+      @Nullable BiConsumer<Database, Instant> later,
+      BiConsumer<Database, Restored> finish,
+      Consumer<String> warnings)
+      throws IOException {
     return atomically(
         directory,
         work -> {
+          if (later != null) {
+            openLater(moment, work, later, warnings);
+          }
           Restored restored = copy(moment, work, _ -> {}, warnings);
           Database.beginBranch(work, archive.timeline().greatestCommit());
           try (Database database =
@@ -93,6 +114,71 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
           }
           return restored;
         });
+  }
+
+  private void openLater(
+      Moment moment, Path work, BiConsumer<Database, Instant> later, Consumer<String> warnings)
+      throws IOException {
+    Timeline timeline = archive.timeline();
+    Part last = timeline.at(moment);
+    if (last == null) {
+      return;
+    }
+    BiPredicate<Long, Instant> isLater =
+        (commit, time) -> commit > last.end().commit() || !moment.has(time);
+    List<Timeline.Stretch> stretches =
+        timeline.stretches().reversed().stream()
+            .filter(stretch -> isLater.test(stretch.commit(), stretch.to()))
+            .toList();
+    if (stretches.isEmpty()) {
+      return;
+    }
+    require(moment);
+    Set<String> opened = new HashSet<>();
+    try (Hold _ = new Hold(archive, clock)) {
+      for (Timeline.Stretch stretch : stretches) {
+        Position end =
+            opened.contains(stretch.branch())
+                ? null
+                : copyReadable(Moment.at(stretch.to()).in(stretch.branch()), work, warnings);
+        if (end != null && isLater.test(end.commit(), end.moment())) {
+          opened.add(stretch.branch());
+          try (Database database = Database.open(work, DatabaseOptions.DEFAULT.existingOnly())) {
+            later.accept(database, end.moment());
+          }
+        }
+      }
+    }
+  }
+
+  /// Restores a point, or the last one before a damaged segment. Returns null without an intact
+  /// base backup.
+  private @Nullable Position copyReadable(Moment moment, Path work, Consumer<String> warnings)
+      throws IOException {
+    Timeline timeline = archive.timeline();
+    Consumer<ProblemException> skip =
+        e -> {
+          if (e.problem().kind() != Problem.Kind.CORRUPT) {
+            throw e;
+          }
+          warnings.accept(
+              "cannot read all changes after the restore point: " + e.problem().message());
+        };
+    for (Timeline.Route route :
+        timeline.find(moment) == null ? List.<Timeline.Route>of() : timeline.routes(moment)) {
+      Tally done = new Tally(progress, route.bytes());
+      try (Replay replay = open(route.base(), work, done)) {
+        try {
+          return replay(route, replay, moment, done, timeline);
+        } catch (ProblemException e) {
+          skip.accept(e);
+          return Position.of(replay.last());
+        }
+      } catch (ProblemException e) {
+        skip.accept(e);
+      }
+    }
+    return null;
   }
 
   /// Restores a database into a work directory, and closes it.
@@ -141,15 +227,7 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
   Restored copy(
       Moment moment, Path work, Consumer<Replay> inspect, @Nullable Consumer<String> skipped)
       throws IOException {
-    require(
-        moment,
-        (segment, times) ->
-            read(segment)
-                .read(
-                    entry -> {
-                      times.accept(entry.envelope().time());
-                      return true;
-                    }));
+    require(moment);
     try (Hold _ = new Hold(archive, clock)) {
       Timeline timeline = archive.timeline();
       Iterator<Timeline.Route> routes = timeline.routes(moment).iterator();
@@ -183,6 +261,18 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
         }
       }
     }
+  }
+
+  private void require(Moment moment) {
+    require(
+        moment,
+        (segment, times) ->
+            read(segment)
+                .read(
+                    entry -> {
+                      times.accept(entry.envelope().time());
+                      return true;
+                    }));
   }
 
   /// Reads the time of each entry of a segment.

@@ -14,6 +14,7 @@ import dev.pinfold.node.store.UnfinishedRestore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.service.RestoreMark;
+import dev.pinfold.pins.state.Revocations;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -42,7 +43,8 @@ public final class BackupRestore {
       Restoration.@Nullable Restored documents,
       @Nullable Instant pending) {}
 
-  /// Restores a point in time and suspends unpinning. The data directory must be mounted and
+  /// Restores a point in time, repeats later revocations and suspends unpinning. The data directory
+  /// must be mounted and
   /// marked by [UnfinishedRestore#begin].
   ///
   /// @param request the value of `--at` as the operator typed it, or empty
@@ -61,14 +63,17 @@ public final class BackupRestore {
     AtomicLong pins = new AtomicLong();
     AtomicReference<@Nullable Instant> pending = new AtomicReference<>();
     AtomicReference<Restoration.@Nullable Restored> documents = new AtomicReference<>();
+    Revocations revocations = new Revocations();
     Restoration.Restored restored =
         from.run(
             moment,
             config.databaseDirectory(),
+            (later, time) -> revocations.add(new DocumentRegistry(later), time),
             (database, found) -> {
               check.accept(database);
               pins.set(new PastRequests(database, config).pins());
               Registry registry = new DocumentRegistry(database);
+              revocations.apply(registry, warnings);
               RestoreMark.set(registry, found.time(), role);
               if (withDocuments) {
                 try {

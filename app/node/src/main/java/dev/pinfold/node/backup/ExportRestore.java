@@ -18,6 +18,7 @@ import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.UnfinishedRestore;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.service.RestoreMark;
+import dev.pinfold.pins.state.Revocations;
 import dev.pinfold.pins.state.StateImport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -83,6 +84,7 @@ public record ExportRestore(
     keepServersOut();
     try (Archive archive = Archives.open(Objects.requireNonNull(config.backup()))) {
       KeyspacePoint point = choose(archive, moment, warnings);
+      Revocations revocations = revocationsAfter(point, archive, moment);
       try (Backends backends = backends();
           InputStream in = point.open(archive)) {
         Backend into =
@@ -92,6 +94,7 @@ public record ExportRestore(
         Runnable finish =
             () -> {
               check(into, backends);
+              revocations.apply(into.registry(), warnings);
               if (withDocuments) {
                 markDocuments(archive, moment, into);
               }
@@ -101,6 +104,19 @@ public record ExportRestore(
         return new Restored(point, pins);
       }
     }
+  }
+
+  private Revocations revocationsAfter(KeyspacePoint point, Archive archive, Moment moment)
+      throws IOException {
+    Revocations revocations = new Revocations();
+    KeyspacePoint last =
+        moment.equals(Moment.NEWEST) ? point : choose(archive, Moment.NEWEST, warnings);
+    if (last.time().isAfter(point.time())) {
+      try (InputStream in = last.open(archive)) {
+        revocations.add(in, last.complete());
+      }
+    }
+    return revocations;
   }
 
   private void markDocuments(Archive archive, Moment moment, Backend into) {

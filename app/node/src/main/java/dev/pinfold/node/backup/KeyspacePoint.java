@@ -49,6 +49,11 @@ public record KeyspacePoint(Export export, Instant time) {
         : ChangeArchive.timeOf(head.covered());
   }
 
+  /// Returns the time up to which every change is included.
+  Instant complete() {
+    return time.equals(export.ended()) ? export.began() : time;
+  }
+
   /// Opens the lines for [dev.pinfold.pins.state.StateImport].
   InputStream open(Archive archive) throws IOException {
     InputStream full = export.open(archive);

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.egress;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.ErrorCodes;
@@ -60,7 +61,12 @@ public final class OwnerGateways {
 
   /// Returns the key that signs an owner's links, or an empty string if it is not created yet.
   public String linkKey(int owner) {
-    return stored(owner).path(KEY).asText();
+    return linkKey(stored(owner));
+  }
+
+  /// Returns the link key in an owner's stored record.
+  public static String linkKey(JsonNode record) {
+    return record.path(KEY).asText();
   }
 
   /// Returns the number of the owner with this lowercase host name, or 0.

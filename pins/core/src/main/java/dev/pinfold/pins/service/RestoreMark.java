@@ -10,6 +10,7 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -24,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class RestoreMark {
 
-  private static final String ID = "restored";
+  /// The ID of the mark in [RecordKind#SERVER].
+  public static final String ID = "restored";
+
   private static final JsonMapper JSON = new JsonMapper();
 
   /// A restore.
@@ -62,8 +65,12 @@ public final class RestoreMark {
     set(registry, moment, Role.COPY);
   }
 
-  /// Marks a store that does not serve yet.
+  /// Marks a store that does not serve yet. It deletes the upload URLs and sessions, because any of
+  /// them may have been used or ended since.
   public static void set(Registry registry, Instant moment, Role role) {
+    for (RecordKind kind : List.of(RecordKind.UPLOAD_URLS, RecordKind.SESSIONS)) {
+      kind.forEach(registry, (id, _) -> kind.remove(registry, id));
+    }
     Peers.withdrawConfirmations(registry, moment);
     RecordKind.SERVER.put(
         registry,
@@ -150,16 +157,20 @@ public final class RestoreMark {
     reload();
   }
 
+  /// Returns the restore that a stored mark describes.
+  public static Restore decode(JsonNode mark) {
+    return new Restore(
+        mark.path("id").asText(),
+        Instant.parse(mark.path("moment").asText()),
+        mark.path("held").asBoolean());
+  }
+
   /// Reads the mark from the store.
   public synchronized void reload() {
     byte[] stored = RecordKind.SERVER.get(registry, ID);
     if (stored != null) {
       JsonNode json = RecordJson.read(stored);
-      last =
-          new Restore(
-              json.path("id").asText(),
-              Instant.parse(json.path("moment").asText()),
-              json.path("held").asBoolean());
+      last = decode(json);
       role =
           Role.valueOf(json.path("role").asText(Role.REPLACEMENT.word()).toUpperCase(Locale.ROOT));
     }

@@ -286,7 +286,8 @@ public final class Tokens {
     return all(token -> token.owner() == null);
   }
 
-  List<Token> all(Predicate<Token> wanted) {
+  /// Returns the matching tokens, including expired ones.
+  public List<Token> all(Predicate<Token> wanted) {
     List<Token> all = new ArrayList<>();
     SortedMap<String, byte[]> page = RecordKind.TOKENS.list(registry, "", PAGE);
     while (!page.isEmpty()) {
