@@ -7,16 +7,24 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/// File system helpers for durable writes and for deleting files.
+/// File system helpers for durable writes, private files and deleting files. A file with
+/// credentials or tenants' data is created private, or inside a private directory.
 public final class Disk {
+
+  private static final String DIRECTORY = "rwx------";
 
   private Disk() {}
 
@@ -43,19 +51,50 @@ public final class Disk {
       return;
     }
     try {
-      if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-        Files.createDirectory(
-            directory,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-      } else {
-        Files.createDirectory(directory);
-      }
+      Files.createDirectory(directory, permissions(directory, DIRECTORY));
     } catch (FileAlreadyExistsException e) {
       if (!Files.isDirectory(directory)) {
         throw e;
       }
     }
     sync(directory.resolve(".."));
+  }
+
+  /// Creates a directory and its missing parents, which only their owner can access.
+  public static Path makeDirectories(Path directory) throws IOException {
+    return Files.createDirectories(directory, permissions(directory, DIRECTORY));
+  }
+
+  /// Opens a file for writing. If the options create it, only its owner can access it.
+  public static FileChannel openPrivate(Path file, OpenOption... options) throws IOException {
+    Set<OpenOption> all = new HashSet<>(List.of(options));
+    all.add(StandardOpenOption.WRITE);
+    return FileChannel.open(file, all, permissions(file, "rw-------"));
+  }
+
+  /// Creates an empty file that only its owner can access. It must not exist.
+  public static Path createPrivate(Path file) throws IOException {
+    openPrivate(file, StandardOpenOption.CREATE_NEW).close();
+    return file;
+  }
+
+  /// Restricts a directory that a library has created to its owner.
+  public static void restrict(Path directory) throws IOException {
+    if (hasPermissions(directory)) {
+      Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString(DIRECTORY));
+    }
+  }
+
+  private static boolean hasPermissions(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+
+  private static FileAttribute<?>[] permissions(Path path, String text) {
+    return hasPermissions(path)
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text))
+        }
+        : new FileAttribute<?>[0];
   }
 
   /// Deletes a directory recursively, if it exists.

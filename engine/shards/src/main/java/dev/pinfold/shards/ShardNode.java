@@ -1,5 +1,6 @@
 package dev.pinfold.shards;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
@@ -26,7 +27,6 @@ import dev.pinfold.shards.wire.RetryableErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -210,7 +210,7 @@ public final class ShardNode implements AutoCloseable {
 
   private void start() {
     try {
-      Files.createDirectories(options.directory());
+      Disk.makeDirectories(options.directory());
       guard.load();
       ShardSurvivor.requireNotInterrupted(options);
       SavedMap stored = SavedMap.read(options);

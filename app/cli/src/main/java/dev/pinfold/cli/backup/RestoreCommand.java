@@ -333,7 +333,7 @@ public final class RestoreCommand implements Callable<Integer> {
     // Prefer the data directory, because the system's temporary directory may be too small.
     Path aside =
         place != null || Files.isWritable(config.data())
-            ? Files.createTempDirectory(Files.createDirectories(config.data()), "past-pins-")
+            ? Files.createTempDirectory(Disk.makeDirectories(config.data()), "past-pins-")
             : Files.createTempDirectory("past-pins-");
     try {
       if (!Export.list(opened).isEmpty()) {

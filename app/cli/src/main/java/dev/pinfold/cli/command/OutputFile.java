@@ -1,5 +1,6 @@
 package dev.pinfold.cli.command;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.ProblemException;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -8,11 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /// A line-oriented output file, gzip-compressed if its name ends in `.gz`. I/O errors become
-/// problems that name the file.
+/// problems that name the file. A new or replaced file is private, because it lists pins or
+/// documents.
 ///
 /// Not thread-safe.
 public final class OutputFile implements AutoCloseable {
@@ -28,6 +31,13 @@ public final class OutputFile implements AutoCloseable {
     this.file = file;
     this.part = part;
     try {
+      if (part != null) {
+        // The file of an interrupted run may have wider permissions.
+        Files.deleteIfExists(part);
+        Disk.createPrivate(part);
+      } else if (Files.notExists(file)) {
+        Disk.openPrivate(file, StandardOpenOption.CREATE).close();
+      }
       OutputStream raw =
           new BufferedOutputStream(Files.newOutputStream(part == null ? file : part), BUFFER_BYTES);
       if (Terminal.isTerminal(file)) {

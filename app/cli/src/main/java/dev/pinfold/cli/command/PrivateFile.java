@@ -3,19 +3,15 @@ package dev.pinfold.cli.command;
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 
 /// Writes files that contain secrets. They are created readable by their owner only.
 public final class PrivateFile {
@@ -29,12 +25,8 @@ public final class PrivateFile {
   ///
   /// @throws ProblemException `file_exists` or another file error
   public static void write(Path file, String text) {
-    try (var out =
-        Files.newByteChannel(
-            file,
-            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            rights("rw-------"))) {
-      out.write(StandardCharsets.UTF_8.encode(text));
+    try {
+      Files.writeString(Disk.createPrivate(file), text);
     } catch (IOException e) {
       throw new ProblemException(Failures.file(file.toString(), e), e);
     }
@@ -83,18 +75,10 @@ public final class PrivateFile {
   public static void folder(Path folder) {
     try {
       if (!Files.isDirectory(folder)) {
-        Files.createDirectories(folder, rights("rwx------"));
+        Disk.makeDirectories(folder);
       }
     } catch (IOException e) {
       throw new ProblemException(Failures.file(folder.toString(), e), e);
     }
-  }
-
-  private static FileAttribute<?>[] rights(String rights) {
-    return HAS_RIGHTS
-        ? new FileAttribute<?>[] {
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(rights))
-        }
-        : new FileAttribute<?>[0];
   }
 }

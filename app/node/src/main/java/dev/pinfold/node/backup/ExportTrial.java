@@ -26,7 +26,6 @@ import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.state.StateImport;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -86,13 +85,13 @@ public record ExportTrial(NodeConfig config, Archive archive) {
       KeyspacePoint point, Path scratch, @Nullable MovablePinStore live, LongConsumer progress)
       throws IOException {
     Disk.deleteTree(scratch);
-    Files.createDirectories(scratch);
+    Disk.makeDirectories(scratch);
     try (Database database = restore(point, scratch, progress)) {
       Verification.check(database, _ -> stopIfInterrupted());
       MovablePinStore copy = backend(database).pins();
       if (live != null) {
         Export export = point.export();
-        Instant included = point.time().equals(export.ended()) ? export.began() : point.time();
+        Instant included = point.complete();
         for (List<Pin> page = PinBatches.page(live, null, PAGE);
             !page.isEmpty();
             page = PinBatches.page(live, page.getLast().cid(), PAGE)) {

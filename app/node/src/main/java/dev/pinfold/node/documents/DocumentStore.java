@@ -17,7 +17,6 @@ import dev.pinfold.shards.Volumes;
 import dev.pinfold.shards.router.Bootstrap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -127,7 +126,7 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
   private static NodeOptions nodeOptions(NodeConfig config, ShardsConfig shards) {
     Path directory = shardsDirectory(config);
     try { // A server on CQL may have no data directory yet.
-      Files.createDirectories(config.data());
+      Disk.makeDirectories(config.data());
       Disk.makeDirectory(directory);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

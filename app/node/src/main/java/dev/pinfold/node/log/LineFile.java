@@ -1,5 +1,6 @@
 package dev.pinfold.node.log;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.Threads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -122,7 +123,7 @@ public final class LineFile implements AutoCloseable {
       rename();
     }
     try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+        Disk.openPrivate(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
       long before = channel.size();
       ByteBuffer left = ByteBuffer.wrap(lines);
       try {

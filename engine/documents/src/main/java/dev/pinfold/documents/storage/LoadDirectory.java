@@ -47,7 +47,7 @@ public final class LoadDirectory implements AutoCloseable {
     this.source = source;
     try {
       verifyFree();
-      Files.createDirectories(work.resolve("..").normalize(), Store.OWN);
+      Disk.makeDirectories(work.resolve("..").normalize());
       Disk.makeDirectory(work);
       this.lock = DirectoryLock.of(work);
     } catch (IOException e) {

@@ -1,14 +1,13 @@
 package dev.pinfold.documents.storage;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,14 +48,6 @@ public final class Store implements Tables, AutoCloseable {
   static {
     RocksDB.loadLibrary();
   }
-
-  /// A new database is for its user alone, where files have such rights.
-  static final FileAttribute<?>[] OWN =
-      FileSystems.getDefault().supportedFileAttributeViews().contains("posix")
-          ? new FileAttribute<?>[] {
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
-          }
-          : new FileAttribute<?>[0];
 
   /// Behind the keys of all commits.
   private static final byte[] NO_CHANGE = {(byte) 0xFF};
@@ -249,7 +240,7 @@ public final class Store implements Tables, AutoCloseable {
 
   private static DirectoryLock lock(Path directory) {
     try {
-      Files.createDirectories(directory, OWN);
+      Disk.makeDirectories(directory);
       return DirectoryLock.of(directory);
     } catch (IOException e) {
       throw StorageFailure.unwritable(directory, e);
@@ -626,8 +617,20 @@ public final class Store implements Tables, AutoCloseable {
     }
     try (Checkpoint checkpoint = Checkpoint.create(open())) {
       byte[] reached = mark.content();
-      checkpoint.createCheckpoint(target.toString());
-      Files.write(target.resolve(SyncMark.NAME), reached);
+      // RocksDB creates its directory with the default permissions, so it works in a private one.
+      Path staging = target.resolveSibling(target.getFileName() + ".tmp");
+      Path made = staging.resolve("checkpoint");
+      Disk.deleteTree(staging);
+      Disk.makeDirectory(staging);
+      try {
+        checkpoint.createCheckpoint(made.toString());
+        Files.write(made.resolve(SyncMark.NAME), reached);
+        Disk.restrict(made);
+        Files.move(made, target, StandardCopyOption.ATOMIC_MOVE);
+        Disk.sync(target.resolve(".."));
+      } finally {
+        Disk.deleteTree(staging);
+      }
     } catch (RocksDBException e) {
       throw StorageFailure.of(e, "create a checkpoint in " + target);
     } catch (IOException e) {

@@ -65,7 +65,7 @@ final class ParquetCopy implements Copy {
       history.save();
     }
     Disk.deleteTree(scratch);
-    Files.createDirectories(scratch);
+    Disk.makeDirectories(scratch);
     this.duck = new Duck(scratch, 1);
     // DuckDB can limit the bytes of a row group only without this guarantee.
     duck.run("SET preserve_insertion_order = false");

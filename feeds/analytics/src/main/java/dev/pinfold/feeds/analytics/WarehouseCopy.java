@@ -56,7 +56,7 @@ final class WarehouseCopy implements Copy {
     this.scratch = scratch;
     this.buffer = scratch.resolve("rows.ndjson");
     Disk.deleteTree(scratch);
-    Files.createDirectories(scratch);
+    Disk.makeDirectories(scratch);
     this.duck = new Duck(scratch, 1);
   }
 

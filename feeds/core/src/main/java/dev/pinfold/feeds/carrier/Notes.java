@@ -100,7 +100,7 @@ public interface Notes {
     public synchronized byte[] update(Kind kind, Function<byte @Nullable [], byte[]> change) {
       byte[] changed = change.apply(get(kind));
       try {
-        Files.createDirectories(directory);
+        Disk.makeDirectories(directory);
         Disk.replace(directory.resolve(kind.storedName + ".json"), changed);
       } catch (IOException e) {
         throw new UncheckedIOException(e);

@@ -65,7 +65,7 @@ public final class DirectoryTarget implements Target {
       Disk.makeDirectory(root.resolve(folder.subpath(root.getNameCount(), depth)));
     }
     try {
-      try (FileOutputStream out = new FileOutputStream(incoming.toFile())) {
+      try (FileOutputStream out = new FileOutputStream(Disk.createPrivate(incoming).toFile())) {
         out.write(bytes, 0, length);
         out.getFD().sync();
       }

@@ -9,7 +9,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -91,9 +90,7 @@ final class KeyVersions {
   private void write(Path target, KeyBytes key) throws IOException {
     Path partial = directory.resolve("partial");
     Files.deleteIfExists(partial);
-    Files.createFile(
-        partial,
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Disk.createPrivate(partial);
     byte[] digits = Keys.hex(key.bytes());
     try {
       Files.write(partial, digits, LinkOption.NOFOLLOW_LINKS);

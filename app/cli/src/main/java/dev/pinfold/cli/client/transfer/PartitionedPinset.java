@@ -1,5 +1,6 @@
 package dev.pinfold.cli.client.transfer;
 
+import dev.pinfold.base.Disk;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -88,7 +89,7 @@ record PartitionedPinset(Path directory) {
     Writer(PartitionedPinset parts) throws IOException {
       this.parts = parts;
       parts.delete();
-      Files.createDirectories(parts.directory());
+      Disk.makeDirectories(parts.directory());
     }
 
     void add(String cid, String pin) {

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.client.transfer;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -40,7 +41,7 @@ final class TakeoverState implements AutoCloseable {
   /// @throws ProblemException `state_in_use`, `other_state`
   static TakeoverState open(
       Path directory, String between, Map<String, @Nullable Object> parameters) throws IOException {
-    Files.createDirectories(directory);
+    Disk.makeDirectories(directory);
     FileChannel lock =
         FileChannel.open(
             directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -51,7 +51,7 @@ final class SsTableSink implements RowSink {
     this.codec = codec;
     this.keyspace = keyspace;
     this.output = directory(options, keyspace).toAbsolutePath();
-    Files.createDirectories(output);
+    Disk.makeDirectories(output);
     Disk.deleteTree(output.resolve(TEMPORARY));
     this.writer = WriterProcess.start(options, work);
   }
