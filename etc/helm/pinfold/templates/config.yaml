@@ -3,6 +3,9 @@ data: /var/lib/pinfold
 admin.token-file: admin.token
 admin.join-token-file: join.token
 cluster.credentials-file: users.yaml
+{{- if not .Values.existingSecrets.credentials }}
+webhooks.key-file: webhooks.key
+{{- end }}
 {{- range $api, $port := include "pinfold.apis" . | fromYaml }}
 {{ $api }}.enabled: true
 {{ $api }}.listen: 0.0.0.0:{{ $port }}

@@ -5,6 +5,7 @@
 {{- $new := dict
   "admin.token" (randAlphaNum 43)
   "join.token" (randAlphaNum 43)
+  "webhooks.key" (sha256sum (randAlphaNum 64))
   "kubo.token" (print "bearer:" (randAlphaNum 43))
   "users.yaml" (printf "cluster: %q\n" $password)
   "cluster.credentials" (print "cluster:" $password) }}

@@ -563,6 +563,7 @@ public final class ErrorCodes {
   public static final String WEAK_PASSPHRASE = "weak_passphrase";
   public static final String WEBHOOK_ADDRESS_NOT_ALLOWED = "webhook_address_not_allowed";
   public static final String WEBHOOK_DISABLED = "webhook_disabled";
+  public static final String WEBHOOK_KEY_MISSING = "webhook_key_missing";
   public static final String WEBHOOK_NOT_FOUND = "webhook_not_found";
   public static final String WEBHOOK_SUSPENDED = "webhook_suspended";
   public static final String WRONG_PASSPHRASE = "wrong_passphrase";

@@ -15,7 +15,6 @@ import dev.pinfold.http.Router;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.LocalResource;
 import dev.pinfold.http.admin.parts.ClusterResource;
-import dev.pinfold.http.admin.parts.Membership;
 import dev.pinfold.http.admin.parts.NetworkResource;
 import dev.pinfold.http.transport.Transport;
 import dev.pinfold.http.uploads.PartDirectory;
@@ -50,6 +49,7 @@ import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.UnfinishedRestore;
 import dev.pinfold.node.uploads.UploadsPart;
 import dev.pinfold.node.volume.LocalVolume;
+import dev.pinfold.node.webhooks.KeyFile;
 import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.access.ServicesReader;
 import dev.pinfold.pins.documents.DocumentPinStore;
@@ -105,7 +105,7 @@ final class ClusterMember implements Deployment, Tenant {
   private final MemberAlerts alerts;
   private final ReplicaReader replica = new ReplicaReader();
   private final @Nullable DocumentStore documents;
-  private final Membership membership;
+  private final MemberPort membership;
   private final Relay relay;
   private final Apis fronts;
   private final List<Listener> listeners;
@@ -144,7 +144,8 @@ final class ClusterMember implements Deployment, Tenant {
             member,
             process.certificates(),
             SharedSettings.of(config, config, Server.TAKEN),
-            () -> shardsReady);
+            () -> shardsReady,
+            () -> KeyFile.digestOf(config.webhooks().activeKeyFile()));
     closing.add("member alerts", alerts::close);
     closing.add("bootstrap", () -> stopping = true);
     ShardsConfig shards = config.shards();

@@ -2,7 +2,6 @@ package dev.pinfold.node;
 
 import dev.pinfold.gateway.Gateway;
 import dev.pinfold.gateway.Takedowns;
-import dev.pinfold.http.admin.parts.Membership;
 import dev.pinfold.http.uploads.RemoteParts;
 import dev.pinfold.node.backup.BackupHomes;
 import dev.pinfold.node.backup.BackupPart;
@@ -15,6 +14,7 @@ import dev.pinfold.node.feeds.FeedsPart;
 import dev.pinfold.node.feeds.SearchIndex;
 import dev.pinfold.node.gateway.GatewayHostsPart;
 import dev.pinfold.node.lifecycle.Closing;
+import dev.pinfold.node.member.MemberPort;
 import dev.pinfold.node.member.ReplicationPart;
 import dev.pinfold.node.network.NetworkPart;
 import dev.pinfold.node.network.NodeNetwork;
@@ -44,7 +44,7 @@ public final class Parts {
   /// directory, and the backup must outlive the feeds to archive their last positions. The content
   /// backup needs the loaded denylist before it restores anything.
   static List<Part> of(
-      @Nullable Membership membership,
+      @Nullable MemberPort membership,
       @Nullable NodeNetwork network,
       @Nullable SearchIndex index,
       @Nullable LocalVolume volume,
@@ -61,7 +61,7 @@ public final class Parts {
         new DenylistPart(),
         new ContentBackupPart(),
         new UploadsPart(members),
-        new WebhooksPart(),
+        new WebhooksPart(membership == null ? null : membership.memberAlerts()::lackingWebhookKey),
         new TrackingPart(),
         new GatewayHostsPart(fleet),
         new ServerInfoPart());

@@ -127,7 +127,8 @@ class NodeOnCqlTest {
       Jobs jobs = node.leader().jobs();
       jobs.begin(
           new Order(Action.REMOVE, new Order.Matching(drafts, Instant.now()), SpecEdit.NONE),
-          new Job.Origin("operator", 0, ""));
+          new Job.Origin("operator", 0, ""),
+          null);
       while (jobs.all().getFirst().state() == Job.State.RUNNING) {
         Thread.sleep(100);
       }

@@ -120,6 +120,7 @@ final class ClusterFolder {
   private void createSecrets() throws IOException {
     PrivateFile.folder(directory);
     shared.writeToken();
+    shared.writeWebhookKey();
     shared.writeUser();
     shared.openAuthority(now);
     if (!Files.exists(joinToken())) {
@@ -156,6 +157,10 @@ final class ClusterFolder {
             shared.authority(),
             joinToken())) {
       copy(file, own);
+    }
+    // The directory of a cluster from release 1.0.0 has none.
+    if (Files.exists(shared.webhookKey())) {
+      copy(shared.webhookKey(), own);
     }
     ServerFolder server = new ServerFolder(own.resolve(CONFIGURATION));
     List<String> certificate =

@@ -113,6 +113,7 @@ public final class InitCommand implements Callable<Integer> {
     Map<String, String> given = given(file);
     ServerFolder server = new ServerFolder(file);
     server.writeToken();
+    server.writeWebhookKey();
     Path credentials = writeCredentials(server, migrated);
     Map<String, String> asked = overrides();
     Map<String, String> more = migrated == null ? selfHealing() : server.write(migrated);

@@ -3,6 +3,8 @@ package dev.pinfold.cli.setup;
 import dev.pinfold.base.tls.Authority;
 import dev.pinfold.cli.command.PrivateFile;
 import dev.pinfold.cli.servicejson.ServerSettings;
+import dev.pinfold.node.config.WebhooksConfig;
+import dev.pinfold.node.webhooks.KeyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +60,17 @@ record ServerFolder(Path configuration) {
   void writeToken() {
     if (!Files.exists(token())) {
       write(token(), secret() + "\n");
+    }
+  }
+
+  Path webhookKey() {
+    return configuration.resolveSibling(WebhooksConfig.KEY_FILE_NAME);
+  }
+
+  /// Creates the key that encrypts webhook secrets, unless it exists.
+  void writeWebhookKey() {
+    if (!Files.exists(webhookKey())) {
+      write(webhookKey(), KeyFile.generate());
     }
   }
 
@@ -164,6 +177,9 @@ record ServerFolder(Path configuration) {
     for (String listener : encrypted) {
       keys.put(listener + ".tls.certificate-file", certificate.get(0));
       keys.put(listener + ".tls.key-file", certificate.get(1));
+    }
+    if (Files.exists(webhookKey())) {
+      keys.put(WebhooksConfig.KEY_FILE_SETTING, WebhooksConfig.KEY_FILE_NAME);
     }
     keys.putAll(more);
     return keys;

@@ -175,7 +175,7 @@ class RestoredCopyTest {
   void anExportAfterAnOwnersRemovalHasNeitherItsSecretsNorItsPinNames() {
     try (RunningServer server = start("original")) {
       awaitWebhook(server);
-      List<String> secrets = List.of("whsec_", receiver.url(), "private-name");
+      List<String> secrets = List.of("encrypted:", receiver.url(), "private-name");
       assertTrue(secrets.stream().allMatch(succeed(server.run("export", "--all"))::contains));
       succeed(server.run("owner", "rm", "alice", "--with-pins"));
       POLL.until(

@@ -22,7 +22,9 @@ public record RunningServer(Server server) implements AutoCloseable {
     for (String api : new String[] {"cluster", "pinning", "admin"}) {
       keys.putIfAbsent(api + ".listen", "127.0.0.1:0");
     }
-    return new RunningServer(Server.start(NodeConfig.read(null, Map.of(), keys), peers));
+    Map<String, String> environment =
+        Map.of("XDG_CONFIG_HOME", data.toAbsolutePath().resolveSibling("user-config").toString());
+    return new RunningServer(Server.start(NodeConfig.read(null, environment, keys), peers));
   }
 
   /// Runs a command on it.

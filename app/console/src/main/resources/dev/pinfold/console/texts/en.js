@@ -128,6 +128,7 @@ export default {
   'alert.not_started': 'failed to start.',
   'alert.webhook_failing': 'a receiver is not accepting messages.',
   'alert.webhook_events_missed': 'some events were not delivered.',
+  'alert.webhook_key': 'the key that encrypts secrets is missing.',
   'alert.webhooks_stalled': 'delivery has stalled.',
   'alert.denylist_invalid': 'a file cannot be loaded.',
   'alert.peer_gateway_unusable': 'the gateway cannot read from this peer.',

@@ -128,6 +128,7 @@ export default {
   'alert.not_started': 'не удалось запустить.',
   'alert.webhook_failing': 'получатель не принимает сообщения.',
   'alert.webhook_events_missed': 'часть событий не доставлена.',
+  'alert.webhook_key': 'нет ключа шифрования секретов.',
   'alert.webhooks_stalled': 'доставка остановилась.',
   'alert.denylist_invalid': 'не удаётся загрузить файл.',
   'alert.peer_gateway_unusable': 'шлюз не может читать с этого узла.',

@@ -46,14 +46,16 @@ public record ClientProfile(
   /// Returns the path of the user's profiles file. `PINFOLD_PROFILES` overrides the default.
   public static Path file(Map<String, String> environment) {
     String named = environment.getOrDefault("PINFOLD_PROFILES", "");
-    if (!named.isEmpty()) {
-      return Path.of(named);
-    }
+    return named.isEmpty() ? folder(environment).resolve("profiles.yaml") : Path.of(named);
+  }
+
+  /// Returns Pinfold's directory in the user's configuration directory.
+  static Path folder(Map<String, String> environment) {
     // The XDG Base Directory Specification says to ignore relative paths.
     String configuration = environment.getOrDefault("XDG_CONFIG_HOME", "");
     Path home = Path.of(environment.getOrDefault("HOME", System.getProperty("user.home", "")));
     Path folder = configuration.startsWith("/") ? Path.of(configuration) : home.resolve(".config");
-    return folder.resolve("pinfold").resolve("profiles.yaml");
+    return folder.resolve("pinfold");
   }
 
   /// Reads a profiles file. Returns an empty map if the file does not exist.

@@ -234,7 +234,7 @@ public record NodeConfig(
             CqlStoreConfig.read(reader),
             FeedsConfig.read(reader, layers.feeds()),
             CachesConfig.read(reader, store),
-            WebhooksConfig.read(reader),
+            WebhooksConfig.read(reader, layers.environment()),
             LimitsConfig.readTracking(reader),
             reader.get(Settings.DENYLIST_FILES),
             reader.privateFiles(),

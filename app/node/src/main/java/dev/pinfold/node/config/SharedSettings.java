@@ -69,6 +69,8 @@ public final class SharedSettings {
           "redis.user",
           "redis.secret-file",
           "http-cache.purge-secret-file",
+          // Members compare the file itself, which is also possible during an upgrade.
+          WebhooksConfig.KEY_FILE_SETTING,
           // The alert "versions" compares the formats in effect.
           "store-format");
 

@@ -1,6 +1,7 @@
 package dev.pinfold.node.member;
 
 import dev.pinfold.base.PeriodicTask;
+import dev.pinfold.node.config.WebhooksConfig;
 import dev.pinfold.node.role.CertificateMonitor;
 import dev.pinfold.replication.ClusterStatus;
 import dev.pinfold.replication.Member;
@@ -15,10 +16,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,15 +45,18 @@ public final class MemberAlerts implements AutoCloseable {
   /// @param settings the digests of the shared settings by key
   /// @param chain the member's certificate and its issuers, in DER
   /// @param shardsReady whether the member's shard replicas have caught up since its start
+  /// @param webhookKey the digest of the webhook key file; null on release 1.0.0
   private record Metadata(
       Map<String, String> settings,
       List<String> certificateAlerts,
       List<byte[]> chain,
-      boolean shardsReady) {}
+      boolean shardsReady,
+      @Nullable String webhookKey) {}
 
   private final Member member;
   private final CertificateMonitor certificates;
   private final BooleanSupplier shardsReady;
+  private final Supplier<String> webhookKey;
   private final PeriodicTask task =
       new PeriodicTask(
           Thread.ofPlatform().daemon().name("member-alerts"),
@@ -64,11 +71,14 @@ public final class MemberAlerts implements AutoCloseable {
 
   /// @param settings the result of [SharedSettings#of]
   /// @param shardsReady returns whether this member's shard replicas have caught up; must not block
+  /// @param webhookKey returns the digest of this member's webhook key file
   public MemberAlerts(
       Member member,
       CertificateMonitor certificates,
       Map<String, Object> settings,
-      BooleanSupplier shardsReady) {
+      BooleanSupplier shardsReady,
+      Supplier<String> webhookKey) {
+    this.webhookKey = webhookKey;
     this.member = member;
     this.shardsReady = shardsReady;
     this.certificates = certificates;
@@ -98,6 +108,17 @@ public final class MemberAlerts implements AutoCloseable {
     return others.values().stream().anyMatch(Metadata::shardsReady);
   }
 
+  /// Returns the other members that have not published this digest of their webhook key file.
+  public List<String> lackingWebhookKey(String digest) {
+    ClusterStatus status = member.status();
+    SortedMap<String, Metadata> members = published(status);
+    members.values().removeIf(state -> !digest.equals(state.webhookKey()));
+    return status.members().stream()
+        .map(ClusterStatus.Seen::name)
+        .filter(name -> !name.equals(status.self().name()) && !members.containsKey(name))
+        .toList();
+  }
+
   private Duration publish() throws CertificateException {
     ClusterStatus status = member.status();
     SortedMap<String, Metadata> members = published(status);
@@ -120,7 +141,13 @@ public final class MemberAlerts implements AutoCloseable {
     }
     metadata =
         new String(
-            Wire.encode(new Metadata(digests.compute(), alerts, chain, shardsReady.getAsBoolean())),
+            Wire.encode(
+                new Metadata(
+                    digests.compute(),
+                    alerts,
+                    chain,
+                    shardsReady.getAsBoolean(),
+                    webhookKey.get())),
             StandardCharsets.UTF_8);
     List<String> differences = differences(members);
     if (!differences.isEmpty() && !differences.equals(logged)) {
@@ -156,7 +183,14 @@ public final class MemberAlerts implements AutoCloseable {
 
   private static List<String> differences(SortedMap<String, Metadata> members) {
     SortedMap<String, Map<String, String>> settings = new TreeMap<>();
-    members.forEach((name, state) -> settings.put(name, state.settings()));
+    members.forEach(
+        (name, state) -> {
+          Map<String, String> digests = new TreeMap<>(state.settings());
+          digests.put(
+              WebhooksConfig.KEY_FILE_SETTING,
+              Objects.requireNonNullElse(state.webhookKey(), SettingDigests.UNKNOWN));
+          settings.put(name, digests);
+        });
     return SettingDigests.differences(settings);
   }
 

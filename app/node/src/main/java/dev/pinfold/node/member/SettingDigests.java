@@ -41,8 +41,9 @@ import java.util.stream.Collectors;
 ///
 /// Not thread-safe.
 final class SettingDigests {
-  /// Replaces the digest of an unreadable backup key, which the alert `degraded` reports.
-  private static final String UNKNOWN = "";
+  /// A digest that is not compared, such as that of an unreadable backup key, which the alert
+  /// `degraded` reports.
+  static final String UNKNOWN = "";
 
   private static final String DEFAULT = "default";
   private static final String UNREADABLE = "unreadable";

@@ -272,7 +272,7 @@ public final class Backends implements Mover.Opener, AutoCloseable {
   }
 
   /// Returns the name that identifies this node among those that share a CQL database.
-  private static String name() {
+  public static String name() {
     return host() + "/" + ProcessHandle.current().pid();
   }
 

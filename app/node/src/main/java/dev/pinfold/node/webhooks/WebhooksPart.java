@@ -1,6 +1,7 @@
 package dev.pinfold.node.webhooks;
 
 import dev.pinfold.base.access.AddressPolicy;
+import dev.pinfold.cql.pins.CqlPinStore;
 import dev.pinfold.feeds.webhooks.Dispatcher;
 import dev.pinfold.feeds.webhooks.DispatcherStatus;
 import dev.pinfold.feeds.webhooks.Webhooks;
@@ -15,6 +16,8 @@ import dev.pinfold.node.doctor.Finding;
 import dev.pinfold.node.doctor.RunningServer;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.part.Part;
+import dev.pinfold.node.store.Backends;
+import dev.pinfold.node.store.Store;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.move.Serving;
 import dev.pinfold.pins.service.Services;
@@ -24,9 +27,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Webhooks for the events of owners.
-public final class WebhooksPart implements Part {
+///
+/// @param members null unless a cluster member is running in this process
+public record WebhooksPart(@Nullable OtherServers members) implements Part {
 
   private static final String SOURCE = "webhooks";
   private static final Duration GAP_ALERT = Duration.ofHours(1);
@@ -41,34 +47,54 @@ public final class WebhooksPart implements Part {
     return context -> start(config.webhooks(), context);
   }
 
-  private static Running start(WebhooksConfig config, Context context) {
+  private Running start(WebhooksConfig config, Context context) {
     Services services = context.store().services();
     Serving serving = context.store().mover().serving();
     Supplier<MovablePinStore> stores = () -> serving.now().pins();
     HttpTransport transport =
         new HttpTransport(new AddressPolicy(config.allowedNetworks()), config.timeout());
     context.closing().add("webhook client", transport::close);
+    WebhookKeys keys =
+        new WebhookKeys(
+            context.store().config(), services.registry(), otherServers(context.store()));
     Dispatcher dispatcher =
         new Dispatcher(
             services,
             stores,
             () -> serving.name().equals(StoreKind.CQL.word()),
             transport,
+            keys,
             config.delivery());
     context.closing().add("webhooks", dispatcher::close);
     dispatcher.start();
-    Webhooks webhooks = new Webhooks(services, stores, transport);
+    Webhooks webhooks = new Webhooks(services, stores, transport, keys);
     services.departures().onRemoval(webhooks::removeAll);
     services.quotaEvents().listen(webhooks::quotaExceeded);
     return new Running(
         WebhooksResource.ROUTES.bind(
             new WebhooksResource(webhooks, services.owners(), context.audit())),
-        () -> alerts(dispatcher.status(), services.clock().millis()),
+        () -> alerts(dispatcher.status(), dispatcher.keyAlert(), services.clock().millis()),
         new WebhookMetrics(dispatcher));
   }
 
-  static List<Alert> alerts(DispatcherStatus status, long now) {
+  private OtherServers otherServers(Store store) {
+    if (members != null) {
+      return members;
+    }
+    return digest -> {
+      CqlPinStore keyspace = store.backends().cqlStore();
+      return keyspace == null
+          ? List.of()
+          : KeyRoster.exchange(
+              store.services().registry(), Backends.name(), digest, keyspace.otherNodes());
+    };
+  }
+
+  static List<Alert> alerts(DispatcherStatus status, @Nullable String keyAlert, long now) {
     Map<String, String> alerts = new TreeMap<>();
+    if (keyAlert != null) {
+      alerts.put("webhook_key", keyAlert);
+    }
     if (status.failing() > 0) {
       alerts.put(
           "webhook_failing",

@@ -49,6 +49,7 @@ import dev.pinfold.systems.Poll;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -100,6 +101,9 @@ class DeliveryTest {
   private Receiver receiver;
   private Owner alice;
   private Webhook hook;
+  private String secret;
+  private WebhookKeys keys;
+  private volatile List<String> lacking = List.of();
   private long requests;
 
   private static final class ShiftedClock extends Clock {
@@ -124,7 +128,10 @@ class DeliveryTest {
   @BeforeEach
   void open() throws IOException {
     NodeConfig config =
-        NodeConfig.read(null, Map.of(), Map.of("changes-kept", "10000", "retry.attempts", "1"));
+        NodeConfig.read(
+            null,
+            Map.of("XDG_CONFIG_HOME", directory.toString()),
+            Map.of("changes-kept", "10000", "retry.attempts", "1"));
     Database database =
         Database.open(directory.resolve("pins"), config.database().with(Durability.BUFFERED));
     store = new DocumentPinStore(database, new PinRules(config.retry()), clock);
@@ -139,11 +146,14 @@ class DeliveryTest {
             clock,
             new SecureRandom());
     transport = new HttpTransport(new AddressPolicy(allowed), Duration.ofMinutes(5));
-    webhooks = new Webhooks(services, () -> active, transport);
+    keys = new WebhookKeys(config, services.registry(), _ -> lacking);
+    webhooks = new Webhooks(services, () -> active, transport, keys);
     services.quotaEvents().listen(webhooks::quotaExceeded);
     receiver = new Receiver();
     alice = services.owners().ensure("alice");
-    hook = subscribe(alice, receiver);
+    Webhooks.WithSecret created = subscribe(alice, receiver);
+    hook = created.webhook();
+    secret = created.secret();
   }
 
   @AfterEach
@@ -157,7 +167,12 @@ class DeliveryTest {
   private void start(List<Duration> retries) {
     dispatcher =
         new Dispatcher(
-            services, () -> active, () -> false, transport, new DeliveryPolicy(retries, 1_000));
+            services,
+            () -> active,
+            () -> false,
+            transport,
+            keys,
+            new DeliveryPolicy(retries, 1_000));
     dispatcher.start();
   }
 
@@ -167,7 +182,7 @@ class DeliveryTest {
     }
   }
 
-  private Webhook subscribe(Owner owner, Receiver to) {
+  private Webhooks.WithSecret subscribe(Owner owner, Receiver to) {
     return webhooks.create(owner, new Webhook.Target(to.url(), EventType.SELECTABLE, ""));
   }
 
@@ -274,7 +289,7 @@ class DeliveryTest {
 
     Map<String, String> data = new TreeMap<>();
     for (Received request : receiver.received) {
-      verify(hook.keys().secret(), request);
+      verify(secret, request);
       assertEquals(List.of("application/json"), request.headers().get("content-type"));
       assertNull(
           data.put(request.type(), request.json().path("data").toString().replace('"', '\'')));
@@ -450,21 +465,112 @@ class DeliveryTest {
   }
 
   private List<String> alerts() {
-    return WebhooksPart.alerts(dispatcher.status(), clock.millis()).stream()
+    return WebhooksPart.alerts(dispatcher.status(), dispatcher.keyAlert(), clock.millis()).stream()
         .map(Alert::name)
         .toList();
   }
 
+  private String storedWebhooks() {
+    return new String(
+        services.registry().get("webhooks", Integer.toString(alice.number())),
+        StandardCharsets.UTF_8);
+  }
+
+  private void deliverAndVerify(String expected) throws Exception {
+    int before = receiver.received.size();
+    webhooks.test(hook);
+    await(() -> receiver.received.size() > before);
+    verify(expected, receiver.received.getLast());
+  }
+
+  @Test
+  void plaintextSecret_whileAServerLacksTheKey_signsAndIsConvertedOnlyAfterwards()
+      throws Exception {
+    String released = storedWebhooks().replace(hook.keys().secret(), secret);
+    services
+        .registry()
+        .put(
+            "webhooks",
+            Integer.toString(alice.number()),
+            released.getBytes(StandardCharsets.UTF_8));
+    Files.writeString(directory.resolve("pinfold/webhooks.key"), KeyFile.generate());
+    lacking = List.of("old-member");
+    start(SOON);
+    deliverAndVerify(secret);
+    assertTrue(dispatcher.keyAlert().contains("old-member"), dispatcher.keyAlert());
+    assertEquals(
+        "webhook_key_missing",
+        assertThrows(ProblemException.class, () -> webhooks.rotate(hook)).problem().code());
+    assertEquals(released, storedWebhooks());
+
+    lacking = List.of();
+    await(() -> !storedWebhooks().contains("whsec_") && dispatcher.keyAlert() == null);
+    deliverAndVerify(secret);
+    lacking = List.of("stopped-member");
+    deliverAndVerify(webhooks.rotate(hook).secret());
+  }
+
+  @Test
+  void keyFile_missingAndThenAppendedToAnother_losesNoMessageAndNoSecret() throws Exception {
+    Path file = directory.resolve("pinfold/webhooks.key");
+    String key = Files.readString(file);
+    Files.delete(file);
+    start(SOON);
+    pin(alice, 1);
+    await(() -> count(State.PENDING) == 1 && dispatcher.keyAlert() != null);
+    assertTrue(dispatcher.keyAlert().contains(file + " does not exist"), dispatcher.keyAlert());
+    assertThrows(ProblemException.class, () -> subscribe(alice, receiver));
+    assertFalse(Files.exists(file));
+    assertEquals(List.of(), receiver.received);
+
+    String next = KeyFile.generate();
+    Files.writeString(file, next + key);
+    await(() -> receiver.received.size() == 1 && !storedWebhooks().contains(hook.keys().secret()));
+    verify(secret, receiver.received.getFirst());
+    stop();
+    Files.writeString(file, next);
+    start(SOON);
+    deliverAndVerify(secret);
+  }
+
+  @Test
+  void rotate_afterTheKeyIsLost_resumesDelivery() throws Exception {
+    Files.writeString(directory.resolve("pinfold/webhooks.key"), KeyFile.generate());
+    start(SOON);
+    await(() -> dispatcher.keyAlert() != null);
+    deliverAndVerify(webhooks.rotate(hook).secret());
+    await(() -> dispatcher.keyAlert() == null);
+  }
+
+  @Test
+  void sharedStore_serverWithoutTheKey_yieldsToOneThatHasIt() throws Exception {
+    NodeConfig elsewhere =
+        NodeConfig.read(null, Map.of("XDG_CONFIG_HOME", directory + "/other"), Map.of());
+    WebhookKeys none = new WebhookKeys(elsewhere, services.registry(), _ -> lacking);
+    DeliveryPolicy policy = new DeliveryPolicy(SOON, 1_000);
+    try (Dispatcher keyless =
+        new Dispatcher(services, () -> active, () -> true, transport, none, policy)) {
+      keyless.start();
+      pin(alice, 1);
+      await(() -> count(State.PENDING) == 1);
+      dispatcher = new Dispatcher(services, () -> active, () -> true, transport, keys, policy);
+      dispatcher.start();
+      await(() -> !receiver.received.isEmpty());
+      verify(secret, receiver.received.getFirst());
+    }
+  }
+
   @Test
   void bothSecretsSignAfterARotation() throws Exception {
-    Webhook rotated = webhooks.rotate(hook);
+    Webhooks.WithSecret next = webhooks.rotate(hook);
+    Webhook rotated = next.webhook();
     start(SOON);
     webhooks.test(rotated);
     await(() -> receiver.received.size() == 1);
     Received request = receiver.received.getFirst();
-    verify(hook.keys().secret(), request);
-    verify(rotated.keys().secret(), request);
-    String other = subscribe(alice, receiver).keys().secret();
+    verify(secret, request);
+    verify(next.secret(), request);
+    String other = subscribe(alice, receiver).secret();
     assertThrows(WebhookVerificationException.class, () -> verify(other, request));
     clock.shift = Duration.ofHours(25);
     webhooks.test(rotated);
@@ -684,7 +790,12 @@ class DeliveryTest {
     clock.shift = Duration.ofMinutes(1);
     dispatcher =
         new Dispatcher(
-            services, () -> active, () -> false, transport, new DeliveryPolicy(LATE, 100_000));
+            services,
+            () -> active,
+            () -> false,
+            transport,
+            keys,
+            new DeliveryPolicy(LATE, 100_000));
     dispatcher.start();
     await(
         () ->
@@ -710,11 +821,12 @@ class DeliveryTest {
             new SecureRandom());
     other.health().disable();
     DeliveryPolicy policy = new DeliveryPolicy(SOON, 1_000);
-    try (Dispatcher standby = new Dispatcher(other, () -> active, () -> true, transport, policy)) {
+    try (Dispatcher standby =
+        new Dispatcher(other, () -> active, () -> true, transport, keys, policy)) {
       standby.start();
       pin(alice, 1);
       await(() -> !receiver.received.isEmpty());
-      dispatcher = new Dispatcher(services, () -> active, () -> true, transport, policy);
+      dispatcher = new Dispatcher(services, () -> active, () -> true, transport, keys, policy);
       dispatcher.start();
       advanceUntil("pin.unavailable", 1);
     }

@@ -74,9 +74,12 @@ public final class Lease<S> {
     preempts = true;
   }
 
-  /// Yields the lease to any server that is not a standby. Call it before the first [#claim].
-  public synchronized void standBy() {
-    self = STANDBY + self;
+  /// Sets whether this server yields the lease to any server that is not a standby.
+  public synchronized void standBy(boolean standby) {
+    if (standby != self.startsWith(STANDBY)) {
+      release();
+      self = standby ? STANDBY + self : self.substring(STANDBY.length());
+    }
   }
 
   /// Acquires or renews the lease.

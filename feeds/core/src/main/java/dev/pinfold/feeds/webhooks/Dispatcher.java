@@ -31,6 +31,7 @@ public final class Dispatcher implements AutoCloseable {
 
   private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration IDLE = Duration.ofSeconds(1);
+  private static final Duration KEY_POLL = Duration.ofSeconds(5);
   private static final Duration RELOAD = Duration.ofMinutes(10);
   private static final Duration FAILING_AFTER = Duration.ofHours(1);
   private static final Duration STALLED_AFTER = Duration.ofMinutes(1);
@@ -48,6 +49,7 @@ public final class Dispatcher implements AutoCloseable {
   private final PeriodicTask task;
   private volatile DispatcherStatus status = DispatcherStatus.IDLE;
   private volatile long gapAt;
+  private volatile @Nullable String keyAlert;
 
   // The remaining fields are changed only by the dispatcher's thread.
   private final Map<Integer, Owned> owned = new HashMap<>();
@@ -62,6 +64,7 @@ public final class Dispatcher implements AutoCloseable {
   private @Nullable AvailabilityCollector availability;
   private long signals;
   private long reloadAt;
+  private long secretsDueNanos = System.nanoTime();
   private long workedAt;
 
   /// @param stores supplies the active store
@@ -71,8 +74,9 @@ public final class Dispatcher implements AutoCloseable {
       Supplier<MovablePinStore> stores,
       BooleanSupplier isShared,
       Transport transport,
+      SecretCipher cipher,
       DeliveryPolicy policy) {
-    this(services, stores, isShared, transport, policy, Lease.Timing.of(LEASE));
+    this(services, stores, isShared, transport, cipher, policy, Lease.Timing.of(LEASE));
   }
 
   /// Creates a dispatcher whose lease has the given timing.
@@ -81,6 +85,7 @@ public final class Dispatcher implements AutoCloseable {
       Supplier<MovablePinStore> stores,
       BooleanSupplier isShared,
       Transport transport,
+      SecretCipher cipher,
       DeliveryPolicy policy,
       Lease.Timing timing) {
     Registry registry = services.registry();
@@ -93,6 +98,7 @@ public final class Dispatcher implements AutoCloseable {
             subscriptions,
             services.owners(),
             transport,
+            cipher,
             policy,
             new DeliveryCounters(),
             new Seldom(),
@@ -107,10 +113,6 @@ public final class Dispatcher implements AutoCloseable {
                     RecordKind.WEBHOOK_LEASE.update(registry, LEASE_ID, change::apply)),
             DispatcherStatus.class,
             timing);
-    if (!services.health().isEnabled()) {
-      // This server cannot send availability events.
-      lease.standBy();
-    }
     this.workedAt = clock.millis();
     this.task =
         new PeriodicTask(Thread.ofPlatform().name("webhooks").daemon(), this::step, this::failed);
@@ -125,6 +127,11 @@ public final class Dispatcher implements AutoCloseable {
     return status;
   }
 
+  /// Returns why this server cannot decrypt or encrypt stored secrets, or null. Does not block.
+  public @Nullable String keyAlert() {
+    return keyAlert;
+  }
+
   public DeliveryCounters totals() {
     return shared.counters();
   }
@@ -132,6 +139,9 @@ public final class Dispatcher implements AutoCloseable {
   private Duration step() {
     if (collector == null) {
       refresh();
+    }
+    if (System.nanoTime() - secretsDueNanos >= 0) {
+      checkSecrets();
     }
     DispatcherStatus elsewhere =
         owned.isEmpty() || services.work().restoreMark().isCopy()
@@ -158,6 +168,16 @@ public final class Dispatcher implements AutoCloseable {
     workedAt = clock.millis();
     status = summarize(null);
     return more ? Duration.ZERO : POLL;
+  }
+
+  private void checkSecrets() {
+    SecretConversion.Result result =
+        new SecretConversion(subscriptions, shared.cipher())
+            .run(owned.values().stream().flatMap(each -> each.webhooks().stream()).toList());
+    keyAlert = result.alert();
+    // A server without health counts cannot send availability events.
+    lease.standBy(result.lacksKey() || !services.health().isEnabled());
+    secretsDueNanos = System.nanoTime() + (result.more() ? 0 : KEY_POLL.toNanos());
   }
 
   private Duration failed(Exception e) {

@@ -47,6 +47,7 @@ final class Sender implements AutoCloseable {
   private static final int GONE = 410;
   private static final Set<Integer> OVERLOADED = Set.of(0, 429, 502, 503, 504);
   private static final Duration ROUND = Duration.ofSeconds(1);
+  private static final Duration KEY_POLL = Duration.ofSeconds(5);
   private static final Duration IDLE = Duration.ofMinutes(10);
   private static final Duration RETRY_AFTER_MAX = Duration.ofHours(1);
   private static final Duration DISABLE_AFTER = Duration.ofDays(5);
@@ -60,6 +61,7 @@ final class Sender implements AutoCloseable {
       Subscriptions subscriptions,
       Owners owners,
       Transport transport,
+      SecretCipher cipher,
       DeliveryPolicy policy,
       DeliveryCounters counters,
       Seldom seldom,
@@ -142,6 +144,10 @@ final class Sender implements AutoCloseable {
     }
     Head head = load();
     long now = clock.millis();
+    if (!to.keys().canSign(shared.cipher())) {
+      // The messages keep their attempts until the key is back.
+      pausedUntil = now + KEY_POLL.toMillis();
+    }
     if (to.enabled() && now >= pausedUntil) {
       for (Map.Entry<Long, Waiting> segment : waiting.entrySet()) {
         if (segment.getValue().due() <= now) {
@@ -198,7 +204,9 @@ final class Sender implements AutoCloseable {
             shared
                 .transport()
                 .post(
-                    to.target().url(), to.keys().headers(message, clock.millis()), message.body()));
+                    to.target().url(),
+                    to.keys().headers(to.id(), shared.cipher(), message, clock.millis()),
+                    message.body()));
       }
       List<Response> responses = new ArrayList<>();
       for (Map.Entry<Message, Future<Response>> each : sent.entrySet()) {

@@ -6,11 +6,13 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// The secrets of a webhook, for the symmetric signatures of Standard Webhooks 1.0.0.
+/// The secrets of a webhook, for the symmetric signatures of Standard Webhooks 1.0.0. They are in
+/// their stored form, which a [SecretCipher] decrypts.
 ///
 /// @param previous the secret before the last rotation, or null
 /// @param previousUntil the Unix time in milliseconds until which `previous` also signs
@@ -21,23 +23,48 @@ public record SigningKeys(String secret, @Nullable String previous, long previou
   private static final int SECRET_BYTES = 32;
   private static final Duration OVERLAP = Duration.ofDays(1);
 
-  static SigningKeys generate(SecureRandom random) {
+  /// Returns a new secret in plain text.
+  static String generate(SecureRandom random) {
     byte[] key = new byte[SECRET_BYTES];
     random.nextBytes(key);
-    return new SigningKeys(PREFIX + Base64.getEncoder().encodeToString(key), null, 0);
+    return PREFIX + Base64.getEncoder().encodeToString(key);
   }
 
-  SigningKeys rotateTo(SigningKeys next, long now) {
-    return new SigningKeys(next.secret, secret, now + OVERLAP.toMillis());
+  SigningKeys rotateTo(String next, long now) {
+    return new SigningKeys(next, secret, now + OVERLAP.toMillis());
+  }
+
+  boolean canSign(SecretCipher cipher) {
+    return cipher.canDecrypt(secret);
+  }
+
+  boolean needsConversion(SecretCipher cipher) {
+    return isOutdated(secret, cipher) || (previous != null && isOutdated(previous, cipher));
+  }
+
+  private static boolean isOutdated(String stored, SecretCipher cipher) {
+    return cipher.canDecrypt(stored) && !cipher.isCurrent(stored);
+  }
+
+  /// Encrypts the readable secrets with the current key.
+  SigningKeys convert(String webhook, SecretCipher cipher) {
+    UnaryOperator<String> convert =
+        stored ->
+            isOutdated(stored, cipher)
+                ? cipher.encrypt(webhook, cipher.decrypt(webhook, stored))
+                : stored;
+    return new SigningKeys(
+        convert.apply(secret), previous == null ? null : convert.apply(previous), previousUntil);
   }
 
   /// Returns the headers that authenticate an attempt made at `now`, in Unix milliseconds.
-  Map<String, String> headers(Message message, long now) {
+  Map<String, String> headers(String webhook, SecretCipher cipher, Message message, long now) {
     String timestamp = Long.toString(now / 1_000);
     String content = message.id() + "." + timestamp + "." + message.body();
-    String signatures = sign(secret, content);
-    if (previous != null && now < previousUntil) {
-      signatures += " " + sign(previous, content);
+    String signatures = sign(cipher.decrypt(webhook, secret), content);
+    // A rotation also replaces a secret whose key is lost.
+    if (previous != null && now < previousUntil && cipher.canDecrypt(previous)) {
+      signatures += " " + sign(cipher.decrypt(webhook, previous), content);
     }
     return Map.of(
         "webhook-id",

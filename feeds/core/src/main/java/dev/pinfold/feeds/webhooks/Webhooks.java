@@ -42,10 +42,20 @@ public final class Webhooks {
   /// @param next the token of the next page; null on the last page
   public record Page(List<Webhook> webhooks, @Nullable String next) {}
 
+  /// A webhook with its new secret, which is shown only once.
+  public record WithSecret(Webhook webhook, String secret) {
+    /// Omits the secret.
+    @Override
+    public String toString() {
+      return webhook.toString();
+    }
+  }
+
   private final Registry registry;
   private final Subscriptions subscriptions;
   private final Supplier<MovablePinStore> stores;
   private final Transport transport;
+  private final SecretCipher cipher;
   private final Clock clock;
   private final RestoreMark mark;
   private final SecureRandom random = new SecureRandom();
@@ -56,11 +66,16 @@ public final class Webhooks {
       Caffeine.newBuilder().expireAfterWrite(QUOTA_INTERVAL).<String, Boolean>build().asMap();
 
   /// @param stores supplies the active store
-  public Webhooks(Services services, Supplier<MovablePinStore> stores, Transport transport) {
+  public Webhooks(
+      Services services,
+      Supplier<MovablePinStore> stores,
+      Transport transport,
+      SecretCipher cipher) {
     this.registry = services.registry();
     this.subscriptions = new Subscriptions(registry);
     this.stores = stores;
     this.transport = transport;
+    this.cipher = cipher;
     this.clock = services.clock();
     this.mark = services.work().restoreMark();
   }
@@ -102,17 +117,20 @@ public final class Webhooks {
 
   /// Creates a webhook, which receives the events of all later changes.
   ///
-  /// @throws ProblemException `too_many_webhooks`, or a problem of [Transport#check]
-  public Webhook create(Owner owner, Webhook.Target target) {
+  /// @throws ProblemException `too_many_webhooks`, `webhook_key_missing`, or a problem of
+  /// [Transport#check]
+  public WithSecret create(Owner owner, Webhook.Target target) {
     transport.check(target.url());
+    String id = "wh_" + HexFormat.of().toHexDigits(random.nextLong());
+    String secret = SigningKeys.generate(random);
     Webhook created =
         new Webhook(
-            "wh_" + HexFormat.of().toHexDigits(random.nextLong()),
+            id,
             owner.number(),
             owner.name(),
             clock.millis(),
             target,
-            SigningKeys.generate(random),
+            new SigningKeys(cipher.encrypt(id, secret), null, 0),
             null,
             now());
     subscriptions.update(
@@ -129,7 +147,7 @@ public final class Webhooks {
           return new Owned(
               Stream.concat(old.webhooks().stream(), Stream.of(created)).toList(), old.removed());
         });
-    return created;
+    return new WithSecret(created, secret);
   }
 
   private Webhook.Position now() {
@@ -159,10 +177,14 @@ public final class Webhooks {
   }
 
   /// Replaces the secret. The previous one also signs for another day.
-  public Webhook rotate(Webhook webhook) {
-    SigningKeys next = SigningKeys.generate(random);
-    return update(
-        webhook, old -> old.with(old.target(), old.keys().rotateTo(next, clock.millis())));
+  ///
+  /// @throws ProblemException `webhook_key_missing`
+  public WithSecret rotate(Webhook webhook) {
+    String secret = SigningKeys.generate(random);
+    String stored = cipher.encrypt(webhook.id(), secret);
+    return new WithSecret(
+        update(webhook, old -> old.with(old.target(), old.keys().rotateTo(stored, clock.millis()))),
+        secret);
   }
 
   private Webhook update(Webhook webhook, UnaryOperator<Webhook> change) {

@@ -49,8 +49,8 @@ class LeaseTest {
 
   @Test
   void claim_holderIsStandby_succeedsUnlessBothAre() {
-    first.standBy();
-    second.standBy();
+    first.standBy(true);
+    second.standBy(true);
     assertNull(first.claim("first"));
     assertEquals("first", second.claim("second"));
     assertNull(lease().claim("third"));

@@ -594,6 +594,11 @@ public final class CqlPinStore implements MovablePinStore {
     return loss == null ? writing.failure() : loss;
   }
 
+  /// Returns the names of the other processes that use the keyspace.
+  public List<String> otherNodes() {
+    return writers.others();
+  }
+
   /// Returns the source of the changes that a backup archives.
   public ChangeHistory changeHistory() {
     return changeHistory;

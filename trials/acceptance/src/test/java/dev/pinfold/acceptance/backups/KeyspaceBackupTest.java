@@ -15,6 +15,7 @@ import dev.pinfold.acceptance.fixtures.PinfoldCommand;
 import dev.pinfold.acceptance.fixtures.Pinset;
 import dev.pinfold.acceptance.fixtures.Programs;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
+import dev.pinfold.acceptance.fixtures.WebhookReceiver;
 import dev.pinfold.documents.Database;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -157,6 +158,38 @@ class KeyspaceBackupTest {
     }
     assertSays(
         "contains the backup of", onKeyspace("b", "backup", "prune", config, "--yes").expect(4));
+  }
+
+  @Test
+  void restore_toATimeBeforeARevocation_keepsWebhookSecretsAndRevivesNoToken() throws Exception {
+    String config = config("to: " + directory.resolve("archive") + ", verify-every: 0s");
+    String allowed = "--set=" + WebhookReceiver.ALLOWED;
+    try (WebhookReceiver receiver = new WebhookReceiver()) {
+      String kept;
+      String revoked;
+      String webhook;
+      String before;
+      try (ServerProcess server = serve("original", "d", 0, config, allowed)) {
+        kept = server.newOwner("alice");
+        revoked = server.newOwner("bob");
+        webhook = receiver.subscribe(server.admin(), "alice");
+        Backup backup = new Backup(server);
+        backup.awaitComplete();
+        before = Instant.now().toString();
+        String id = server.admin().get("/v1/owners/bob/tokens").json().at("/tokens/0/id").asText();
+        PinfoldCommand.run("token", "rm", id, "--admin=" + server.admin().base()).orFail();
+        backup.awaitComplete();
+      }
+      assertSays(
+          "of bob stays revoked", onKeyspace("e", "restore", config, "--to=" + before).orFail());
+      try (ServerProcess restored = serve("restored", "e", 0, allowed)) {
+        restored.pinning(kept).get("/pins").expect(200);
+        restored.pinning(revoked).get("/pins").expect(401);
+        new Backup(restored).run("declare-replacement").orFail();
+        restored.admin().post(webhook + "/test").expect(202);
+        Await.until("a delivery", () -> !receiver.events("webhook.test").isEmpty());
+      }
+    }
   }
 
   @Test

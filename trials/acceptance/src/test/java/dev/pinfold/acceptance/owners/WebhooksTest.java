@@ -10,6 +10,7 @@ import dev.pinfold.acceptance.fixtures.Cids;
 import dev.pinfold.acceptance.fixtures.Http;
 import dev.pinfold.acceptance.fixtures.OnCql;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
+import dev.pinfold.acceptance.fixtures.ReleasedBuild;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
 import dev.pinfold.acceptance.fixtures.WebhookReceiver;
 import dev.pinfold.systems.Ports;
@@ -22,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -199,6 +201,65 @@ class WebhooksTest {
     first.admin().post(receiver.subscribe(first.admin(), "early") + "/test").expect(202);
     Await.until("the first server dispatches", () -> !receiver.events("webhook.test").isEmpty());
     deliversAcross(start("cql-second", OnCql.options(0, keyspace)), first::kill);
+  }
+
+  @Test
+  @Tag("members")
+  void rollingUpgrade_releasedMemberDelivers_andSecretsAreEncryptedAfterIt() throws Exception {
+    String members = "m0=127.0.0.1:%s,m1=127.0.0.1:%s".formatted(Ports.free(), Ports.free());
+    Function<String, String[]> options =
+        name ->
+            new String[] {
+              "--set=" + WebhookReceiver.ALLOWED,
+              "--store=replicated",
+              "--cluster=" + members,
+              "--member=" + name
+            };
+    for (String name : List.of("m0", "m1")) {
+      servers.add(
+          ServerProcess.start(
+              ReleasedBuild.R_9653F685,
+              "webhooks-old-" + name,
+              directory.resolve(name),
+              options.apply(name)));
+    }
+    ServerProcess old = servers.getLast();
+    old.admin().untilAnswered("GET", "/v1/owners/cluster").expect(200);
+    String webhook = receiver.subscribe(old.admin(), "cluster");
+
+    servers.getFirst().stop();
+    ServerProcess upgraded = start("m0", options.apply("m0"));
+    lead(upgraded, "m0");
+    Await.until(
+        "the conversion waits for the old member",
+        () -> upgraded.admin().get("/v1/alerts").body().contains("not upgraded"));
+    lead(old, "m1");
+    old.admin().untilAnswered("POST", webhook + "/test").expect(202);
+    Await.until("the old member delivers", () -> !receiver.events("webhook.test").isEmpty());
+    assertTrue(export(old).contains("whsec_"));
+
+    old.stop();
+    ServerProcess last = start("m1", options.apply("m1"));
+    last.admin().untilAnswered("GET", webhook).expect(200);
+    Await.until("the secret is encrypted", () -> !export(last).contains("whsec_"));
+    int before = receiver.events("webhook.test").size();
+    last.admin().untilAnswered("POST", webhook + "/test").expect(202);
+    Await.until("a new member delivers", () -> receiver.events("webhook.test").size() > before);
+  }
+
+  private static void lead(ServerProcess server, String name) throws Exception {
+    Await.until(
+        name + " leads",
+        () ->
+            PinfoldCommand.run("cluster", "transfer", name, "--admin=" + server.admin().base())
+                    .status()
+                == 0);
+  }
+
+  private static String export(ServerProcess server) throws Exception {
+    return PinfoldCommand.run("export", "--all", "--admin=" + server.admin().base())
+        .orFail()
+        .output();
   }
 
   private interface Failure {

@@ -118,9 +118,9 @@ public record WebhooksResource(Webhooks webhooks, Owners owners, Audit audit) {
     Owner owner = owner(writing(exchange));
     Members body = Members.body(exchange).only("url", "events", "description");
     String url = body.required("url", URL_CHARS_MAX);
-    Webhook created =
+    Webhooks.WithSecret created =
         webhooks.create(owner, edit(body, new Webhook.Target(url, EventType.SELECTABLE, "")));
-    note(exchange, CREATED, created, "");
+    note(exchange, CREATED, created.webhook(), "");
     showSecret(exchange, 201, created);
   }
 
@@ -158,20 +158,20 @@ public record WebhooksResource(Webhooks webhooks, Owners owners, Audit audit) {
   }
 
   void rotate(Exchange exchange) {
-    Webhook rotated = webhooks.rotate(webhook(writing(exchange)));
-    note(exchange, CHANGED, rotated, "; secret rotated");
+    Webhooks.WithSecret rotated = webhooks.rotate(webhook(writing(exchange)));
+    note(exchange, CHANGED, rotated.webhook(), "; secret rotated");
     showSecret(exchange, 200, rotated);
   }
 
-  private void showSecret(Exchange exchange, int status, Webhook webhook) {
+  private void showSecret(Exchange exchange, int status, Webhooks.WithSecret issued) {
     exchange.setHeader("Cache-Control", "no-store");
     exchange.answer(
         status,
         "application/json",
         Json.document(
             json ->
-                print(webhook, json.beginObject())
-                    .text("secret", webhook.keys().secret())
+                print(issued.webhook(), json.beginObject())
+                    .text("secret", issued.secret())
                     .endObject()));
   }
 
