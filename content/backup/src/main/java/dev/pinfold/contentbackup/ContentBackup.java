@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe. It starts no thread, and one thread calls [#step].
 public final class ContentBackup implements AutoCloseable {
-  /// The configuration of the exports.
+  /// The configuration of exports and restores.
   ///
   /// @param backfillBytesPerSecond the average rate for pins that were stored earlier; 0 for no
   /// limit
-  public record Settings(long backfillBytesPerSecond) {}
+  /// @param operator the owner whose requests restore any content, whoever has had it
+  public record Settings(long backfillBytesPerSecond, String operator) {}
 
   /// The pins that have a replica and are not backed up. All servers report the same numbers.
   ///
@@ -58,7 +59,7 @@ public final class ContentBackup implements AutoCloseable {
     this.work = services.work();
     this.slots = new ExportSlots(services.registry());
     this.receiver = new ExportReceiver(services, archive, slots);
-    this.source = new RestoreSource(services, archive);
+    this.source = new RestoreSource(services, archive, settings.operator());
     this.planner = new ExportPlanner(services, archive, settings, slots);
     this.restores = new RestorePlanner(services, archive, source);
     work.setBackup(new Transfers());

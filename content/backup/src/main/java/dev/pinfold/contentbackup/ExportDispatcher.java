@@ -142,6 +142,9 @@ final class ExportDispatcher {
         settle(entry, peer, result, export.pins().size(), startedAt, now);
       }
     }
+    // The manifests list only some owners, and others may have joined during the export.
+    finder.refresh(
+        export.pins().keySet().stream().filter(cid -> queue.get(cid) == null).toList(), now);
     slots.clear(peer, export.id());
     return true;
   }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Fills the [ExportQueue] from the change feed, the archive's list of damaged pins, and passes
 /// over all pins. It compares each pin with the archive, so nothing else records what is backed up.
+/// It also adds new owners to the archive's index.
 ///
 /// Not thread-safe.
 final class ExportFinder {
@@ -172,7 +173,8 @@ final class ExportFinder {
             .map(each -> each.getKey().intern())
             .toList();
     PinMode mode = archive.coverage().mode(pin);
-    if (holders.isEmpty() || mode == null || !needsExport(pin.cid(), mode)) {
+    ArchivedPin copy = holders.isEmpty() ? null : archive.recordOwners(pin);
+    if (holders.isEmpty() || mode == null || !needsExport(pin.cid(), mode, copy)) {
       queue.remove(pin.cid());
       return;
     }
@@ -182,11 +184,7 @@ final class ExportFinder {
     entry.bytes = Math.min(pin.size(), BYTES_MAX);
   }
 
-  private boolean needsExport(Cid cid, PinMode mode) {
-    if (services.pins().isDenied(cid)) {
-      return false;
-    }
-    ArchivedPin copy = archive.lookup(cid);
-    return copy == null || copy.damaged() || !copy.covers(mode);
+  private boolean needsExport(Cid cid, PinMode mode, @Nullable ArchivedPin copy) {
+    return !services.pins().isDenied(cid) && (copy == null || copy.damaged() || !copy.covers(mode));
   }
 }

@@ -6,8 +6,10 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.contentbackup.ExportSlots.Rejection;
 import dev.pinfold.contentbackup.ExportSlots.Result;
 import dev.pinfold.contentbackup.archive.ContentArchive;
+import dev.pinfold.contentbackup.archive.ContentOwners;
 import dev.pinfold.contentbackup.archive.PackWriter;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.work.BackupTransfers;
@@ -89,7 +91,7 @@ final class ExportReceiver {
         }
         PackWriter.Result added;
         try {
-          added = writer.add(pin.getKey(), pin.getValue(), frames);
+          added = writer.add(pin.getKey(), pin.getValue(), ownersOf(pin.getKey()), frames);
         } catch (ProblemException e) {
           rejected.put(pin.getKey(), new Rejection(e.problem().message(), false));
           throw e;
@@ -114,6 +116,11 @@ final class ExportReceiver {
     // A response before the end of the body would close the connection.
     int _ = frames.read();
     return result;
+  }
+
+  private ContentOwners ownersOf(Cid cid) {
+    Pin pin = services.store().pin(cid);
+    return pin == null ? ContentOwners.NONE : ContentOwners.of(pin, services.owners());
   }
 
   /// Ends an endless or trickling body once the planner has given the export up.

@@ -35,9 +35,11 @@ final class RestoreSource {
 
   private final Services services;
   private final ContentArchive archive;
+  private final String operator;
   private final Seldom throttle = new Seldom();
 
-  RestoreSource(Services services, ContentArchive archive) {
+  RestoreSource(Services services, ContentArchive archive, String operator) {
+    this.operator = operator;
     this.services = services;
     this.archive = archive;
   }
@@ -45,9 +47,21 @@ final class RestoreSource {
   /// Returns the archive's copy of a pin if it may be restored, and otherwise null.
   @Nullable ArchivedPin copyOf(Pin pin) {
     ArchivedPin copy = archive.lookup(pin.cid());
-    return copy != null && copy.covers(pin.mode()) && !services.pins().isDenied(pin.cid())
+    return copy != null
+            && copy.covers(pin.mode())
+            && !services.pins().isDenied(pin.cid())
+            && (isOperators(pin) || archive.belongsToOwners(pin))
         ? copy
         : null;
+  }
+
+  private boolean isOperators(Pin pin) {
+    return pin.requests().stream()
+        .anyMatch(
+            request ->
+                request.isActive()
+                    && request.mode() == pin.mode()
+                    && services.owners().nameOf(request.id().payer()).equals(operator));
   }
 
   boolean hasLiveHolder(Pin pin) {

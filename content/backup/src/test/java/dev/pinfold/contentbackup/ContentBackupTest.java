@@ -3,6 +3,7 @@ package dev.pinfold.contentbackup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -21,12 +22,14 @@ import dev.pinfold.contentbackup.archive.Coverage;
 import dev.pinfold.documents.Database;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
+import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.StorageClass;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.Owner;
@@ -35,6 +38,7 @@ import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Wish;
+import dev.pinfold.pins.service.Withdrawal;
 import dev.pinfold.pins.work.BackupTransfers;
 import dev.pinfold.pins.work.BackupTransfers.Export;
 import dev.pinfold.pins.work.BackupTransfers.Report;
@@ -331,8 +335,67 @@ class ContentBackupTest {
         CarBlocks.select(transfers().read(holder, cid, 0, _ -> {}).car(), _ -> true).get(cid));
   }
 
+  @Test
+  void unpinnedContent_isRestoredOnlyForItsOwnersOrTheOperator() {
+    Cid cid = pin(1, Cid.RAW, 1);
+    run(10);
+    // Carol joins after the export, while a peer has the content.
+    want("carol", cid);
+    run(2);
+    release("alice", cid);
+    release("carol", cid);
+
+    want("bob", cid);
+    run(2);
+    assertFalse(isOffered(cid));
+    for (String entitled : List.of("alice", "carol", "cluster")) {
+      want(entitled, cid);
+      assertTrue(isOffered(cid), entitled);
+      release(entitled, cid);
+      assertFalse(isOffered(cid), entitled);
+    }
+  }
+
+  @Test
+  void rebuiltIndex_hasTheOwnersOfTheManifests() {
+    Cid cid = pin(1, Cid.RAW, 1);
+    run(10);
+    release("alice", cid);
+    for (RecordKind kind :
+        List.of(RecordKind.CONTENT_INDEX, RecordKind.CONTENT_PACKS, RecordKind.CONTENT_ARCHIVE)) {
+      kind.forEach(services.registry(), (id, _) -> kind.remove(services.registry(), id));
+    }
+    run(60);
+
+    want("bob", cid);
+    assertFalse(isOffered(cid));
+    want("alice", cid);
+    assertTrue(isOffered(cid));
+  }
+
+  private void want(String name, Cid cid) {
+    PinSpec spec = PinSpec.DEFAULT.toBuilder().replication(1, 1).build();
+    services.pins().want(services.owners().ensure(name), Wish.of(cid, spec, true));
+  }
+
+  private void release(String name, Cid cid) {
+    services.pins().release(services.owners().require(name), List.of(Withdrawal.of(cid)));
+  }
+
+  /// Returns whether an allocated peer can read the pin from the backup.
+  private boolean isOffered(Cid cid) {
+    Pin pin = Objects.requireNonNull(services.store().pin(cid));
+    String peer = pin.allocations().getFirst();
+    if (transfers().source(peer, pin) == BackupTransfers.Source.NONE) {
+      assertThrows(ProblemException.class, () -> transfers().read(peer, cid, 0, _ -> {}));
+      return false;
+    }
+    return CarBlocks.select(transfers().read(peer, cid, 0, _ -> {}).car(), _ -> true)
+        .containsKey(cid);
+  }
+
   private void start(long rate) {
-    backup = new ContentBackup(services, archive, new ContentBackup.Settings(rate));
+    backup = new ContentBackup(services, archive, new ContentBackup.Settings(rate, "cluster"));
   }
 
   private BackupTransfers transfers() {

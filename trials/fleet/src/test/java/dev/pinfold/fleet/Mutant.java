@@ -161,6 +161,9 @@ enum Mutant {
   UNVERIFIED_EXPORT(Patch.returning("content.blocks.BlockDecoder", "matches", true)),
   /// The agent does not turn to the content backup when a fetch stalls.
   NO_BACKUP_FALLBACK(Patch.skip("agent.WorkTable", "divertStalled")),
+  /// Any owner gets unpinned content from the content backup.
+  RESTORED_FOR_STRANGER(
+      Patch.returning("contentbackup.archive.ContentArchive", "belongsToOwners", true)),
   /// A backed-up pin waits for its dead holders.
   RESTORE_AWAITS_HOLDERS(Patch.returning("contentbackup.RestorePlanner", "isGone", false)),
   /// A collection relies on the daemon's pins without checking them.

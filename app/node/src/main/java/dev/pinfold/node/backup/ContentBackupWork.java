@@ -64,7 +64,11 @@ final class ContentBackupWork {
     ContentArchive archive =
         new ContentArchive(target, Archives.key(config.key()), services, options(config, context));
     ContentBackup backup =
-        new ContentBackup(services, archive, new ContentBackup.Settings(config.backfillRate()));
+        new ContentBackup(
+            services,
+            archive,
+            new ContentBackup.Settings(
+                config.backfillRate(), context.store().config().cluster().owner()));
     ContentBackupWork work = new ContentBackupWork(config, archive, backup, services.clock());
     closing.add("content backup", work::close);
     context.takedownListeners().add(archive::review);

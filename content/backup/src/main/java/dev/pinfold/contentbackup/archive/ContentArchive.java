@@ -7,8 +7,10 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.contentbackup.archive.ArchiveState.WorkList;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
 import dev.pinfold.pins.service.Services;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +102,33 @@ public final class ContentArchive implements AutoCloseable {
   /// Returns the best copy of a CID in either version, or null.
   public @Nullable ArchivedPin lookup(Cid cid) {
     return parts.index().get(cid).best();
+  }
+
+  /// Records the owners of a pin that a peer stores, and returns the best copy or null.
+  public @Nullable ArchivedPin recordOwners(Pin pin) {
+    IndexRecord record = parts.index().get(pin.cid());
+    if (record.best() != null && ContentOwners.isStored(pin)) {
+      ContentOwners current = ContentOwners.of(pin, parts.services().owners());
+      if (!record.withOwners(current).equals(record)) {
+        parts.index().change(pin.cid(), stored -> stored.withOwners(current));
+      }
+    }
+    return record.best();
+  }
+
+  /// Returns the recorded owners of a CID in either version.
+  public ContentOwners owners(Cid cid) {
+    return Objects.requireNonNullElse(parts.index().get(cid).owners(), ContentOwners.NONE);
+  }
+
+  /// Returns whether a pin's content still counts as pinned, or belonged to one of its owners.
+  public boolean belongsToOwners(Pin pin) {
+    if (ContentOwners.isStored(pin)) {
+      return true;
+    }
+    ContentOwners recorded = parts.index().get(pin.cid()).owners();
+    // For a copy of release 1.0.0, the size shows that a peer has had this pin's content.
+    return recorded == null ? pin.size() > 0 : recorded.permit(pin, parts.services().owners());
   }
 
   /// Opens a writer. Several writers may store the same CID, and a review removes the duplicates.

@@ -123,7 +123,8 @@ final class ContentIndex {
           ArchivedPin added =
               new ArchivedPin(
                   pack, entry.mode(), entry.bytes(), manifest.objects(), manifest.created(), false);
-          List<ArchivedPin> copies = change(entry.cid(), record -> record.with(added)).copies();
+          List<ArchivedPin> copies =
+              change(entry.cid(), record -> record.with(added).withOwners(entry.owners())).copies();
           if (copies.size() > 1 || services.pins().isDenied(entry.cid())) {
             copies.forEach(copy -> due.add(copy.pack()));
           }

@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param copies in the order in which they were indexed
 /// @param unpinned null unless the last review found no request for the CID
-record IndexRecord(List<ArchivedPin> copies, @Nullable Unpinned unpinned) {
+/// @param owners null if only release 1.0.0 has recorded the CID
+record IndexRecord(
+    List<ArchivedPin> copies, @Nullable Unpinned unpinned, @Nullable ContentOwners owners) {
 
   /// The start of a retention period.
   ///
@@ -57,7 +59,17 @@ record IndexRecord(List<ArchivedPin> copies, @Nullable Unpinned unpinned) {
   }
 
   private IndexRecord withCopies(Stream<ArchivedPin> changed) {
-    return new IndexRecord(changed.toList(), unpinned);
+    return new IndexRecord(changed.toList(), unpinned, owners);
+  }
+
+  IndexRecord withPeriod(@Nullable Unpinned period) {
+    return new IndexRecord(copies, period, owners);
+  }
+
+  IndexRecord withOwners(@Nullable ContentOwners added) {
+    return added == null
+        ? this
+        : new IndexRecord(copies, unpinned, owners == null ? added : owners.with(added));
   }
 
   static IndexRecord decode(byte @Nullable [] stored) {
@@ -77,7 +89,8 @@ record IndexRecord(List<ArchivedPin> copies, @Nullable Unpinned unpinned) {
         copies,
         json.has("unpinned")
             ? new Unpinned(json.path("unpinned").asLong(), json.path("event").asLong())
-            : null);
+            : null,
+        json.has("owners") ? ContentOwners.parse(json.path("owners").asText()) : null);
   }
 
   /// Returns null for a record without copies, which deletes it.
@@ -98,6 +111,9 @@ record IndexRecord(List<ArchivedPin> copies, @Nullable Unpinned unpinned) {
     }
     if (unpinned != null) {
       json.put("unpinned", unpinned.since()).put("event", unpinned.event());
+    }
+    if (owners != null) {
+      json.put("owners", owners.text());
     }
     return RecordJson.write(json);
   }

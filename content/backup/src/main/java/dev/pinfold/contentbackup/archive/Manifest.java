@@ -23,6 +23,7 @@ record Manifest(String pack, Instant created, List<Entry> entries) {
 
   private static final String FORMAT = "pinfold-content 1";
   private static final String CHECKSUM = "checksum ";
+  private static final String OWNERS = "owners=";
 
   /// The root of a file that has only direct pins: the empty inline block.
   private static final Cid NO_ROOT = Cid.parse("bafkqaaa");
@@ -31,7 +32,9 @@ record Manifest(String pack, Instant created, List<Entry> entries) {
   ///
   /// @param bytes the size of the pin's sections in all files
   /// @param checksums the CRC-32C of the pin's sections in each file
-  record Entry(Cid cid, PinMode mode, long bytes, List<Integer> checksums) {}
+  /// @param owners null in a manifest of release 1.0.0
+  record Entry(
+      Cid cid, PinMode mode, long bytes, List<Integer> checksums, @Nullable ContentOwners owners) {}
 
   int objects() {
     return entries.getFirst().checksums().size();
@@ -62,9 +65,10 @@ record Manifest(String pack, Instant created, List<Entry> entries) {
     for (Entry entry : entries) {
       String checksums =
           entry.checksums().stream().map(Manifest::hex).collect(Collectors.joining(","));
+      String owners = entry.owners() == null ? "" : " " + OWNERS + entry.owners().text();
       text.append(
-          "pin %s %s %s %s\n"
-              .formatted(entry.cid(), entry.mode().word(), entry.bytes(), checksums));
+          "pin %s %s %s %s%s\n"
+              .formatted(entry.cid(), entry.mode().word(), entry.bytes(), checksums, owners));
     }
     return withChecksum(text.toString());
   }
@@ -101,7 +105,8 @@ record Manifest(String pack, Instant created, List<Entry> entries) {
         Cid.parse(words[1]),
         PinMode.of(words[2]),
         Long.parseLong(words[3]),
-        Arrays.stream(words[4].split(",", -1)).map(HexFormat::fromHexDigits).toList());
+        Arrays.stream(words[4].split(",", -1)).map(HexFormat::fromHexDigits).toList(),
+        words.length > 5 ? ContentOwners.parse(words[5].substring(OWNERS.length())) : null);
   }
 
   private static String withChecksum(String text) {

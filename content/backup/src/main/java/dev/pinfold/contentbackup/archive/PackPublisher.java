@@ -49,7 +49,9 @@ final class PackPublisher {
     byte[] section = CarFormat.file(CarFormat.sectionStart(cid, data.length), data, 0, data.length);
     List<Integer> checksums = List.of(Manifest.checksum(section, 0, section.length));
     publishShared(
-        List.of(new Manifest.Entry(cid, PinMode.DIRECT, section.length, checksums)), section);
+        List.of(
+            new Manifest.Entry(cid, PinMode.DIRECT, section.length, checksums, ContentOwners.NONE)),
+        section);
   }
 
   /// Completes the pack of one pin, whose files are already stored.

@@ -119,8 +119,7 @@ final class PackReview {
     }
     IndexRecord.Unpinned period = wanted ? null : period(cid, record.unpinned());
     if (!Objects.equals(period, record.unpinned())) {
-      indexWrites.add(
-          () -> index.change(cid, current -> new IndexRecord(current.copies(), period)));
+      indexWrites.add(() -> index.change(cid, current -> current.withPeriod(period)));
     }
     ArchivedPin best = record.best();
     if (best != null && !best.equals(own) && !best.damaged() && best.covers(entry.mode())) {

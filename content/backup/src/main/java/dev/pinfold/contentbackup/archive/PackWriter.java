@@ -87,7 +87,7 @@ public final class PackWriter implements AutoCloseable {
   /// stream stays unread. A rejection does not affect other pins.
   ///
   /// @throws ProblemException `backup_unreachable`
-  public Result add(Cid cid, PinMode mode, InputStream car) {
+  public Result add(Cid cid, PinMode mode, ContentOwners owners, InputStream car) {
     if (packed.size() == PINS_MAX || packed.containsKey(CidVersions.v1(cid))) {
       commit();
     }
@@ -98,7 +98,7 @@ public final class PackWriter implements AutoCloseable {
       for (DagVerifier.Block block = dag.next(); block != null; block = dag.next()) {
         bytes += append(cid, block);
       }
-      finish(cid, mode, bytes);
+      finish(cid, mode, owners.listed(), bytes);
       return new Result(Verdict.STORED, "", bytes);
     } catch (RejectedExport e) {
       discard();
@@ -139,17 +139,19 @@ public final class PackWriter implements AutoCloseable {
         CompletableFuture.runAsync(() -> store.putObject(pack, number, file), options.executor());
   }
 
-  private void finish(Cid cid, PinMode mode, long bytes) throws RejectedExport {
+  private void finish(Cid cid, PinMode mode, ContentOwners owners, long bytes)
+      throws RejectedExport {
     if (segments.isEmpty()) {
       packed.put(
           CidVersions.v1(cid),
-          new Manifest.Entry(cid, mode, bytes, List.of(Manifest.checksum(buffer, start, end))));
+          new Manifest.Entry(
+              cid, mode, bytes, List.of(Manifest.checksum(buffer, start, end)), owners));
       start = end;
       return;
     }
     writeSegment(cid);
     Tasks.await(upload);
-    Manifest.Entry entry = new Manifest.Entry(cid, mode, bytes, List.copyOf(segments));
+    Manifest.Entry entry = new Manifest.Entry(cid, mode, bytes, List.copyOf(segments), owners);
     // A failed write of the manifest may still take effect, so the objects must stay from now on.
     segments.clear();
     publisher.publishSplit(ownPack, entry);

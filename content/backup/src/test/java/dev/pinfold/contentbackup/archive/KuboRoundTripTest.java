@@ -80,10 +80,16 @@ class KuboRoundTripTest extends SiteFixture {
         byte[] car = kubo.pipe(new byte[0], "--offline", "dag", "export", root);
         assertEquals(
             "",
-            writer.add(Cid.parse(root), PinMode.RECURSIVE, new ByteArrayInputStream(car)).reason(),
+            writer
+                .add(
+                    Cid.parse(root),
+                    PinMode.RECURSIVE,
+                    ContentOwners.NONE,
+                    new ByteArrayInputStream(car))
+                .reason(),
             root);
       }
-      writer.add(A.root(), PinMode.DIRECT, new ByteArrayInputStream(A.car()));
+      writer.add(A.root(), PinMode.DIRECT, ContentOwners.NONE, new ByteArrayInputStream(A.car()));
       writer.commit();
       kubo.wipe();
       kubo.run(

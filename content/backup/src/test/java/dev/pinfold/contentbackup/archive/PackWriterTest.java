@@ -29,7 +29,8 @@ class PackWriterTest extends SiteFixture {
   private Verdict export(Cid cid, PinMode mode, byte[] car) {
     site.settle();
     try (PackWriter writer = site.archive.writer()) {
-      Verdict verdict = writer.add(cid, mode, new ByteArrayInputStream(car)).verdict();
+      Verdict verdict =
+          writer.add(cid, mode, ContentOwners.NONE, new ByteArrayInputStream(car)).verdict();
       writer.commit();
       return verdict;
     }
@@ -81,7 +82,13 @@ class PackWriterTest extends SiteFixture {
         for (byte[] bad : List.of(changed, Arrays.copyOf(car, at))) {
           assertEquals(
               Verdict.INVALID,
-              writer.add(A.root(), PinMode.RECURSIVE, new ByteArrayInputStream(bad)).verdict());
+              writer
+                  .add(
+                      A.root(),
+                      PinMode.RECURSIVE,
+                      ContentOwners.NONE,
+                      new ByteArrayInputStream(bad))
+                  .verdict());
         }
       }
     }

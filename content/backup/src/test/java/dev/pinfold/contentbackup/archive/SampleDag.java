@@ -77,7 +77,7 @@ record SampleDag(Cid root, Map<Cid, byte[]> blocks) {
   }
 
   PackWriter.Result addTo(PackWriter writer) {
-    return writer.add(root, PinMode.RECURSIVE, new ByteArrayInputStream(car()));
+    return writer.add(root, PinMode.RECURSIVE, ContentOwners.NONE, new ByteArrayInputStream(car()));
   }
 
   /// Returns the blocks of a CAR file that match their SHA-256 hashes.

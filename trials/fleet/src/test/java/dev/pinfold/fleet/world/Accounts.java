@@ -91,6 +91,7 @@ final class Accounts {
   void removeOwner(String owner, boolean handOver) {
     List<Clients.Accepted> requests = world.clients.forget(owner);
     if (handOver) {
+      world.contentBackups.strangers.requestsIndirectly(HEIR);
       requests.stream()
           .flatMap(request -> Stream.concat(Stream.of(request), request.replaced().stream()))
           .forEach(request -> world.classes.requesting(HEIR, request.root(), request.spec()));
@@ -136,6 +137,7 @@ final class Accounts {
   }
 
   void requesting(String owner, Block root) {
+    world.contentBackups.strangers.requesting(owner, root);
     allowances.putIfAbsent(new Holding(owner, root), 0L);
     firstRequested.putIfAbsent(new Holding(owner, root), world.scheduler.now());
     update();

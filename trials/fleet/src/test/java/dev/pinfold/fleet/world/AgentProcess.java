@@ -29,11 +29,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// One run of the real agent, and its connections to the server and the daemon.
 final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
   private static final JsonMapper JSON = new JsonMapper();
   private static final URI SERVER = URI.create("http://server.invalid");
+  private static final Pattern BACKUP_READ = Pattern.compile("/backup/(\\w+)");
   private static final Duration PROBE = Duration.ofSeconds(6);
   private static final Duration VERIFY = Duration.ofMinutes(5);
 
@@ -178,7 +181,14 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
     pipe.serve(
         server.process(),
         () -> {
-          MemoryTransport response = server.handle(request, body);
+          Matcher read = BACKUP_READ.matcher(request.target());
+          MemoryTransport response =
+              read.find()
+                  ? world.contentBackups.strangers.read(
+                      Cid.parse(read.group(1)),
+                      server.services(),
+                      () -> server.handle(request, body))
+                  : server.handle(request, body);
           world.scheduler.markActive();
           world.scheduler.trace(() -> name() + " " + request.target() + " -> " + response.status());
           if (!host.partitioned && !host.dropsResponses) {
@@ -194,7 +204,15 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
   private String outgoing(String target, String body) {
     if (target.endsWith("/acks")) {
       body.lines().map(AgentProcess::parse).forEach(this::observeReport);
-      return world.lies.distort(host, body);
+      String sent = world.lies.distort(host, body);
+      sent.lines()
+          .map(AgentProcess::parse)
+          .filter(report -> report.path("state").asText().equals("pinned"))
+          .forEach(
+              report ->
+                  world.contentBackups.strangers.reportedPinned(
+                      Cid.parse(report.path("cid").asText())));
+      return sent;
     }
     if (!target.endsWith("/" + name())) {
       return body;

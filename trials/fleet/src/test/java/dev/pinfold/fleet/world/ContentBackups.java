@@ -8,6 +8,7 @@ import dev.pinfold.contentbackup.ContentBackup;
 import dev.pinfold.contentbackup.archive.ArchiveOptions;
 import dev.pinfold.contentbackup.archive.ArchivedPin;
 import dev.pinfold.contentbackup.archive.ContentArchive;
+import dev.pinfold.contentbackup.archive.ContentOwners;
 import dev.pinfold.contentbackup.archive.Coverage;
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Contents;
@@ -27,8 +28,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/// Runs the content backup on each server, with the invariants `backup` and `backlog`.
+/// Runs the content backup on each server, with the invariants `backup`, `backup-owner` and
+/// `backlog`.
 final class ContentBackups {
   /// Splits most DAGs.
   private static final int SEGMENT_BYTES = 512;
@@ -43,6 +47,8 @@ final class ContentBackups {
 
   /// The hosts that corrupt the raw blocks in their exports.
   final Set<String> forgers = new HashSet<>();
+
+  final Strangers strangers;
 
   private final World world;
   private final SortedMap<String, ContentArchive> archives = new TreeMap<>();
@@ -60,6 +66,7 @@ final class ContentBackups {
 
   ContentBackups(World world) {
     this.world = world;
+    this.strangers = new Strangers(world);
     this.target = new MemoryTarget(world);
   }
 
@@ -84,7 +91,8 @@ final class ContentBackups {
                 Runnable::run,
                 world.scheduler.random()));
     archives.put(process.name(), archive);
-    ContentBackup backup = new ContentBackup(services, archive, new ContentBackup.Settings(100));
+    ContentBackup backup =
+        new ContentBackup(services, archive, new ContentBackup.Settings(100, "operator"));
     process.start(() -> repeat(archive::step));
     process.start(() -> repeat(backup::step));
   }
@@ -219,7 +227,20 @@ final class ContentBackups {
 
   /// Returns whether the backup counts as a source.
   boolean provides(Block root) {
-    return promised.contains(root) && target.isMounted();
+    return promised.contains(root) && target.isMounted() && owners(root).anyMatch(recorded(root));
+  }
+
+  private Stream<String> owners(Block root) {
+    return world
+        .convergence
+        .active(root)
+        .filter(request -> request.root().equals(root))
+        .map(Clients.Accepted::owner);
+  }
+
+  private Predicate<String> recorded(Block root) {
+    ContentOwners owners = archives.firstEntry().getValue().owners(root.cid());
+    return owner -> owners.includes(owner, root.direct() ? PinMode.DIRECT : PinMode.RECURSIVE);
   }
 
   void checkFinished(Block root) {
@@ -227,6 +248,7 @@ final class ContentBackups {
         && isWanted(root)
         && world.convergence.copies(root).stream().anyMatch(host -> canExport(host, root))) {
       require(isReported(root) && isStored(root), "backlog", root, "is not backed up");
+      require(owners(root).allMatch(recorded(root)), "backlog", root, "has an unrecorded owner");
     }
   }
 
@@ -239,7 +261,10 @@ final class ContentBackups {
   void awaitRestore(Block root, long nanos) {
     world.scheduler.sleep(nanos);
     require(
-        !provides(root) || !isWanted(root) || !world.convergence.copies(root).isEmpty(),
+        !promised.contains(root)
+            || !target.isMounted()
+            || !isWanted(root)
+            || !world.convergence.copies(root).isEmpty(),
         "backup",
         root,
         "was not restored in time");

@@ -133,6 +133,7 @@ final class Steps {
           servers.restore(
               () -> {
                 world.contentBackups.reappear();
+                world.contentBackups.strangers.restored();
                 clients.restore();
                 world.accounts.restore();
                 world.readers.restore();

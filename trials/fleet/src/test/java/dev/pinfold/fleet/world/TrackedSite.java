@@ -116,6 +116,7 @@ final class TrackedSite implements NameResolver {
   }
 
   void track(int keep, int max) {
+    world.contentBackups.strangers.requestsIndirectly(OWNER);
     if (names == null) {
       startSchedulers();
     }
