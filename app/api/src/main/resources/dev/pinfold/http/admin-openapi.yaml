@@ -2617,7 +2617,7 @@ paths:
       summary: Get the number and last time of a pin's gateway reads
       responses:
         "200":
-          description: The counts of all servers, a few seconds behind.
+          description: The counts of all servers, a few seconds behind. An owner gets only the reads that it has paid for.
           content:
             application/json:
               schema:

@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
+import dev.pinfold.pins.egress.EgressBatch;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,6 +72,31 @@ class OwnerGatewayTest {
     server.pass(Duration.ofMinutes(1));
     server.departures.step();
     assertEquals(200, patch(ALICE, HOST).status());
+  }
+
+  @Test
+  void access_ofASharedPin_showsEachOwnerOnlyItsOwnReads() {
+    String cid = TestServer.cid("shared");
+    server.beat("p", "one");
+    server.put("/v1/owners/alice/pins/" + cid, "{}");
+    server.put("/v1/owners/bob/pins/" + cid, "{}");
+    int alice = server.services.owners().require("alice").number();
+    Instant now = server.services.clock().instant();
+    for (int batch = 1; batch <= 2; batch++) {
+      EgressBatch.Reads reads =
+          new EgressBatch.Reads(cid, 5, now.toEpochMilli(), Map.of(alice, 4L));
+      new EgressBatch("meter", batch, List.of(), List.of(reads))
+          .applyTo(server.services.store(), server.services.registry(), LocalDate.EPOCH, now);
+    }
+    String path = "/v1/pins/" + cid + "/access";
+
+    assertEquals(10, server.get(path).json().path("access_count").asLong());
+    server.askAs(new Principal("alice", Right.PIN, true));
+    assertEquals(8, server.get(path).json().path("access_count").asLong());
+    assertTrue(server.get(path).json().path("last_access").isTextual());
+    server.askAs(new Principal("bob", Right.PIN, true));
+    assertEquals(0, server.get(path).json().path("access_count").asLong());
+    assertTrue(server.get(path).json().path("last_access").isNull());
   }
 
   @Test

@@ -16,6 +16,7 @@ import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -47,6 +48,15 @@ public final class AccessCounts {
     this.registry = registry;
   }
 
+  /// Returns the reads that one owner has paid for. They reveal nothing about other owners.
+  public Count of(Cid cid, int owner) {
+    ObjectNode record = RecordJson.readOrEmpty(RecordKind.PIN_ACCESS.get(registry, cid.toString()));
+    List<Instant> times = payers(record).getOrDefault(owner, RecentReads.NONE).times();
+    long reads = record.path("paid").path(Integer.toString(owner)).asLong();
+    return new Count(reads, reads == 0 || times.isEmpty() ? null : times.getLast());
+  }
+
+  /// Returns the reads of all owners.
   public Count of(Cid cid) {
     ObjectNode record = RecordJson.readOrEmpty(RecordKind.PIN_ACCESS.get(registry, cid.toString()));
     return new Count(
@@ -84,11 +94,16 @@ public final class AccessCounts {
               RecentReads old = Objects.requireNonNullElse(payers.remove(owner), RecentReads.NONE);
               payers.put(owner, old.asOf(now).plus(count, time));
             });
+    JsonNode before = record.path("paid");
+    ObjectNode paid = record.putObject("paid");
     ArrayNode entries = record.putArray("payers");
     payers.entrySet().stream()
         .skip(Math.max(0, payers.size() - PAYERS_MAX))
         .forEach(
             payer -> {
+              String owner = payer.getKey().toString();
+              long added = reads.payers().getOrDefault(payer.getKey(), 0L);
+              paid.put(owner, before.path(owner).asLong() + added);
               ArrayNode entry = entries.addArray().add(payer.getKey());
               payer.getValue().times().forEach(each -> entry.add(each.toEpochMilli()));
             });

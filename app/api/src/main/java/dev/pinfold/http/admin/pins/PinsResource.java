@@ -24,6 +24,7 @@ import dev.pinfold.pins.egress.AccessCounts;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.requests.PinImport;
+import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.PinRecovery;
 import dev.pinfold.pins.service.RequestSearch;
@@ -188,8 +189,11 @@ public final class PinsResource {
   public void access(Exchange exchange) {
     Parameters.of(exchange);
     Cid cid = cid(exchange);
-    Pin pin = Scope.of(exchange, owners).view(cid, store.pin(cid));
-    AccessCounts.Count count = accessCounts.of(pin.cid());
+    Scope scope = Scope.of(exchange, owners);
+    Pin pin = scope.view(cid, store.pin(cid));
+    Owner only = scope.only();
+    AccessCounts.Count count =
+        only == null ? accessCounts.of(pin.cid()) : accessCounts.of(pin.cid(), only.number());
     exchange.json(
         json ->
             json.beginObject()
