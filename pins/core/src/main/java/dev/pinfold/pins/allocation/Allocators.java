@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Adapts an allocator to the circumstances of one command.
@@ -165,11 +166,23 @@ public final class Allocators {
         && after.allocations().size() == pin.allocations().size() + 1;
   }
 
+  /// Allocates as many peers as there are, even fewer than the minimum.
+  public static Allocator lenient(Allocator allocator) {
+    return new Adapter(allocator) {
+      @Override
+      public List<String> allocate(Demand demand, Constraints constraints) {
+        return allocator.allocate(demand.lenient(), constraints);
+      }
+    };
+  }
+
   /// Takes the peers that a pin had elsewhere for its own if it has none here, also those that are
   /// not known yet.
   ///
   /// @param moving whether those peers also replace the ones that the pin has here
-  public static Allocator importing(Allocator allocator, List<String> holders, boolean moving) {
+  /// @param fleet supplies the current peers
+  public static Allocator importing(
+      Allocator allocator, List<String> holders, boolean moving, Supplier<Candidates> fleet) {
     return new Adapter(allocator) {
       @Override
       public List<String> allocate(Demand demand, Constraints constraints) {
@@ -177,7 +190,9 @@ public final class Allocators {
         if (holders.isEmpty() || here.max() < 0 || !(moving || here.current().isEmpty())) {
           return allocator.allocate(here, constraints);
         }
-        Set<String> peers = new LinkedHashSet<>(allocator.allocate(here.on(holders), constraints));
+        Set<String> peers =
+            new LinkedHashSet<>(
+                allocator.allocate(awaiting(here.on(holders), fleet.get()), constraints));
         // A holder that is not chosen remains a source until its replica has been copied.
         for (String holder : holders) {
           if (holders.stream().filter(peers::contains).count() < here.max()) {
@@ -193,5 +208,23 @@ public final class Allocators {
         return moving && !holders.isEmpty() ? null : allocator.confirmations();
       }
     };
+  }
+
+  /// Leaves room for the holders that have not joined yet, if the others reach the minimum.
+  private static Allocator.Demand awaiting(Allocator.Demand demand, Candidates fleet) {
+    List<String> joined =
+        demand.current().stream().filter(fleet.topology().nodes()::containsKey).toList();
+    int awaited = demand.current().size() - joined.size();
+    if (awaited == 0 || joined.stream().filter(fleet::isKept).count() < demand.min()) {
+      return demand;
+    }
+    return new Allocator.Demand(
+        joined,
+        demand.pinned(),
+        demand.failed(),
+        demand.min(),
+        Math.min(demand.max(), Math.max(joined.size(), demand.max() - awaited)),
+        demand.preferred(),
+        demand.strict());
   }
 }

@@ -68,7 +68,6 @@ final class Selection {
         if (!candidates.isKept(peer)) {
           // A peer that has never joined cannot return with a replica.
           lost += candidates.topology().nodes().containsKey(peer) ? 1 : 0;
-
         } else {
           present.add(peer);
         }

@@ -264,8 +264,7 @@ public final class ClassChanges {
     // The reconciler copies stored content within its limits. Other pins get their peers now.
     boolean deferred = request.status() == PinStatus.PINNED && !request.id().isRetention();
     Allocator allocator =
-        Allocators.importing(
-            new BalancedAllocator(candidates, _ -> deferred, false), List.of(), false);
+        Allocators.lenient(new BalancedAllocator(candidates, _ -> deferred, false));
     return new Command.Want(
         request.cid(),
         request.id(),

@@ -416,7 +416,7 @@ public final class PinService {
             true,
             before.spec().toBuilder().mode(changed.spec().mode()).build(),
             before.created(),
-            Allocators.importing(peers.allocator(), List.of(), false),
+            Allocators.lenient(peers.allocator()),
             changed.version()));
   }
 
@@ -579,7 +579,8 @@ public final class PinService {
   }
 
   private Submission importing(Owner owner, Imported pin, boolean moving) {
-    Allocator allocator = Allocators.importing(peers.allocator(), pin.allocations(), moving);
+    Allocator allocator =
+        Allocators.importing(peers.allocator(), pin.allocations(), moving, peers::candidates);
     if (pin.spec().type() == PinType.META) {
       allocator = Allocator.fixed(pin.allocations(), allocator.everyone());
     }

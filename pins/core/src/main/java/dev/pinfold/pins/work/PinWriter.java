@@ -65,7 +65,7 @@ public final class PinWriter {
 
   /// Returns an allocator that accepts fewer peers than a pin's minimum.
   public Allocator lenientAllocator() {
-    return Allocators.importing(allocators.get(), List.of(), false);
+    return Allocators.lenient(allocators.get());
   }
 
   /// How often peers have told this server that they have pinned something.
