@@ -42,6 +42,15 @@ public record AddressPolicy(List<Network> allowed) {
           .map(Network::parse)
           .toList();
 
+  /// Returns false also for a string that is not an IP address. It looks up no name.
+  public boolean allowsLiteral(String literal) {
+    try {
+      return allows(InetAddress.ofLiteral(literal));
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
+  }
+
   public boolean allows(InetAddress address) {
     byte[] bytes = destination(address.getAddress());
     return allowed.stream().anyMatch(network -> network.contains(bytes))

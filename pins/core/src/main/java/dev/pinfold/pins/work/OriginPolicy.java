@@ -1,7 +1,6 @@
 package dev.pinfold.pins.work;
 
 import dev.pinfold.base.access.AddressPolicy;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -36,18 +35,10 @@ public record OriginPolicy(AddressPolicy addresses, IntPredicate exempt) {
       return Decision.SKIP;
     }
     return switch (parts.get(1)) {
-      case "ip4", "ip6" -> allows(parts.get(2)) ? Decision.DIAL : Decision.SKIP;
+      case "ip4", "ip6" -> addresses.allowsLiteral(parts.get(2)) ? Decision.DIAL : Decision.SKIP;
       case "dns", "dns4", "dns6" -> Decision.RESOLVE;
       case "p2p" -> Decision.DIAL;
       default -> Decision.SKIP;
     };
-  }
-
-  private boolean allows(String literal) {
-    try {
-      return addresses.allows(InetAddress.ofLiteral(literal));
-    } catch (IllegalArgumentException _) {
-      return false;
-    }
   }
 }
