@@ -1,6 +1,4 @@
 package dev.pinfold.cli.backup;
-import java.io.UncheckedIOException;
-import java.io.InputStream;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -15,6 +13,8 @@ import dev.pinfold.pins.service.Tokens;
 import dev.pinfold.systems.Poll;
 import dev.pinfold.systems.WebhookServer;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
