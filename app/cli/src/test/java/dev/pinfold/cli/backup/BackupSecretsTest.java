@@ -226,6 +226,28 @@ class BackupSecretsTest {
   }
 
   @Test
+  void restore_toATimeBeforeARemovalAndARestriction_widensNoAccess() {
+    String before;
+    try (RunningServer server = startWithBackup("data")) {
+      succeed(server.run("backup", "verify"));
+      succeed(server.run("owner", "create", "alice"));
+      succeed(server.run("owner", "create", "bob"));
+      issue(server, "of the removed owner");
+      before = restorePoint();
+      succeed(server.run("owner", "gateway", "bob", "--access", "restricted"));
+      // The server stops before the removal has deleted the token.
+      server.server().services().departures().remove("alice", true);
+    }
+    succeed(CommandRun.of("restore", "--from", path("archive"), "--to", before, path("new")));
+    try (RunningServer server = start("new")) {
+      assertEquals(Set.of(), valid(server));
+      assertEquals(
+          Set.of(server.server().owners().require("bob").number()),
+          new OwnerGateways(server.server().services().registry()).restricted());
+    }
+  }
+
+  @Test
   void restore_withALaterTimeline_repeatsItsRevocationsButKeepsTokensThatItNeverHad() {
     String early;
     String late;

@@ -52,7 +52,7 @@ public final class OwnerGateways {
     RecordKind.OWNER_GATEWAYS.forEach(
         registry,
         (owner, record) -> {
-          if (decode(RecordJson.readOrEmpty(record)).restricted()) {
+          if (isRestricted(RecordJson.readOrEmpty(record))) {
             owners.add(Integer.valueOf(owner));
           }
         });
@@ -67,6 +67,18 @@ public final class OwnerGateways {
   /// Returns the link key in an owner's stored record.
   public static String linkKey(JsonNode record) {
     return record.path(KEY).asText();
+  }
+
+  /// Returns whether an owner's stored record restricts its access.
+  public static boolean isRestricted(JsonNode record) {
+    return record.path("restricted").asBoolean();
+  }
+
+  /// Restricts an owner's access, and keeps its other settings.
+  public void restrict(int owner, SecureRandom random) {
+    update(
+        owner,
+        record -> record.put("restricted", true).put(KEY, record.path(KEY).asText(newKey(random))));
   }
 
   /// Returns the number of the owner with this lowercase host name, or 0.

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.benmanes.caffeine.cache.Cache;
@@ -240,6 +241,11 @@ public final class Owners {
     cache.changed(List.of(subject(name)));
   }
 
+  /// Returns whether an owner's stored record marks it as being removed.
+  public static boolean isLeaving(JsonNode record) {
+    return record.path("leaving").asBoolean();
+  }
+
   private static byte[] encode(Owner owner) {
     ObjectNode json =
         JSON.createObjectNode()
@@ -270,7 +276,7 @@ public final class Owners {
         name,
         new Quota(node.path("pins_max").asLong(), node.path("requests_per_second").asInt()),
         node.path("suspended").asBoolean(),
-        node.path("leaving").asBoolean(),
+        isLeaving(node),
         Instant.ofEpochMilli(node.path("created").asLong()));
   }
 

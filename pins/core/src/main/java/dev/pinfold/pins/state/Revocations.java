@@ -24,7 +24,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Repeats in a restored store the revocations that followed its restore point. They are found by
+/// Repeats in a restored store the revocations and restrictions that followed its restore point.
+/// They are found by
 /// comparing it with later states, which also works across gaps in a journal and for the backups of
 /// earlier releases.
 ///
@@ -35,6 +36,8 @@ public final class Revocations {
   private static final class Later {
     final Instant time;
     final Set<String> tokens = new HashSet<>();
+    final Set<String> leavingOwners = new HashSet<>();
+    final Set<String> restricted = new HashSet<>();
     final Map<String, String> linkKeys = new HashMap<>();
     RestoreMark.@Nullable Restore restore;
 
@@ -45,12 +48,24 @@ public final class Revocations {
     /// @param value a JSON null if the record was removed
     void put(String kind, String id, JsonNode value) {
       if (kind.equals(RecordKind.TOKENS.storedName())) {
-        boolean _ = value.isNull() ? tokens.remove(id) : tokens.add(id);
+        set(tokens, id, !value.isNull());
+      } else if (kind.equals(RecordKind.OWNERS.storedName())) {
+        set(leavingOwners, id, Owners.isLeaving(value));
       } else if (kind.equals(RecordKind.OWNER_GATEWAYS.storedName())) {
         linkKeys.put(id, OwnerGateways.linkKey(value));
+        set(restricted, id, OwnerGateways.isRestricted(value));
       } else if (kind.equals(RecordKind.SERVER.storedName()) && id.equals(RestoreMark.ID)) {
         restore = RestoreMark.decode(value);
       }
+    }
+
+    private static void set(Set<String> ids, String id, boolean included) {
+      boolean _ = included ? ids.add(id) : ids.remove(id);
+    }
+
+    /// A removal invalidates an owner's tokens at its start, and deletes them at its end.
+    boolean accepts(Token token) {
+      return tokens.contains(token.hash()) && !leavingOwners.contains(token.owner());
     }
 
     /// Returns whether this state once contained what the restored one created at a time. It did
@@ -68,7 +83,8 @@ public final class Revocations {
   /// Adds the state of a store at a time after the restore point.
   public void add(Registry registry, Instant time) {
     Later later = new Later(time);
-    for (RecordKind kind : List.of(RecordKind.TOKENS, RecordKind.OWNER_GATEWAYS)) {
+    for (RecordKind kind :
+        List.of(RecordKind.TOKENS, RecordKind.OWNERS, RecordKind.OWNER_GATEWAYS)) {
       kind.forEach(registry, (id, json) -> later.put(kind.storedName(), id, RecordJson.read(json)));
     }
     later.restore = new RestoreMark(registry).last();
@@ -93,6 +109,7 @@ public final class Revocations {
   }
 
   /// Revokes the tokens that a later state lacks, and the signed links whose key it has replaced.
+  /// Restricts the owners that it has restricted.
   /// Call it before the store gets its own [RestoreMark].
   ///
   /// @param warnings receives a message for each revocation
@@ -120,11 +137,18 @@ public final class Revocations {
             warnings.accept("the signed links of " + owners.nameOf(owner) + " stay revoked");
           }
         });
+    OwnerGateways gateways = new OwnerGateways(restored);
+    for (String id : states.stream().flatMap(later -> later.restricted.stream()).toList()) {
+      int owner = Integer.parseInt(id);
+      if (RecordKind.OWNER_NUMBERS.get(restored, id) != null && !gateways.of(owner).restricted()) {
+        gateways.restrict(owner, random);
+        warnings.accept("the gateway access of " + owners.nameOf(owner) + " stays restricted");
+      }
+    }
   }
 
   private boolean isRevoked(Token token, RestoreMark.@Nullable Restore restore) {
     return states.stream()
-        .anyMatch(
-            later -> !later.tokens.contains(token.hash()) && later.knew(token.created(), restore));
+        .anyMatch(later -> !later.accepts(token) && later.knew(token.created(), restore));
   }
 }
