@@ -3,6 +3,7 @@ package dev.pinfold.model;
 import dev.pinfold.base.ErrorCodes;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 
 /// A content identifier (CID) of version 0 or 1, which identifies the root of a DAG.
 ///
@@ -174,6 +175,15 @@ public final class Cid implements Comparable<Cid> {
   @Override
   public int compareTo(Cid other) {
     return Arrays.compareUnsigned(bytes, other.bytes);
+  }
+
+  /// Returns the CIDs of this block and codec in each version that can express it, the oldest
+  /// first.
+  public List<Cid> versions() {
+    Multihash hash = multihash();
+    return codec() == DAG_PB && hash.code() == Multihash.SHA2_256 && hash.digestLength() == 32
+        ? List.of(v0(hash), v1(DAG_PB, hash))
+        : List.of(this);
   }
 
   @Override

@@ -292,8 +292,10 @@ final class PinCommands {
     if (segments.getFirst().isEmpty() || segments.contains("..")) {
       return false;
     }
-    Pin pin = visible.apply(exchange).view(store.pin(cid(exchange, segments.getFirst())));
-    return pin != null && !pin.isReleased();
+    VisiblePins pins = visible.apply(exchange);
+    return cid(exchange, segments.getFirst()).versions().stream()
+        .map(cid -> pins.view(store.pin(cid)))
+        .anyMatch(pin -> pin != null && !pin.isReleased());
   }
 
   private List<Pin> pinned(Exchange exchange, List<String> paths, Listed listed) {

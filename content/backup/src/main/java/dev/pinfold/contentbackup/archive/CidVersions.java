@@ -1,7 +1,6 @@
 package dev.pinfold.contentbackup.archive;
 
 import dev.pinfold.model.Cid;
-import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
@@ -16,21 +15,12 @@ final class CidVersions {
     return cid.version() == 1 ? cid : Cid.v1(cid.codec(), cid.multihash());
   }
 
-  static List<Cid> all(Cid cid) {
-    Multihash hash = cid.multihash();
-    return cid.codec() == Cid.DAG_PB
-            && hash.code() == Multihash.SHA2_256
-            && hash.digestLength() == 32
-        ? List.of(Cid.v0(hash), v1(cid))
-        : List.of(cid);
-  }
-
   /// Returns the pins that a request keeps under either version of the CIDs.
   static List<Pin> wanted(PinStore store, List<Cid> cids) {
     List<Pin> wanted = new ArrayList<>();
     for (Pin pin :
         PinBatches.abridged(
-            store, cids.stream().flatMap(cid -> all(cid).stream()).distinct().toList())) {
+            store, cids.stream().flatMap(cid -> cid.versions().stream()).distinct().toList())) {
       if (pin != null && !pin.isReleased()) {
         wanted.add(pin);
       }

@@ -76,7 +76,7 @@ final class PackReader {
       index.requestExports(List.of(cid));
       return new Segment(header, false);
     }
-    List<Cid> versions = CidVersions.all(cid);
+    List<Cid> versions = cid.versions();
     int offset = manifest.header().length;
     for (Manifest.Entry entry : manifest.entries()) {
       if (versions.contains(entry.cid())) {

@@ -145,7 +145,7 @@ final class PackReview {
       return running;
     }
     long event =
-        CidVersions.all(cid).stream()
+        cid.versions().stream()
             .flatMap(version -> parts.services().store().events(version, 1).stream())
             .mapToLong(last -> last.at().toEpochMilli())
             .max()
@@ -204,8 +204,7 @@ final class PackReview {
     for (Cid cid : directPins(wantedModes())) {
       byte[] car = parts.reader().read(cid, 0);
       if (car != null) {
-        CarBlocks.select(car, CidVersions.all(cid)::contains)
-            .forEach(parts.publisher()::publishBlock);
+        CarBlocks.select(car, cid.versions()::contains).forEach(parts.publisher()::publishBlock);
       }
     }
   }

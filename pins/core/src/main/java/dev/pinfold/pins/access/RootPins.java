@@ -1,7 +1,6 @@
 package dev.pinfold.pins.access;
 
 import dev.pinfold.model.Cid;
-import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PlacementStatus;
@@ -31,7 +30,7 @@ record RootPins(List<Pin> pins, List<Claim> claims) {
 
   /// Reads the pins of a CID in both versions.
   static RootPins of(PinStore store, Cid cid) {
-    return read(store, cid, versions(cid.codec(), cid.multihash()));
+    return read(store, cid, cid.versions().stream());
   }
 
   /// Reads the pins of a CID's block under the other codecs.
@@ -41,13 +40,7 @@ record RootPins(List<Pin> pins, List<Claim> claims) {
         cid,
         CODECS.stream()
             .filter(codec -> codec != cid.codec())
-            .flatMap(codec -> versions(codec, cid.multihash())));
-  }
-
-  private static Stream<Cid> versions(long codec, Multihash hash) {
-    return codec == Cid.DAG_PB && hash.code() == Multihash.SHA2_256 && hash.digestLength() == 32
-        ? Stream.of(Cid.v0(hash), Cid.v1(codec, hash))
-        : Stream.of(Cid.v1(codec, hash));
+            .flatMap(codec -> Cid.v1(codec, cid.multihash()).versions().stream()));
   }
 
   private static RootPins read(PinStore store, Cid root, Stream<Cid> cids) {
