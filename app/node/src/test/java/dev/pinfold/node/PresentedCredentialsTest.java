@@ -64,6 +64,27 @@ class PresentedCredentialsTest {
   }
 
   @Test
+  void pin_byATenant_hasTheLimitsOfAnOwnersToken() throws Exception {
+    NodeConfig config = config("cluster.credentials: {alice: secret, cluster: secret}\n");
+    try (Server server = Server.start(config, 1)) {
+      URI api = server.clusterUri();
+      String pin = "POST /pins/" + CID + "?";
+      for (String option :
+          List.of(
+              "replication=-1",
+              "replication-min=1&replication-max=9",
+              "priority=high",
+              "user-allocations=12D3KooWQYhTNQdmr3ArTeUHRYzFg94BKyTkoWBDWez9kSCVe2Xo")) {
+        assertEquals(403, status(api, pin + option, AUTHORIZATION, basic("alice")), option);
+        assertEquals(200, status(api, pin + option, AUTHORIZATION, basic("cluster")), option);
+      }
+      // ipfs-cluster-ctl sends these for a plain pin.
+      String defaults = "replication-min=0&replication-max=0&user-allocations=";
+      assertEquals(200, status(api, pin + defaults, AUTHORIZATION, basic("alice")));
+    }
+  }
+
+  @Test
   void operators_misspelledName_failsTheConfiguration() {
     ProblemException e =
         assertThrows(

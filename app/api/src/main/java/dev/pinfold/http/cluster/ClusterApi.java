@@ -35,6 +35,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.Priority;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
@@ -112,12 +113,7 @@ public final class ClusterApi {
               ONCE,
               NONE,
               a -> a.changing(a.clusterPeers::collectGarbage))
-          .add(
-              "POST /add",
-              OWNER_PIN,
-              ONCE,
-              STREAM,
-              a -> a.changing(e -> a.uploadHandler.add(e, () -> a.owner(e))))
+          .add("POST /add", OWNER_PIN, ONCE, STREAM, a -> a.changing(a::add))
           .add("GET /allocations", OWNER_READ, FOLLOWER, a -> translatingErrors(a::allocations))
           .add(
               "GET /allocations/{cid}", OWNER_READ, FOLLOWER, a -> translatingErrors(a::allocation))
@@ -162,11 +158,13 @@ public final class ClusterApi {
   private final PeerMetrics metrics;
   private final UploadHandler uploadHandler;
   private final PinRecovery recovery;
+  private final Priority highest;
   private final Handler token;
   private final @Nullable URI console;
 
   /// Creates the API.
   /// @param uploads null without an IPFS daemon; routes that need one then return 501
+  /// @param highest the highest priority that tenants may request
   /// @param token serves `POST /token`
   /// @param console the console URL that `GET /` links to; null for no link
   public ClusterApi(
@@ -178,9 +176,11 @@ public final class ClusterApi {
       ServerIdentity identity,
       @Nullable Uploads uploads,
       Collecting collecting,
+      Priority highest,
       Handler token,
       @Nullable URI console,
       Clock clock) {
+    this.highest = highest;
     this.token = token;
     this.console = console;
     this.service = service;
@@ -412,8 +412,21 @@ public final class ClusterApi {
 
   // ---- changes
 
-  private void pin(Exchange exchange, Cid cid) {
+  /// Reads the options of a pin. A tenant has the same limits as an owner's token.
+  private PinSpec options(Exchange exchange) {
     PinSpec spec = PinOptions.read(exchange.query(), service.confirmedClock().forDeadlines());
+    if (exchange.principal().confined()) {
+      PinOptions.checkForTenant(spec, highest);
+    }
+    return spec;
+  }
+
+  private void add(Exchange exchange) {
+    uploadHandler.add(exchange, () -> owner(exchange), () -> options(exchange));
+  }
+
+  private void pin(Exchange exchange, Cid cid) {
+    PinSpec spec = options(exchange);
     Owner owner = owner(exchange);
     Operation operation = IdempotencyKey.relayed(exchange, owner.number(), 0);
     Outcome.Done done = service.want(owner, PinOptions.wish(cid, spec).as(operation));

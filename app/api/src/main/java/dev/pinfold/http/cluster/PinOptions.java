@@ -12,6 +12,7 @@ import dev.pinfold.model.Multiaddr;
 import dev.pinfold.model.PeerId;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.Priority;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.service.Wish;
 import java.time.Clock;
@@ -47,6 +48,21 @@ final class PinOptions {
     Cid from = spec.pinUpdate();
     boolean itself = from != null && from.equals(cid);
     return Wish.of(cid, itself ? spec.toBuilder().pinUpdate(null).build() : spec, true);
+  }
+
+  /// Rejects the options with which a tenant would use more of the fleet than it pays for.
+  static void checkForTenant(PinSpec spec, Priority highest) {
+    if (spec.replicationMin() != 0
+        || spec.replicationMax() != 0
+        || !spec.userAllocations().isEmpty()
+        || (spec.priority() != Priority.NORMAL && spec.priority().compareTo(highest) < 0)) {
+      throw Failure.of(
+              403,
+              ErrorCodes.NOT_FOR_OWNERS,
+              "Only users in cluster.operators can set replication factors, allocations, or a"
+                  + " priority above pinning.highest-priority.")
+          .raise();
+    }
   }
 
   private PinSpec spec() {

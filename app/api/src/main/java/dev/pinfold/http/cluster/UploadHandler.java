@@ -44,12 +44,11 @@ public final class UploadHandler {
   }
 
   /// Handles `POST /add` of the cluster API.
-  void add(Exchange exchange, Supplier<Owner> owner) {
+  void add(Exchange exchange, Supplier<Owner> owner, Supplier<PinSpec> pinOptions) {
     UploadSource source = source(exchange);
     AddOptions options = AddOptions.read(exchange.query());
     // Like IPFS Cluster, ignore `mode`: a direct pin would lose all blocks but the root.
-    PinSpec given =
-        PinOptions.read(exchange.query(), clock).toBuilder().mode(PinMode.RECURSIVE).build();
+    PinSpec given = pinOptions.get().toBuilder().mode(PinMode.RECURSIVE).build();
     List<String> local = options.local() ? uploads().localPeers() : List.of();
     exchange.setHeader("Cache-Control", "no-cache");
     try (UploadRun run =

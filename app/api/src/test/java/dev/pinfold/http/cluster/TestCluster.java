@@ -19,6 +19,7 @@ import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.Priority;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Findings;
 import dev.pinfold.pins.Outcome;
@@ -134,6 +135,7 @@ public final class TestCluster implements AutoCloseable {
             new ServerIdentity("id", "name", List.of()),
             uploads,
             new Collecting(services, new ServerIdentity("id", "name", List.of()), daemon),
+            Priority.NORMAL,
             new TokenHandler(null),
             null,
             clock);

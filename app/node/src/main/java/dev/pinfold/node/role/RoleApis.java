@@ -109,6 +109,7 @@ public record RoleApis(Apis policies, Map<String, Api> byName, @Nullable AdminAp
                       identity,
                       uploads,
                       new Collecting(services, identity, uploads == null ? null : uploads.daemon()),
+                      config.pinning().highestPriority(),
                       apis::issueToken,
                       config.admin().console(),
                       services.clock())));
