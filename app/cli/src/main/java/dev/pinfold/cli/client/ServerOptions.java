@@ -24,6 +24,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -129,6 +130,16 @@ public final class ServerOptions extends CommandMixin {
 
   /// Returns a client for the cluster API.
   public ApiClient cluster() {
+    if (isGiven("--token-file")
+        && Stream.of("--host", "--basic-auth", "--credentials-file").noneMatch(this::isGiven)
+        && Stream.of("PINFOLD_HOST", "CLUSTER_CREDENTIALS", "PINFOLD_CREDENTIALS_FILE")
+            .allMatch(name -> variable(name) == null)) {
+      // The default credentials would act for another owner than the token's.
+      throw invocation()
+          .usage(
+              "this command uses the IPFS Cluster API, which does not accept --token-file;"
+                  + " pass --credentials-file instead");
+    }
     Choice choice = choose(Api.CLUSTER, host, ClientProfile::host);
     String user = isGiven("--basic-auth") ? basicAuth : null;
     if (user == null && !isGiven("--credentials-file") && profile == null) {

@@ -61,6 +61,20 @@ class ServerOptionsTest {
             .formatted(cluster, admin, cluster));
   }
 
+  @Test
+  void clusterCommand_withOnlyAToken_doesNotUseTheProfilesCredentials() {
+    CommandRun run =
+        CommandRun.in(
+            Map.of("PINFOLD_PROFILES", file("profiles.yaml")),
+            "pin",
+            "ls",
+            "--token-file",
+            file("admin.token"));
+
+    assertEquals(2, run.code(), run::toString);
+    assertTrue(run.err().contains("--credentials-file"), run::toString);
+  }
+
   @AfterAll
   static void stop() {
     server.close();
