@@ -30,7 +30,10 @@ public record WebhooksConfig(
   private static final Setting<@Nullable Path> KEY_FILE =
       new Setting<>(
           KEY_FILE_SETTING,
-          ValueTypes.protecting(ValueTypes.file()),
+          ValueTypes.protecting(
+              ValueTypes.file(
+                  "a copy of the store's key file, or for a new store the output of"
+                      + " \"openssl rand -hex 32\"")),
           "null",
           "File with the keys that encrypt webhook secrets, one per line in 64 hexadecimal digits."
               + " The first key encrypts. All servers of a store and its restores need the same"

@@ -521,6 +521,7 @@ class DeliveryTest {
     assertTrue(dispatcher.keyAlert().contains(file + " does not exist"), dispatcher.keyAlert());
     assertThrows(ProblemException.class, () -> subscribe(alice, receiver));
     assertFalse(Files.exists(file));
+    assertFalse(webhooks.canSign(hook));
     assertEquals(List.of(), receiver.received);
 
     String next = KeyFile.generate();

@@ -176,6 +176,11 @@ public final class Webhooks {
         });
   }
 
+  /// Returns whether this server has the key of a webhook's secret.
+  public boolean canSign(Webhook webhook) {
+    return webhook.keys().canSign(cipher);
+  }
+
   /// Replaces the secret. The previous one also signs for another day.
   ///
   /// @throws ProblemException `webhook_key_missing`

@@ -251,7 +251,11 @@ public record WebhooksResource(Webhooks webhooks, Owners owners, Audit audit) {
         .number("pending", health.pending())
         .number("dropped", health.dropped())
         .text("failing_since", time(health.failingSince()))
-        .text("last_error", health.lastError());
+        .text(
+            "last_error",
+            webhooks.canSign(webhook)
+                ? health.lastError()
+                : "the server lacks the key that encrypted the secret");
   }
 
   private static void print(Message message, JsonWriter json) {

@@ -298,6 +298,11 @@ public final class ValueTypes {
 
   /// A file that can be read.
   public static ValueType<Path> file() {
+    return file("a readable file");
+  }
+
+  /// Like [#file()], with a description of the file for error messages.
+  public static ValueType<Path> file(String allowed) {
     ValueType<Path> path = path();
     return new ValueType<>() {
       @Override
@@ -314,7 +319,7 @@ public final class ValueTypes {
 
       @Override
       public String allowed() {
-        return "a readable file";
+        return allowed;
       }
     };
   }
