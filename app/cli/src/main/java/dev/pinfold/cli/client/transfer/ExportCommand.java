@@ -34,8 +34,8 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  pinfold export state.json",
-      "  pinfold export | gzip > state.json.gz",
-      "  pinfold export --all | gzip > backup.json.gz     for \"pinfold restore\"",
+      "  pinfold export state.json.gz",
+      "  pinfold export --all backup.json.gz     for \"pinfold restore\"",
       "The server keeps running during the export. FILE is created only if the export"
           + " completes."
     })
