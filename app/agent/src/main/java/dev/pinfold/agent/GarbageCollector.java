@@ -178,7 +178,11 @@ final class GarbageCollector {
     if (!denied.begin()) {
       return null;
     }
+    collection.purging(denied);
     String obstacle = collect(id, collection, freed);
+    if (obstacle == null && collection.obstacle() != null) {
+      return "the blocks below the denied roots remain: " + collection.obstacle();
+    }
     if (obstacle == null) {
       denied.finish();
     }

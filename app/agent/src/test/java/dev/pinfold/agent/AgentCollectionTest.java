@@ -260,6 +260,25 @@ final class AgentCollectionTest extends AgentFixture {
   }
 
   @Test
+  void purge_besideAnEmptyNode_deletesOnlyTheDeniedBlockAndFails() {
+    idleAgent();
+    String root = parentOf(local());
+    String hidden = local();
+    String denied = local();
+    daemon.pinAdd(root, true, _ -> {});
+    protect(root, true);
+    server.denylist.add(denied);
+    proxy.script("block/get", exchange -> exchange.send(200, ""));
+
+    assertTrue(String.valueOf(collect("purge-1")).contains("block " + root + " is empty"));
+    assertEquals(List.of(root, hidden), stored(root, hidden, denied));
+
+    proxy.script("block/get", proxy::forward);
+    assertNull(collect("purge-2"));
+    assertEquals(List.of(root), stored(root, hidden));
+  }
+
+  @Test
   void purgeRepeatsACollectionThatHasDeletedOnlyTheRoot() {
     idleAgent();
     String root = local();

@@ -4,9 +4,13 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.model.Cid;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /// Checks all blocks of a daemon against a denylist, before and after the garbage collection of a
@@ -53,24 +57,38 @@ public record DeniedBlocks(KuboClient daemon, UnaryOperator<List<String>> denied
   /// Returns the first denied blocks.
   private List<String> find() {
     List<String> found = new ArrayList<>();
-    List<String> batch = new ArrayList<>();
-    Runnable check =
-        () -> {
-          if (!batch.isEmpty() && found.size() < NAMED_MAX) {
-            found.addAll(denied.apply(List.copyOf(batch)));
+    forEachBatch(
+        batch -> {
+          if (found.size() < NAMED_MAX) {
+            found.addAll(denied.apply(batch));
           }
-          batch.clear();
-        };
+        });
+    return found.stream().limit(NAMED_MAX).toList();
+  }
+
+  /// Lists the daemon's blocks that no rule names.
+  void forEachAllowed(Consumer<Cid> action) {
+    forEachBatch(
+        batch -> {
+          Set<String> named = new HashSet<>(denied.apply(batch));
+          batch.stream().filter(cid -> !named.contains(cid)).map(Cid::parse).forEach(action);
+        });
+  }
+
+  private void forEachBatch(Consumer<List<String>> action) {
+    List<String> batch = new ArrayList<>();
     daemon
         .blocks()
         .list(
             cid -> {
               batch.add(cid);
               if (batch.size() == BATCH) {
-                check.run();
+                action.accept(List.copyOf(batch));
+                batch.clear();
               }
             });
-    check.run();
-    return found.stream().limit(NAMED_MAX).toList();
+    if (!batch.isEmpty()) {
+      action.accept(batch);
+    }
   }
 }

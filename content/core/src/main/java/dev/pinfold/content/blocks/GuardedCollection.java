@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// One garbage collection of a daemon, which spares wanted content that has no pin.
 ///
@@ -51,6 +52,9 @@ public final class GuardedCollection implements AutoCloseable {
   /// Pins whose loss shows that the daemon has lost or replaced its pin database since the check.
   private final Map<String, Boolean> witnesses = new LinkedHashMap<>();
 
+  private @Nullable DeniedBlocks purge;
+  private @Nullable String obstacle;
+
   public GuardedCollection(KuboClient daemon) {
     this(daemon, _ -> {});
   }
@@ -59,6 +63,17 @@ public final class GuardedCollection implements AutoCloseable {
   public GuardedCollection(KuboClient daemon, Consumer<BlockChecker.Damage> onCorrupt) {
     this.daemon = daemon;
     this.onCorrupt = onCorrupt;
+  }
+
+  /// Makes this the collection of a purge. If a damaged pin hides which blocks are wanted, it then
+  /// removes only the denied ones instead of failing.
+  public void purging(DeniedBlocks denied) {
+    purge = denied;
+  }
+
+  /// Returns why a purge has to keep all blocks that no rule names, or null.
+  public @Nullable String obstacle() {
+    return obstacle;
   }
 
   /// Records that the caller relies on a pin of the daemon.
@@ -120,7 +135,7 @@ public final class GuardedCollection implements AutoCloseable {
   /// Checks that the daemon can follow the links of a pin that may be damaged. Kubo reads the empty
   /// file that a power failure leaves as a node without links, and collects the blocks below it.
   ///
-  /// @throws ProblemException if the pin has such a file
+  /// @throws ProblemException if the pin has such a file, except in a [purge][#purging]
   public void requireLinks(String cid, boolean recursive) throws InterruptedException {
     if (!recursive) {
       return;
@@ -130,9 +145,13 @@ public final class GuardedCollection implements AutoCloseable {
       for (BlockChecker.Damage damage : found) {
         if (damage.kind() == BlockChecker.Damage.Kind.CORRUPT
             && daemon.blocks().read(damage.block()).length == 0) {
-          throw failure(
+          obstacle =
               "cannot protect the blocks of %s: block %s is empty; repair or remove the pin"
-                  .formatted(cid, damage.block()));
+                  .formatted(cid, damage.block());
+          if (purge == null) {
+            throw failure(obstacle);
+          }
+          return;
         }
       }
     }
@@ -201,6 +220,9 @@ public final class GuardedCollection implements AutoCloseable {
 
   /// Pins the remaining guards, and removes those of earlier collections. This can take long.
   public void prepare() {
+    if (purge != null && obstacle != null) {
+      purge.forEachAllowed(new Keeper()::intact);
+    }
     pinGuards();
     List<String> leftovers = new ArrayList<>();
     daemon.pinLs(
