@@ -44,8 +44,7 @@ final class QuotaStops {
         command instanceof Command.Acknowledge report
             && measured.contains(new Assignment(report.peer(), report.cid(), report.epoch()))
             && before.size() == 0
-            && (before.status() == PinStatus.PINNED
-                || !denied.contains(new Assignment(report.peer(), report.cid(), report.epoch())));
+            && (before.status() == PinStatus.PINNED || !isDenied(report));
     after
         .placements()
         .forEach(
@@ -55,6 +54,12 @@ final class QuotaStops {
                 boolean _ = isFirstSize ? stopped.add(assignment) : stopped.remove(assignment);
               }
             });
+  }
+
+  /// A rule can also arrive while the report is on its way.
+  private boolean isDenied(Command.Acknowledge report) {
+    return world.takedowns.denies(report.cid())
+        || denied.contains(new Assignment(report.peer(), report.cid(), report.epoch()));
   }
 
   /// Returns whether a placement has failed and is not retried.
