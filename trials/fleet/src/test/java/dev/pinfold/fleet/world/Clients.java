@@ -50,6 +50,9 @@ final class Clients {
   /// The clients' own daemon, which provides content from its request until `clear-origin`.
   final Daemon origin;
 
+  /// The peers that imports have named.
+  final Set<String> importedPeers = new HashSet<>();
+
   private final World world;
   private final List<Accepted> accepted = new ArrayList<>();
   /// The requests that have been `pinned`, with the content that they covered at that time.
@@ -150,6 +153,7 @@ final class Clients {
 
   /// Imports a request from another cluster, which has allocated it to a peer.
   void importPin(String owner, Block root, int min, int max, String peer) {
+    importedPeers.add(peer);
     origin.add(root);
     PinSpec spec = withMode(PinSpec.DEFAULT.toBuilder().replication(min, max).build(), root);
     PinService.Imported imported =

@@ -155,6 +155,12 @@ public final class World {
         perform("remove-peer " + peer.id());
       }
     }
+    // An imported peer that has never joined is in no list of peers.
+    servers.store.page(null, Contents.ROOTS.size()).stream()
+        .filter(Pin::isReleased)
+        .flatMap(pin -> pin.placements().keySet().stream())
+        .filter(peer -> !hosts.containsKey(peer) && clients.importedPeers.remove(peer))
+        .forEach(peer -> perform("remove-peer " + peer));
     for (Host host : hosts.values()) {
       if (host.agents.get(host.name).removed) {
         perform("kill-agent " + host);
