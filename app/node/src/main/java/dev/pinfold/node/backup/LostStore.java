@@ -2,6 +2,7 @@ package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Export;
+import dev.pinfold.backup.Lease;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -31,7 +32,9 @@ record LostStore(NodeConfig config, BackupConfig backup) {
       Backends.requireNoBulkLoad(config);
       UnfinishedRestore.requireNone(config);
       rejectIf(
-          () -> Archives.isUsed(backup),
+          () ->
+              Archives.isUsed(backup)
+                  && !(config.shards() != null && inArchive(LostStore::isWritten)),
           "the server does not start empty, because "
               + config.data()
               + " has no pin store and "
@@ -40,6 +43,22 @@ record LostStore(NodeConfig config, BackupConfig backup) {
               + " store is lost, run `pinfold restore` with this configuration. For a new store,"
               + " choose another backup.to");
     }
+  }
+
+  /// Shard nodes with separate pin stores can share a destination. The backup of the pins is not
+  /// that of a lost store while one of them renews its lease.
+  private static boolean isWritten(Archive archive) {
+    try {
+      Lease.awaitEnd(archive);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (ProblemException e) {
+      if (!e.problem().code().equals(ErrorCodes.BACKUP_IN_USE)) {
+        throw e;
+      }
+      return true;
+    }
+    return false;
   }
 
   /// Runs before a member bootstraps a cluster.

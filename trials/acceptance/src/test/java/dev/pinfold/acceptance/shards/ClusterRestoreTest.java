@@ -392,6 +392,8 @@ class ClusterRestoreTest {
     backup.awaitDocuments();
     backup.loseMachine();
 
+    configureAlone(1);
+    PinfoldCommand.run("restore", config(1), "--only=pins").orFail();
     ServerProcess empty = serveAlone(1);
     assertTrue(alerts(empty).contains("documents_not_restored"));
     assertRejectsDocuments(1);
@@ -402,9 +404,13 @@ class ClusterRestoreTest {
     }
   }
 
-  private ServerProcess serveAlone(int node) throws Exception {
+  private void configureAlone(int node) throws IOException {
     configure(
         node, "shards: {name: n%d, nodes: %s, initial: 1, copies: 1}".formatted(node, list(node)));
+  }
+
+  private ServerProcess serveAlone(int node) throws Exception {
+    configureAlone(node);
     ServerProcess server = serve(node);
     awaitReady(server);
     return server;
