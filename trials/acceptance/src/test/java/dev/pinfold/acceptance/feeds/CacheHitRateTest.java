@@ -76,6 +76,8 @@ class CacheHitRateTest {
             0,
             "hit_rate",
             "--store=cql",
+            // The proxy forwards requests without credentials.
+            "--set=open-to-network=true",
             "--set=http-cache.shared-for=10s",
             "--set=redis.url=" + redis.url("redis", ""),
             "--set=redis.secret-file=" + password));
