@@ -174,8 +174,7 @@ final class DiskSpace {
   /// Checks that the blocks which a pin call will fetch fit outside the reserve.
   void checkFetch(Block root) {
     root.dag().forEach(block -> fetchesStarted.put(block, world.scheduler.now()));
-    long missing = missingBytes(root);
-
+    long missing = fetchedBytes(root);
     if (missing > Math.max(0, visibleRoom() + ROOT_BLOCK)
         && world.scheduler.now() - changed > MEASUREMENT) {
       throw new Violation(
@@ -183,6 +182,16 @@ final class DiskSpace {
           "%s fetches %d bytes of %s, and has room for %d. %s"
               .formatted(host, missing, root, visibleRoom(), world.describe(root)));
     }
+  }
+
+  /// Returns what a pin call would fetch now. It stops at a block that fails its hash on a read.
+  private long fetchedBytes(Block block) {
+    Repository.BlockFile file = disk.file(block);
+    if (missingBytes(block) == 0 || (host.daemon.hashOnRead && disk.isFlipped(block))) {
+      return 0;
+    }
+    return (file == null ? block.data().length : 0)
+        + block.links().stream().mapToLong(this::fetchedBytes).sum();
   }
 
   /// The daemon follows no link of an empty or unreadable file.
