@@ -18,7 +18,8 @@ final class QuotaStops {
 
   private final World world;
   private final Set<Assignment> measured = new HashSet<>();
-  /// The reports that were sent while their content was denied, which fail for that reason.
+
+  /// The reports whose content the denylist has rejected since, which fail for that reason.
   private final Set<Assignment> denied = new HashSet<>();
 
   private final Set<Assignment> stopped = new HashSet<>();
@@ -29,11 +30,13 @@ final class QuotaStops {
 
   /// Records that a report with a size is on its way to the server.
   void sizeReported(String peer, Block root, long epoch) {
-    Assignment assignment = new Assignment(peer, root.cid(), epoch);
-    measured.add(assignment);
-    if (world.takedowns.denies(root.cid())) {
-      denied.add(assignment);
-    }
+    measured.add(new Assignment(peer, root.cid(), epoch));
+  }
+
+  /// Records that the denylist has rejected a CID. The time of the rule does not suffice, because
+  /// it can arrive before or after the server has checked a report.
+  void rejected(Cid cid) {
+    measured.stream().filter(report -> report.cid().equals(cid)).forEach(denied::add);
   }
 
   void committed(Command command, @Nullable Pin before, @Nullable Pin after) {
@@ -44,7 +47,8 @@ final class QuotaStops {
         command instanceof Command.Acknowledge report
             && measured.contains(new Assignment(report.peer(), report.cid(), report.epoch()))
             && before.size() == 0
-            && (before.status() == PinStatus.PINNED || !isDenied(report));
+            && (before.status() == PinStatus.PINNED
+                || !denied.contains(new Assignment(report.peer(), report.cid(), report.epoch())));
     after
         .placements()
         .forEach(
@@ -54,12 +58,6 @@ final class QuotaStops {
                 boolean _ = isFirstSize ? stopped.add(assignment) : stopped.remove(assignment);
               }
             });
-  }
-
-  /// A rule can also arrive while the report is on its way.
-  private boolean isDenied(Command.Acknowledge report) {
-    return world.takedowns.denies(report.cid())
-        || denied.contains(new Assignment(report.peer(), report.cid(), report.epoch()));
   }
 
   /// Returns whether a placement has failed and is not retried.

@@ -147,9 +147,11 @@ final class Takedowns implements Denylist, ContentFilter {
 
   @Override
   public @Nullable Problem rejection(Cid cid) {
-    return denied.contains(cid)
-        ? Problem.of(Problem.Kind.INVALID, ErrorCodes.CID_DENIED, "the content is denied")
-        : null;
+    if (!denied.contains(cid)) {
+      return null;
+    }
+    world.quotaStops.rejected(cid);
+    return Problem.of(Problem.Kind.INVALID, ErrorCodes.CID_DENIED, "the content is denied");
   }
 
   @Override
