@@ -29,7 +29,8 @@ class ClusterClientTest {
     NodeScript script = new NodeScript(NpmProject.ensure("clients"), "cluster-client.js");
     Path config =
         Files.writeString(
-            directory.resolve("pinfold.yaml"), "cluster:\n  credentials: {alice: wonderland}\n");
+            directory.resolve("pinfold.yaml"),
+            "cluster:\n  credentials: {alice: wonderland}\n  shared-owner: true\n");
     try (ServerProcess server =
         ServerProcess.start(
             "cluster-client-auth",
