@@ -127,8 +127,7 @@ class NodeOnCqlTest {
       Jobs jobs = node.leader().jobs();
       jobs.begin(
           new Order(Action.REMOVE, new Order.Matching(drafts, Instant.now()), SpecEdit.NONE),
-          new Job.Origin("operator", 0, ""),
-          null);
+          new Job.Origin("operator", 0, ""));
       while (jobs.all().getFirst().state() == Job.State.RUNNING) {
         Thread.sleep(100);
       }

@@ -86,6 +86,11 @@ public final class Jobs implements AutoCloseable {
     };
   }
 
+  /// Records a job that depends on no token.
+  public Job begin(Order order, Job.Origin origin) {
+    return begin(order, origin, null);
+  }
+
   /// Puts a job on record.
   ///
   /// @param token the hash of the stored token that starts it; null for other credentials
