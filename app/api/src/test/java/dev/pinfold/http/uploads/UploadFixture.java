@@ -102,6 +102,7 @@ abstract class UploadFixture extends KuboFixture {
             .errors(ErrorShape.problemDetails())
             .authenticator(
                 new OpenAccess(new Principal("alice", Right.PIN, true, null, token.hash(), limits)))
+            .openToNetwork(true)
             .build();
   }
 

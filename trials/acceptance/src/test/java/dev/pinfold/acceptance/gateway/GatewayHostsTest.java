@@ -49,6 +49,8 @@ class GatewayHostsTest {
             "gateway.routing=true",
             "gateway.mode=open",
             "heartbeat=5m",
+            // One heartbeat comes through a proxy, without credentials.
+            "open-to-network=true",
             "denylist.files=" + Files.writeString(directory.resolve("local.deny"), ""));
     server = served.server();
   }
