@@ -75,6 +75,15 @@ class KeyspacePointInTimeTest {
         assertFalse(restored, what + " must not exist at " + at);
       }
     }
+
+    /// A restore also applies the revocations that the archive has after the chosen time.
+    void checkToken(String what, boolean accepted, Instant at) {
+      if (removed.sent.equals(Instant.MAX)) {
+        check(what, accepted, at);
+      } else if (!removed.acknowledged.equals(Instant.MAX)) {
+        assertFalse(accepted, what + " works, although it was revoked at " + removed.acknowledged);
+      }
+    }
   }
 
   /// An owner that creates and removes requests and tokens. All owners use the same CIDs.
@@ -151,7 +160,7 @@ class KeyspacePointInTimeTest {
       for (Map.Entry<String, Life> token : tokens.entrySet()) {
         token
             .getValue()
-            .check(
+            .checkToken(
                 "a token of " + name,
                 restored.pinning(token.getKey()).get("/pins").status() == 200,
                 at);

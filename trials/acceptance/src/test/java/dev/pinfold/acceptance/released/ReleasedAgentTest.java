@@ -3,7 +3,6 @@ package dev.pinfold.acceptance.released;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -63,10 +62,10 @@ class ReleasedAgentTest {
       source.agent().kill();
       source.agent().restart();
       Await.until(
-          "the upgraded agent collects",
+          "the server accepts a collection for the upgraded agent",
           () -> PinfoldCommand.run("peer", "gc", source.id(), admin),
           ended -> ended.status() == 0);
-      assertFalse(source.daemon().hasBlock(removed));
+      Await.until("the block is collected", () -> !source.daemon().hasBlock(removed));
     }
   }
 }
