@@ -59,6 +59,7 @@ class CertificateAlertsTest {
         cluster.enabled: false
         pinning.enabled: false
         admin.listen: 127.0.0.1:0
+        admin.token-file: token
         """;
     return NodeConfig.read(
         Files.writeString(directory.resolve(name + "/pinfold.yaml"), common + yaml),
@@ -70,7 +71,7 @@ class CertificateAlertsTest {
     Files.writeString(directory.resolve(name + "/token"), token);
     return config(
         name,
-        "store: replicated\nadmin.token-file: token\nreplicated: {name: %s, members: '%s', tls: .}"
+        "store: replicated\nreplicated: {name: %s, members: '%s', tls: .}"
             .formatted(name, members));
   }
 
@@ -116,6 +117,7 @@ class CertificateAlertsTest {
   @Test
   void standalone_filesBrokenThenRenewed_reportsCertificateInUse() throws Exception {
     MutualTls files = certify("single", authority, 10);
+    Files.writeString(directory.resolve("single/token"), TOKEN);
     Certificate first = PemContext.certificates(files.certificate()).getFirst();
     String listener = "listen: '127.0.0.1:0', tls: {certificate-file: tls.crt, key-file: tls.key}";
     try (Server server =

@@ -191,7 +191,17 @@ class ClusterCommandsTest {
                         && run.out().contains("admin.token-file on m1 differs from m2, m3"));
     assertEquals(1, status.code());
     assertRefused("requires no authentication", running.get("m2").run("owner", "ls"));
-    until("m1", "cluster", "transfer", "m3", "--token-file", token);
+    // While m1 leads, the token is unknown. After an election, it is required.
+    Poll.every(200, Duration.ofMinutes(2))
+        .until(
+            "m3 leads",
+            () ->
+                running.get("m1").run("cluster", "transfer", "m3").code() == 0
+                    || running
+                            .get("m3")
+                            .run("cluster", "transfer", "m3", "--token-file", token)
+                            .code()
+                        == 0);
     assertRefused("token", running.get("m2").run("owner", "ls"));
     assertRefused("token", running.get("m2").run("cluster", "status"));
     assertRefused("token", running.get("m2").run("export", "--max-staleness", "1h"));

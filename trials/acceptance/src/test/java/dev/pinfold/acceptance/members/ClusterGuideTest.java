@@ -98,6 +98,7 @@ class ClusterGuideTest {
       start("agent", agent + " --ipfs " + daemon.api());
     }
     awaitSuccess("pinfold wait && pinfold cluster status");
+    run(new Guide("docs/operations/monitoring.md", "Prometheus metrics").next("token create"));
     start("prometheus", prometheus());
 
     String cid = first.add("before".getBytes(UTF_8));
