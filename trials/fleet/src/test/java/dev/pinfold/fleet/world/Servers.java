@@ -223,14 +223,15 @@ final class Servers {
         uploads);
   }
 
-  /// A real clock is wrong for longer than the housekeeping's poll of one second, which the
-  /// simulation slows down to 8 s.
+  /// A real clock stays wrong, or correct between two errors, for longer than the housekeeping's
+  /// poll of one second, which the simulation slows down to 8 s.
   void setClock(long offsetNanos) {
+    boolean endsCorrection = clockChangedAt != 0 && offsetNanos != 0;
+    long remaining = clockSetAt + CLOCK_ERROR_MIN - scheduler.now();
+    if ((clockOffset != 0 || endsCorrection) && remaining > 0) {
+      scheduler.sleep(remaining);
+    }
     if (clockOffset != 0) {
-      long remaining = clockSetAt + CLOCK_ERROR_MIN - scheduler.now();
-      if (remaining > 0) {
-        scheduler.sleep(remaining);
-      }
       closeDays();
     }
     if (clockOffset != offsetNanos) {
