@@ -67,6 +67,9 @@ final class Clients {
   /// The requests that the call in flight may change. They can fail on a quota meanwhile.
   private List<Accepted> changing = List.of();
 
+  /// The request that the call in flight replaces. It can become `pinned` meanwhile.
+  private List<Accepted> replacing = List.of();
+
   private List<Accepted> backup = List.of();
   private Map<RequestId, Block> pinnedAtBackup = Map.of();
 
@@ -111,12 +114,17 @@ final class Clients {
   /// Reads the status of each request, as a client that never misses a change would.
   void poll() {
     changing.forEach(this::pollQuota);
+    replacing.forEach(this::pollStatus);
     for (Accepted request : requests()) {
       pollQuota(request);
-      PinRequest stored = world.servers.store.request(request.id);
-      if (stored != null && stored.status() == PinStatus.PINNED) {
-        pinned.put(request.key(), request.root);
-      }
+      pollStatus(request);
+    }
+  }
+
+  private void pollStatus(Accepted request) {
+    PinRequest stored = world.servers.store.request(request.id);
+    if (stored != null && stored.status() == PinStatus.PINNED) {
+      pinned.put(request.key(), request.root);
     }
   }
 
@@ -310,6 +318,8 @@ final class Clients {
     world.classes.requesting(old.owner, successor, spec);
 
     accepted.remove(old);
+    // A replacement with the same CID can keep the ID, and then has another status.
+    replacing = old.root.cid().equals(successor.cid()) ? List.of() : List.of(old);
     Outcome.Done done =
         world.servers.call(
             services ->
@@ -317,6 +327,7 @@ final class Clients {
                     .pins()
                     .replace(
                         services.owners().require(old.owner), old.id, successor.cid(), spec, null));
+    replacing = List.of();
     accepted.add(
         done == null
             ? old
