@@ -61,7 +61,8 @@ public final class CollectionScheduler {
   /// @param rest the time until the next one may start
   /// @param baseline the difference between the used and the pinned bytes that is not garbage. It
   ///     consists of shared blocks, unmeasured pins, and pins that Pinfold does not manage
-  public record Result(Instant at, String error, Duration rest, long baseline) {}
+  /// @param used the used bytes at that time; 0 in a record of release 1.0.0
+  public record Result(Instant at, String error, Duration rest, long baseline, long used) {}
 
   private record Lease(String peer, Instant started, Instant renewed) {
     String id() {
@@ -220,16 +221,20 @@ public final class CollectionScheduler {
     if (last == null) {
       return true;
     }
-    long threshold = fleet.spaces().apply(peer).capacityBytes() / 100;
+    PeerSpace space = fleet.spaces().apply(peer);
+    long threshold = space.capacityBytes() / 100;
     long growth = excess(peer) - last.baseline();
-    if (growth < -threshold) {
-      // Pins were measured after the collection, and would otherwise hide as much garbage.
-      store(peer, new Result(last.at(), last.error(), last.rest(), excess(peer)));
+    // Pins that share blocks or were measured late exceed their disk space, which hides garbage.
+    boolean isOvercounted = growth < -threshold;
+    boolean hasGrown = space.usedBytes() - last.used() > threshold;
+    if (isOvercounted && !hasGrown) {
+      store(peer, new Result(last.at(), last.error(), last.rest(), excess(peer), last.used()));
     }
     Duration age = age(last.at());
     return age.compareTo(last.rest()) >= 0
         && (!last.error().isEmpty()
             || age.compareTo(hasRefused(peer) ? INTERVAL_AFTER_REFUSAL : DAY) >= 0
+            || (isOvercounted && hasGrown)
             || (growth > threshold && growth - leavingBytes(peer) > threshold));
   }
 
@@ -270,7 +275,8 @@ public final class CollectionScheduler {
               clock.instant(),
               error,
               Duration.ofMillis(rest),
-              error.isEmpty() ? remainder(lease) : baseline(peer)));
+              error.isEmpty() ? remainder(lease) : baseline(peer),
+              fleet.spaces().apply(peer).usedBytes()));
     }
     replace(lease, null);
   }
@@ -326,7 +332,8 @@ public final class CollectionScheduler {
         time(json, "at"),
         json.path("error").asText(),
         Duration.ofMillis(json.path("rest").asLong()),
-        json.path("baseline").asLong());
+        json.path("baseline").asLong(),
+        json.path("used").asLong());
   }
 
   private void store(String peer, Result result) {
@@ -339,7 +346,8 @@ public final class CollectionScheduler {
                 .put("at", result.at().toEpochMilli())
                 .put("error", result.error())
                 .put("rest", result.rest().toMillis())
-                .put("baseline", result.baseline())));
+                .put("baseline", result.baseline())
+                .put("used", result.used())));
   }
 
   /// The time may come from a clock that was ahead.

@@ -327,6 +327,22 @@ class FleetSpaceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  void collection_newPinSharesItsBlocks_runsAgainOnlyIfTheDiskHasFilled(boolean filled) {
+    used("a", 820);
+    assertNull(scheduler().heartbeat("a", Objects.requireNonNull(offered("a")), "", true));
+    stage.clock.advance(Duration.ofHours(1));
+    used("a", 820);
+    want(1);
+    report("a", "", 300);
+
+    used("a", filled ? 950 : 820);
+
+    assertEquals(300, space("a").pinnedBytes());
+    assertEquals(filled, offered("a") != null);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
   void collection_replicaIsUnpinnedAfterIt_runsAgainOnce(boolean beforeTheResult) {
     used("a", 0);
     want(1);
