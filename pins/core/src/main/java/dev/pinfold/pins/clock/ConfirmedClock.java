@@ -83,6 +83,13 @@ public final class ConfirmedClock {
   private Reading confirmed;
   private boolean suspended;
 
+  /// Whether only this server's own steady clock has confirmed the last jump.
+  private boolean assumed;
+
+  /// The size of a jump backwards from an assumed time. It may have been a correction, so a return
+  /// to that time leaves this gap.
+  private Duration setback = Duration.ZERO;
+
   /// The stored time as this server last read or wrote it.
   private @Nullable Instant stored;
 
@@ -162,8 +169,14 @@ public final class ConfirmedClock {
     }
     save(now.time());
     synchronized (this) {
-      confirmed = now;
+      accept(now, false);
     }
+  }
+
+  private void accept(Reading now, boolean bySteadyClock) {
+    confirmed = now;
+    assumed = bySteadyClock;
+    setback = Duration.ZERO;
   }
 
   /// Stores the confirmed time periodically, as a step of the housekeeping.
@@ -183,12 +196,17 @@ public final class ConfirmedClock {
   public synchronized Status status() {
     Reading now = clock.read();
     Instant expected = confirmed.projectTo(now);
-    if (!SteadyClock.agree(expected, now.time())) {
-      Duration gap = Duration.between(expected, now.time()).abs();
+    boolean agrees = SteadyClock.agree(expected, now.time());
+    Duration gap = agrees ? setback : Duration.between(expected, now.time()).abs();
+    if (gap.isPositive()) {
+      if (assumed && now.time().isBefore(expected)) {
+        setback = gap;
+      }
       Duration required = Collections.min(List.of(gap, STEADY_MAX));
       Duration remaining = required.minus(now.steady());
       boolean contradicted = isContradicted(now);
-      if (!isWitnessed(now, required) && (remaining.isPositive() || contradicted)) {
+      boolean witnessed = isWitnessed(now, required);
+      if (!witnessed && (remaining.isPositive() || contradicted)) {
         Status status =
             new Status(
                 now.time(),
@@ -202,7 +220,7 @@ public final class ConfirmedClock {
         }
         return status;
       }
-      confirmed = now;
+      accept(now, !witnessed);
     }
     if (suspended) {
       LOG.log(Logger.Level.INFO, "the clock is confirmed; expiry and pruning resume");

@@ -118,9 +118,6 @@ final class Servers {
   private long clockOffset;
   private long clockSetAt;
   private long clockChangedAt;
-
-  /// The last earlier error of the clock that has lasted long enough to seem correct.
-  private long credibleOffset;
   private @Nullable Instant backedUp;
 
   Servers(World world) {
@@ -226,22 +223,19 @@ final class Servers {
         uploads);
   }
 
-  /// A real clock is wrong for longer than the housekeeping's poll of one second, which the
-  /// simulation slows down to 8 s.
+  /// A real clock stays wrong, or correct between two errors, for longer than the housekeeping's
+  /// poll of one second, which the simulation slows down to 8 s.
   void setClock(long offsetNanos) {
+    boolean endsCorrection = clockChangedAt != 0 && offsetNanos != 0;
+    long remaining = clockSetAt + CLOCK_ERROR_MIN - scheduler.now();
+    if ((clockOffset != 0 || endsCorrection) && remaining > 0) {
+      scheduler.sleep(remaining);
+    }
     if (clockOffset != 0) {
-      long remaining = clockSetAt + CLOCK_ERROR_MIN - scheduler.now();
-      if (remaining > 0) {
-        scheduler.sleep(remaining);
-      }
       closeDays();
     }
     if (clockOffset != offsetNanos) {
       world.tiers.endStays();
-      long gap = Math.abs(clockOffset - credibleOffset);
-      if (clockOffset > credibleOffset ? isCredible() : scheduler.now() - clockChangedAt >= gap) {
-        credibleOffset = clockOffset;
-      }
       clockChangedAt = scheduler.now();
     }
     clockOffset = offsetNanos;
@@ -250,15 +244,10 @@ final class Servers {
   }
 
   /// Returns the latest time by which a request may have expired. A clock that is ahead counts if
-  /// its error is small, or has been constant for as long as the error. An interruption that is
-  /// shorter than its own jump looks like the fault.
+  /// its error is small, or has been constant for as long as the error.
   Instant latestCredibleTime() {
-    return scheduler.clock().instant().plusNanos(isCredible() ? Math.max(0, clockOffset) : 0);
-  }
-
-  private boolean isCredible() {
-    return clockOffset == credibleOffset
-        || clockOffset - CLOCK_TOLERANCE <= scheduler.now() - clockChangedAt;
+    boolean credible = clockOffset - CLOCK_TOLERANCE <= scheduler.now() - clockChangedAt;
+    return scheduler.clock().instant().plusNanos(credible ? Math.max(0, clockOffset) : 0);
   }
 
   void closeDays() {
