@@ -53,7 +53,8 @@ final class RequestRules {
     checkType(pin, before, spec);
     if (before != null
         && before.spec().mode() == PinMode.RECURSIVE
-        && spec.mode() == PinMode.DIRECT) {
+        && spec.mode() == PinMode.DIRECT
+        && !isReversal(want, before)) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
@@ -101,6 +102,12 @@ final class RequestRules {
         new PinRequest(id, want.cid(), want.keyed(), spec, want.created(), after.status(), version);
     return new Change(
         pin, after, List.of(request), List.of(), events, new Outcome.Done(after, request, false));
+  }
+
+  /// Returns whether a command names one version of a keyed request by its ID, as the reversal of a
+  /// rejected upload does. A client's keyed request always brings a new ID.
+  private static boolean isReversal(Command.Want want, PinRequest before) {
+    return want.keyed() && want.expectedVersion() != null && want.id().equals(before.id());
   }
 
   /// Rejects a change of a request's type, and a direct pin on the root of sharded content, which

@@ -320,8 +320,7 @@ public final class PinService {
   /// requests.
   ///
   /// @return a result for each root, in order
-  /// @throws ProblemException the first rejection, after all writes have been undone. A request
-  ///     that has become recursive stays recursive
+  /// @throws ProblemException the first rejection, after all writes have been undone
   public List<Outcome.Done> wantAll(Owner owner, List<Measured> roots) {
     owner.checkMayWrite();
     Instant now = clock.instant();
@@ -414,7 +413,7 @@ public final class PinService {
             before.cid(),
             before.id(),
             true,
-            before.spec().toBuilder().mode(changed.spec().mode()).build(),
+            before.spec(),
             before.created(),
             Allocators.lenient(peers.allocator()),
             changed.version()));
