@@ -62,7 +62,10 @@ public final class CollectionScheduler {
   /// @param baseline the difference between the used and the pinned bytes that is not garbage. It
   ///     consists of shared blocks, unmeasured pins, and pins that Pinfold does not manage
   /// @param used the used bytes at that time; 0 in a record of release 1.0.0
-  public record Result(Instant at, String error, Duration rest, long baseline, long used) {}
+  /// @param provisional whether the collection changed the baseline. The difference may be garbage
+  ///     that was written meanwhile, so another collection has to confirm it
+  public record Result(
+      Instant at, String error, Duration rest, long baseline, long used, boolean provisional) {}
 
   private record Lease(String peer, Instant started, Instant renewed) {
     String id() {
@@ -222,20 +225,29 @@ public final class CollectionScheduler {
       return true;
     }
     PeerSpace space = fleet.spaces().apply(peer);
-    long threshold = space.capacityBytes() / 100;
+    long threshold = threshold(peer);
     long growth = excess(peer) - last.baseline();
     // Pins that share blocks or were measured late exceed their disk space, which hides garbage.
     boolean isOvercounted = growth < -threshold;
     boolean hasGrown = space.usedBytes() - last.used() > threshold;
     if (isOvercounted && !hasGrown) {
-      store(peer, new Result(last.at(), last.error(), last.rest(), excess(peer), last.used()));
+      store(
+          peer,
+          new Result(
+              last.at(), last.error(), last.rest(), excess(peer), last.used(), last.provisional()));
     }
     Duration age = age(last.at());
     return age.compareTo(last.rest()) >= 0
         && (!last.error().isEmpty()
+            || last.provisional()
             || age.compareTo(hasRefused(peer) ? INTERVAL_AFTER_REFUSAL : DAY) >= 0
             || (isOvercounted && hasGrown)
             || (growth > threshold && growth - leavingBytes(peer) > threshold));
+  }
+
+  /// Returns the amount of garbage that justifies a collection.
+  private long threshold(String peer) {
+    return fleet.spaces().apply(peer).capacityBytes() / 100;
   }
 
   /// Returns the bytes that a collection cannot free now.
@@ -269,14 +281,17 @@ public final class CollectionScheduler {
               age(lease.started()).toMillis() * REST_FACTOR,
               (error.isEmpty() ? REST_MIN : REST_AFTER_FAILURE).toMillis(),
               DAY.toMillis());
+      long before = baseline(peer);
+      long after = error.isEmpty() ? remainder(lease) : before;
       store(
           peer,
           new Result(
               clock.instant(),
               error,
               Duration.ofMillis(rest),
-              error.isEmpty() ? remainder(lease) : baseline(peer),
-              fleet.spaces().apply(peer).usedBytes()));
+              after,
+              fleet.spaces().apply(peer).usedBytes(),
+              Math.abs(after - before) > threshold(peer)));
     }
     replace(lease, null);
   }
@@ -333,7 +348,8 @@ public final class CollectionScheduler {
         json.path("error").asText(),
         Duration.ofMillis(json.path("rest").asLong()),
         json.path("baseline").asLong(),
-        json.path("used").asLong());
+        json.path("used").asLong(),
+        json.path("provisional").asBoolean());
   }
 
   private void store(String peer, Result result) {
@@ -347,7 +363,8 @@ public final class CollectionScheduler {
                 .put("error", result.error())
                 .put("rest", result.rest().toMillis())
                 .put("baseline", result.baseline())
-                .put("used", result.used())));
+                .put("used", result.used())
+                .put("provisional", result.provisional())));
   }
 
   /// The time may come from a clock that was ahead.

@@ -314,12 +314,35 @@ class FleetSpaceTest {
     assertNotNull(offered("b"));
   }
 
+  /// Runs a collection on peer `a` that leaves `left` bytes, and waits for an hour.
+  private void collect(long left) {
+    String id = Objects.requireNonNull(offered("a"));
+    used("a", left);
+    assertNull(scheduler().heartbeat("a", id, "", true));
+    stage.clock.advance(Duration.ofHours(1));
+    used("a", left);
+  }
+
+  @Test
+  void collection_garbageIsWrittenMeanwhile_repeatsUntilTwoResultsAgree() {
+    used("a", 950);
+    collect(820);
+    collect(820);
+    used("a", 950);
+
+    collect(900);
+
+    stage = stage.reopen();
+    collect(820);
+    collect(825);
+    assertNull(offered("a"));
+  }
+
   @Test
   void collectionIsRepeatedOnlyForNewGarbage() {
     used("a", 900);
-    assertNull(scheduler().heartbeat("a", Objects.requireNonNull(offered("a")), "", true));
-    stage.clock.advance(Duration.ofHours(1));
-    used("a", 900);
+    collect(900);
+    collect(900);
     assertNull(offered("a"));
     used("a", 950);
     assertNotNull(offered("a"));
@@ -329,9 +352,8 @@ class FleetSpaceTest {
   @ValueSource(booleans = {true, false})
   void collection_newPinSharesItsBlocks_runsAgainOnlyIfTheDiskHasFilled(boolean filled) {
     used("a", 820);
-    assertNull(scheduler().heartbeat("a", Objects.requireNonNull(offered("a")), "", true));
-    stage.clock.advance(Duration.ofHours(1));
-    used("a", 820);
+    collect(820);
+    collect(820);
     want(1);
     report("a", "", 300);
 
@@ -344,7 +366,14 @@ class FleetSpaceTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void collection_replicaIsUnpinnedAfterIt_runsAgainOnce(boolean beforeTheResult) {
-    used("a", 0);
+    used("a", 600, 700);
+    for (int i = 0; i < 2; i++) {
+      assertNull(scheduler().heartbeat("a", Objects.requireNonNull(offered("a")), "", true));
+      stage.clock.advance(Duration.ofHours(1));
+      used("a", 600, 700);
+    }
+    stage.clock.advance(Duration.ofDays(1));
+    used("a", 600);
     want(1);
     report("a", "", 300);
     used("a", 900);
