@@ -1,5 +1,6 @@
 package dev.pinfold.pins.clock;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.pinfold.base.DurationText;
 import dev.pinfold.base.ErrorCodes;
@@ -62,14 +63,37 @@ public final class ConfirmedClock {
 
     /// Returns the message of the alert for an unconfirmed clock.
     public String message() {
-      return ("the clock shows %s, but %s was expected, after a jump or a downtime. Nothing expires"
-              + " or is pruned %s. Correct the clock, or see \"pinfold confirm-clock\"")
+      return ("the clock shows %s, %s. Nothing expires or is pruned %s. Correct the clock, or see"
+              + " \"pinfold confirm-clock\"")
           .formatted(
               time.truncatedTo(ChronoUnit.SECONDS),
-              expected.truncatedTo(ChronoUnit.SECONDS),
+              SteadyClock.agree(expected, time)
+                  ? "after a jump back and another one ahead"
+                  : "but %s was expected, after a jump or a downtime"
+                      .formatted(expected.truncatedTo(ChronoUnit.SECONDS)),
               contradicted
                   ? "while the clocks of agents or other servers contradict it"
                   : "for up to " + DurationText.print(remaining.truncatedTo(ChronoUnit.SECONDS)));
+    }
+  }
+
+  /// The stored part of the state. The fields of the same names describe it.
+  private record Saved(Instant time, boolean assumed, Duration setback) {
+    byte[] encode() {
+      return RecordJson.write(
+          JsonNodeFactory.instance
+              .objectNode()
+              .put("time", time.toEpochMilli())
+              .put("assumed", assumed)
+              .put("setback", setback.toMillis()));
+    }
+
+    static Saved decode(byte[] record) {
+      JsonNode json = RecordJson.read(record);
+      return new Saved(
+          Instant.ofEpochMilli(json.path("time").asLong()),
+          json.path("assumed").asBoolean(),
+          Duration.ofMillis(json.path("setback").asLong()));
     }
   }
 
@@ -104,7 +128,12 @@ public final class ConfirmedClock {
       Registry registry, InstantSource wall, Instant lastActivity, Duration pollPeriod) {
     this.registry = registry;
     this.pollPeriod = pollPeriod;
-    this.stored = load();
+    Saved saved = load();
+    if (saved != null) {
+      this.stored = saved.time();
+      this.assumed = saved.assumed();
+      this.setback = saved.setback();
+    }
     this.clock = new SteadyClock(wall);
     Instant otherwise = lastActivity.equals(Instant.EPOCH) ? wall.instant() : lastActivity;
     this.confirmed =
@@ -167,7 +196,7 @@ public final class ConfirmedClock {
                       + " repeat the command")
               .with("server_time", now.time()));
     }
-    save(now.time());
+    save(new Saved(now.time(), false, Duration.ZERO));
     synchronized (this) {
       accept(now, false);
     }
@@ -185,11 +214,33 @@ public final class ConfirmedClock {
   public boolean step() {
     Instant now = now();
     Duration elapsed = clock.read().elapsed();
-    if (now != null && elapsed.compareTo(saveDue) >= 0) {
-      save(now);
+    if (now == null) {
+      saveSetback();
+    } else if (elapsed.compareTo(saveDue) >= 0) {
+      save(snapshot(now));
       saveDue = elapsed.plus(SAVE_INTERVAL);
     }
     return false;
+  }
+
+  private synchronized Saved snapshot(Instant time) {
+    return new Saved(time, assumed, setback);
+  }
+
+  /// Adds a setback to the stored time, unless another server has confirmed a later one.
+  private void saveSetback() {
+    Instant time;
+    synchronized (this) {
+      time = setback.isPositive() ? stored : null;
+    }
+    Saved old = time == null ? null : load();
+    if (old != null && old.time().equals(time) && old.setback().isZero()) {
+      byte[] next = snapshot(old.time()).encode();
+      RecordKind.SERVER.update(
+          registry,
+          ID,
+          record -> record != null && Saved.decode(record).equals(old) ? next : record);
+    }
   }
 
   /// Returns the current state, without reading the store.
@@ -263,25 +314,23 @@ public final class ConfirmedClock {
   }
 
   /// A stored time that has changed is a recent reading of another server's confirmed clock.
-  private synchronized void noteStored(@Nullable Instant time) {
+  private synchronized void noteStored(@Nullable Saved saved) {
+    Instant time = saved == null ? null : saved.time();
     if (time != null && !time.equals(stored)) {
       witness(OTHER_SERVER, time, Duration.ZERO);
     }
     stored = time;
   }
 
-  private @Nullable Instant load() {
-    byte[] json = RecordKind.SERVER.get(registry, ID);
-    return json == null ? null : Instant.ofEpochMilli(RecordJson.read(json).path("time").asLong());
+  private @Nullable Saved load() {
+    byte[] record = RecordKind.SERVER.get(registry, ID);
+    return record == null ? null : Saved.decode(record);
   }
 
-  private void save(Instant time) {
+  private void save(Saved saved) {
     synchronized (this) {
-      stored = time.truncatedTo(ChronoUnit.MILLIS);
+      stored = saved.time().truncatedTo(ChronoUnit.MILLIS);
     }
-    RecordKind.SERVER.put(
-        registry,
-        ID,
-        RecordJson.write(JsonNodeFactory.instance.objectNode().put("time", time.toEpochMilli())));
+    RecordKind.SERVER.put(registry, ID, saved.encode());
   }
 }

@@ -151,6 +151,29 @@ class WrongClockTest {
     assertEquals(0, run(MINUTE));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"never", "before the correction", "after the correction"})
+  void returnToAnAssumedTimeNeedsAnotherConfirmation(String restart) {
+    clock.jump(YEAR);
+    assertEquals(0, run(Duration.ofHours(24)));
+    if (restart.startsWith("before")) {
+      restartAfter(Duration.ZERO);
+    }
+    clock.jump(YEAR.negated());
+    server.work().heartbeat(Stage.peer("a", 100), "session");
+    pin(3, clock.instant().plus(Duration.ofDays(90)));
+    assertEquals(1, run(Duration.ofSeconds(10)));
+
+    clock.jump(YEAR);
+    if (restart.startsWith("after")) {
+      restartAfter(Duration.ZERO);
+    }
+
+    assertEquals(1, run(Duration.ofHours(23)));
+    assertTrue(server.confirmedClock().status().message().contains("after a jump back"));
+    assertEquals(0, run(Duration.ofHours(1)));
+  }
+
   @Test
   void shortRestartSuspendsNothing() {
     restartAfter(Duration.ofSeconds(30));
