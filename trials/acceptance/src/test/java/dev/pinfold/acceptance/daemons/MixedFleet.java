@@ -2,7 +2,7 @@ package dev.pinfold.acceptance.daemons;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.acceptance.fixtures.Await;
@@ -185,8 +185,23 @@ final class MixedFleet {
   }
 
   void unpin(String cid) throws Exception {
+    noteAllocatedManualPins();
+    System.out.println("unpin " + cid);
     Pinset.of(server).unpin(cid);
     forget(cid);
+  }
+
+  /// Kubo has one pin per CID, so a manual pin on an allocated host is a replica from then on.
+  private void noteAllocatedManualPins() throws Exception {
+    for (SmallHost host : hosts) {
+      for (String cid : List.copyOf(host.manualPins)) {
+        if (wanted.containsKey(cid)
+            && Pinset.of(server).allocations(cid).contains(host.ipfs.id())) {
+          System.out.println("the manual pin " + cid + " is now a replica on " + host.name);
+          host.manualPins.remove(cid);
+        }
+      }
+    }
   }
 
   void forget(String cid) {
@@ -223,10 +238,12 @@ final class MixedFleet {
     Await.until(
         "the requests are those of the client", Pinset.of(server)::cids, wanted.keySet()::equals);
     for (SmallHost host : hosts) {
-      Set<String> missing = new HashSet<>(host.manualPins);
-      missing.removeAll(host.ipfs.held());
-      assertEquals(Set.of(), missing, "the manual pins that " + host.name + " has lost");
+      for (String cid : host.manualPins) {
+        String events = server.admin().get("/v1/pins/" + cid + "/events").body();
+        assertTrue(host.ipfs.holds(cid), host.name + " has lost its manual pin: " + events);
+      }
     }
+    noteAllocatedManualPins();
   }
 
   private List<String> differences() throws Exception {
