@@ -608,6 +608,24 @@ abstract class UsageContract extends ContractSection {
   }
 
   @Test
+  void wantAll_secondChangeIsRejected_restoresADirectRequest() {
+    PinSpec direct = ONE.toBuilder().mode(PinMode.DIRECT).build();
+    List<Outcome.Done> before =
+        services.pins().wantAll(alice, List.of(measured(A, direct, 10), measured(B, ONE, 40)));
+
+    assertThrows(
+        ProblemException.class,
+        () ->
+            services
+                .pins()
+                .wantAll(
+                    alice, List.of(measured(A, ONE, 60), measured(B, Samples.some(9, 9), 40))));
+
+    RequestId id = Objects.requireNonNull(before.getFirst().request()).id();
+    assertEquals(PinMode.DIRECT, Objects.requireNonNull(store.request(id)).spec().mode());
+  }
+
+  @Test
   void wantAll_secondChangeIsRejected_restoresTheFirstRequest() {
     PinSpec named = ONE.toBuilder().name("before").build();
     PinRequest before =
