@@ -2344,6 +2344,9 @@ paths:
                 root_bytes:
                   type: integer
                   description: The size of the root block, after a requested check.
+                direct:
+                  type: boolean
+                  description: Whether the check was that of a direct pin. The server ignores its result for a recursive pin.
                 hashed:
                   type: boolean
                   description: Whether all blocks of a held replica have just matched their hashes.

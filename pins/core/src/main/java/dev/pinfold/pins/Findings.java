@@ -4,9 +4,14 @@ package dev.pinfold.pins;
 ///
 /// @param synced whether the agent synced the disk before it sent the report
 /// @param damaged whether the agent knows of a damaged block
-public record Findings(Hashed hashed, boolean synced, boolean damaged) {
+/// @param direct whether the agent has checked only a direct pin, and so no block below the root
+public record Findings(Hashed hashed, boolean synced, boolean damaged, boolean direct) {
 
   public static final Findings NONE = new Findings(Hashed.UNSTATED, false, false);
+
+  public Findings(Hashed hashed, boolean synced, boolean damaged) {
+    this(hashed, synced, damaged, false);
+  }
 
   /// Whether the agent hashed all blocks for the report.
   public enum Hashed {

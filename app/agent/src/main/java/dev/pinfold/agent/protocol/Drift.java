@@ -10,24 +10,36 @@ import org.jspecify.annotations.Nullable;
 /// @param hashed whether all blocks of a held replica have just matched their hashes
 /// @param synced whether a held replica is on disk
 /// @param damaged whether a replica is not held because of a missing or corrupt block
+/// @param direct whether only a direct pin was checked
 public record Drift(
-    String cid, boolean held, long rootBytes, boolean hashed, boolean synced, boolean damaged) {
+    String cid,
+    boolean held,
+    long rootBytes,
+    boolean hashed,
+    boolean synced,
+    boolean damaged,
+    boolean direct) {
 
   public Drift(String cid, boolean held) {
-    this(cid, held, 0, false, false, false);
+    this(cid, held, 0, false, false, false, false);
   }
 
-  /// The result of a successful check.
+  /// The result of a successful check of a direct pin.
+  public static Drift checkedDirect(String cid) {
+    return new Drift(cid, true, 0, true, false, false, true);
+  }
+
+  /// The result of a successful check of a recursive pin.
   public static Drift checked(String cid, long rootBytes, boolean hashed) {
-    return new Drift(cid, true, rootBytes, hashed, false, false);
+    return new Drift(cid, true, rootBytes, hashed, false, false, false);
   }
 
   public static Drift lost(String cid, boolean damaged) {
-    return new Drift(cid, false, 0, false, false, damaged);
+    return new Drift(cid, false, 0, false, false, damaged, false);
   }
 
   public Drift asSynced() {
-    return new Drift(cid, held, rootBytes, hashed, true, damaged);
+    return new Drift(cid, held, rootBytes, hashed, true, damaged, direct);
   }
 
   /// The action that the server took.

@@ -320,6 +320,9 @@ final class Wire {
     } else if (drift.damaged()) {
       node.put("damaged", true);
     }
+    if (drift.direct()) {
+      node.put("direct", true);
+    }
     return drift.rootBytes() > 0 ? node.put("root_bytes", drift.rootBytes()) : node;
   }
 

@@ -188,7 +188,9 @@ public final class Verifier {
     if (!intact) {
       scrubber.reportLost(List.of(cid));
     } else if (!busy.test(cid)) {
-      coordinator.drift(options.peer(), List.of(Drift.checked(cid, rootBytes, deep || !recursive)));
+      coordinator.drift(
+          options.peer(),
+          List.of(recursive ? Drift.checked(cid, rootBytes, deep) : Drift.checkedDirect(cid)));
     }
   }
 

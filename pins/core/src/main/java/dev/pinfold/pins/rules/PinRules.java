@@ -5,6 +5,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
@@ -284,6 +285,10 @@ public final class PinRules {
   }
 
   private static Change verify(@Nullable Pin pin, Command.Verify found, Instant now, long version) {
+    if (pin != null && pin.mode() == PinMode.RECURSIVE && found.findings().direct()) {
+      // The pin has become recursive since the check was requested.
+      return Change.nothing(pin, new Outcome.Stale(PinIntent.HELD, 0));
+    }
     String peer = found.peer();
     Placement placement = pin == null ? null : pin.placements().get(peer);
     List<String> allocations = pin == null ? List.of() : pin.allocations();

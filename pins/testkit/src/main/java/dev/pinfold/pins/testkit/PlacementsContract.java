@@ -394,6 +394,16 @@ abstract class PlacementsContract extends ContractSection {
   // ---- drift
 
   @Test
+  void verify_checkOfADirectPin_doesNotPinARecursiveOne() {
+    done(keyed(ALICE, CID, ONE, ON_A));
+
+    assertStale(
+        PinIntent.HELD, 0, verified(true, new Findings(Findings.Hashed.YES, true, false, true)));
+
+    assertEquals(PlacementStatus.QUEUED, placement(CID, "a").status());
+  }
+
+  @Test
   void whatIsFoundMissingIsQueuedAgain() {
     done(keyed(ALICE, CID, ONE, ON_A));
     done(told(CID, "a", Observation.PINNED));

@@ -438,7 +438,8 @@ public final class AgentResource {
     return new Findings(
         line.optional("hashed") == null ? Findings.Hashed.UNSTATED : hashed,
         members.bool("synced", false),
-        members.bool("damaged", false));
+        members.bool("damaged", false),
+        members.bool("direct", false));
   }
 
   private static Cid cid(Members members) {
