@@ -178,12 +178,17 @@ public final class SweepTriggers {
     boolean swept = RecordKind.RULES.get(registry, subject) != null;
     boolean held = fleet.holdsUnpins();
     if (held && swept) {
-      RecordKind.RULES.remove(registry, subject);
+      requireDirectSweep(registry);
     } else if (!held && !swept) {
       queue.beginTwice(SweepId.DIRECT);
       markRules();
     }
     return !held;
+  }
+
+  /// Makes a store sweep its direct pins once it no longer holds unpins.
+  public static void requireDirectSweep(Registry registry) {
+    RecordKind.RULES.remove(registry, SweepId.DIRECT.subject());
   }
 
   /// Revisits the pins that stay misplaced, at intervals that double. No event marks the end of a

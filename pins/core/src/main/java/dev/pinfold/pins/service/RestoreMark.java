@@ -7,6 +7,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.reconcile.SweepTriggers;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import java.time.Instant;
@@ -72,6 +73,7 @@ public final class RestoreMark {
       kind.forEach(registry, (id, _) -> kind.remove(registry, id));
     }
     Peers.withdrawConfirmations(registry, moment);
+    SweepTriggers.requireDirectSweep(registry);
     RecordKind.SERVER.put(
         registry,
         ID,
