@@ -85,7 +85,7 @@ public final class Uploads implements AutoCloseable {
   /// The number of running uploads that contain each root.
   private final Map<Cid, Integer> inFlight = new ConcurrentHashMap<>();
 
-  /// Recorded roots that need no grace period, because no pin request can still be on its way.
+  /// Recorded roots that need no grace period, because their request has arrived or been rejected.
   private final Set<Cid> decided = ConcurrentHashMap.newKeySet();
 
   /// Uploads take the read lock to register roots. Removing a temporary pin takes the write lock.
@@ -388,6 +388,9 @@ public final class Uploads implements AutoCloseable {
         Cid root = roots.get(i);
         Pin pin = pins.get(i);
         byte[] record = page.get(key(ROOT_KEY, daemonId, root));
+        if (pin != null && !pin.isReleased() && !inFlight.containsKey(root)) {
+          decided.add(root);
+        }
         attempt(
             () -> {
               if (mayRelease(root, pin, record)) {

@@ -157,6 +157,17 @@ class UploadsTest extends KuboFixture {
   }
 
   @Test
+  void round_requestWasSeenAfterARestart_needsNoGracePeriod() throws IOException {
+    upload("");
+    Uploads restarted = cluster.restartedUploads();
+    assertHeldAfterRound(restarted);
+
+    assertEquals(200, cluster.ask("DELETE", "/pins/" + cid).status());
+
+    assertNothingLeft(restarted);
+  }
+
+  @Test
   void afterARestartAMissingRequestGetsAGracePeriod() throws IOException {
     upload("");
     assertEquals(200, cluster.ask("DELETE", "/pins/" + cid).status());
