@@ -71,6 +71,9 @@ record CollectionCheck(
   private void check(Placement placement, boolean listed, GuardedCollection collection)
       throws InterruptedException {
     String cid = placement.cid();
+    if (collection.replaceIfBroken(cid)) {
+      return;
+    }
     switch (placement.status()) {
       case PINNED, QUEUED, PINNING -> {
         if (listed) {

@@ -15,6 +15,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.blocks.GuardedCollection;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -276,6 +277,50 @@ final class AgentCollectionTest extends AgentFixture {
     proxy.script("block/get", proxy::forward);
     assertNull(collect("purge-2"));
     assertEquals(List.of(root), stored(root, hidden));
+  }
+
+  /// Pins a new parent of a block, and deletes the file of that parent.
+  private String brokenPin(String leaf) throws IOException {
+    String root = parentOf(leaf);
+    daemon.pinAdd(root, true, _ -> {});
+    Files.delete(kubo.blockFile(root));
+    return root;
+  }
+
+  @Test
+  void purge_besideABrokenReplica_deletesTheDeniedBlockAndKeepsTheHiddenOnes() throws IOException {
+    idleAgent();
+    String hidden = local();
+    String root = brokenPin(hidden);
+    server.believe(root, Status.FAILED);
+    protect(root, true);
+    String obstacle = root + " lacks a block with links";
+    assertTrue(String.valueOf(collect("gc-1")).contains(obstacle));
+
+    for (String purge : List.of("purge-1", "purge-2")) {
+      String denied = local();
+      server.denylist.add(denied);
+      assertTrue(String.valueOf(collect(purge)).contains(obstacle));
+      assertTrue(String.valueOf(collect("gc-after-" + purge)).contains(obstacle));
+      kubo.run("repo", "gc");
+      assertEquals(List.of(hidden), stored(hidden, denied));
+    }
+
+    server.protectedPins.clear();
+    server.believe(root, Status.UNPIN_QUEUED);
+    assertNull(collect("purge-3"));
+    assertEquals(List.of(), stored(hidden));
+    assertEquals(Set.of(), pins());
+  }
+
+  @Test
+  void purge_besideABrokenManualPin_failsAndNamesIt() throws IOException {
+    idleAgent();
+    String root = brokenPin(local());
+    server.denylist.add(local());
+
+    assertTrue(String.valueOf(collect("purge-1")).contains(root + " lacks a block with links"));
+    assertTrue(pins().contains(root));
   }
 
   @Test

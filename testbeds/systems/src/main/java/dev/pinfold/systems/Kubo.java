@@ -11,8 +11,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -204,6 +206,19 @@ public final class Kubo implements Closeable {
       throw new IOException("ipfs block stat failed: " + result.errors());
     }
     return result.status() == 0;
+  }
+
+  /// Returns the file in which the daemon stores a block.
+  public Path blockFile(String cid) throws IOException {
+    byte[] block = pipe(new byte[0], "block", "get", "--offline", cid);
+    try (Stream<Path> files = Files.walk(repository.resolve("blocks"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (Arrays.equals(block, Files.readAllBytes(file))) {
+          return file;
+        }
+      }
+    }
+    throw new NoSuchFileException("block " + cid);
   }
 
   /// Runs an `ipfs` command on this repository and returns its stripped standard output.

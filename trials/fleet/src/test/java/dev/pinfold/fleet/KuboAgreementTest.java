@@ -53,6 +53,7 @@ class KuboAgreementTest {
           "pin/add",
           "pin/rm",
           "pin/ls",
+          "pin/verify",
           "refs",
           "dag/stat",
           "dag/export",

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// still has the temporary name is therefore removed. A recursive pin would replace a direct one,
 /// so a [guard][GuardNode] protects a root that has a direct pin.
 record TemporaryPin(KuboClient daemon, Cid root) {
-  /// Release 1.0.0 appended a random suffix.
-  private static final String NAME = "pinfold-upload";
+  private static final String NAME = GuardNode.UPLOAD_PIN_NAME;
 
   /// The options with which `add` creates the temporary pins, if they [replace none][#isFree].
   static final String ADD_OPTIONS = "pin=true&pin-name=" + NAME;

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// leave the pins of those blocks unchanged. An inline guard needs no block of its own, and its CID
 /// contains a label that states its purpose.
 public final class GuardNode {
+  /// The name of an upload's temporary pin or guard. Release 1.0.0 appended a random suffix.
+  public static final String UPLOAD_PIN_NAME = "pinfold-upload";
+
   /// Kubo's limit for inline blocks.
   private static final int INLINE_BYTES_MAX = 128;
 

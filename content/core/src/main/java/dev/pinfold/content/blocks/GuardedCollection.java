@@ -11,10 +11,12 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 /// Kubo cannot pin an incomplete DAG. The local blocks of such content are therefore listed in
 /// [guards][GuardNode], which stay pinned until [#close]. The next collection removes the guards
 /// that a crash has left.
+///
+/// Kubo collects nothing while a pin is *broken*: it lacks a block with links, so any other block
+/// may belong to it. A purge replaces such a pin by guards on all allowed blocks, and by a
+/// *marker*.
+/// They stay, and the marker stops ordinary collections while the content is wanted and broken.
 ///
 /// If a method fails, the caller must not [collect][#collect]. Not thread-safe.
 public final class GuardedCollection implements AutoCloseable {
@@ -52,6 +59,14 @@ public final class GuardedCollection implements AutoCloseable {
   /// Pins whose loss shows that the daemon has lost or replaced its pin database since the check.
   private final Map<String, Boolean> witnesses = new LinkedHashMap<>();
 
+  /// The broken pins that a purge has found, and those of them that it replaces.
+  private Set<String> broken = Set.of();
+
+  private final Set<String> replaced = new LinkedHashSet<>();
+
+  /// Whether the guards take the place of a broken pin, and outlast this collection.
+  private boolean lasting;
+
   private @Nullable DeniedBlocks purge;
   private @Nullable String obstacle;
 
@@ -69,6 +84,49 @@ public final class GuardedCollection implements AutoCloseable {
   /// removes only the denied ones instead of failing.
   public void purging(DeniedBlocks denied) {
     purge = denied;
+    broken = daemon.brokenPins();
+    for (String cid : broken) {
+      String name = daemon.content().pinName(cid);
+      if (name != null && name.startsWith(GuardNode.UPLOAD_PIN_NAME)) {
+        replaceIfBroken(cid);
+      }
+    }
+  }
+
+  /// Lets a purge replace a pin if it is broken, and returns whether it will. The pin must not be a
+  /// manual one.
+  public boolean replaceIfBroken(String cid) {
+    if (!broken.contains(cid)) {
+      return false;
+    }
+    replaced.add(cid);
+    keepAllFor(cid);
+    return true;
+  }
+
+  private void keepAllFor(String cid) {
+    obstacle = lacksLinks(cid);
+    if (purge == null) {
+      throw failure(obstacle);
+    }
+    lasting = true;
+    pin(marker(cid));
+  }
+
+  private static String lacksLinks(String cid) {
+    return cid + " lacks a block with links; repair or remove the pin";
+  }
+
+  private static String marker(String cid) {
+    String hash = HexFormat.of().formatHex(Sha256.of(Cid.parse(cid).bytes()));
+    return Objects.requireNonNull(GuardNode.inline(List.of(), LABEL + " " + hash));
+  }
+
+  /// Checks whether a root that lacks a block has had its pin replaced by an earlier purge.
+  private void checkMarker(Root root, Cid lacking) {
+    if (root.recursive() && lacking.codec() != Cid.RAW && daemon.holds(marker(root.cid()), true)) {
+      keepAllFor(root.cid());
+    }
   }
 
   /// Returns why a purge has to keep all blocks that no rule names, or null.
@@ -108,7 +166,11 @@ public final class GuardedCollection implements AutoCloseable {
   /// @throws ProblemException if the daemon cannot read one of these blocks, which may be intact
   public void protect(String cid, boolean recursive) throws InterruptedException {
     Root root = new Root(cid, recursive);
-    if (protectedRoots.contains(root) || isAbsent(cid)) {
+    if (protectedRoots.contains(root)) {
+      return;
+    }
+    if (isAbsent(cid)) {
+      checkMarker(root, Cid.parse(cid));
       return;
     }
     // An existing pin is no witness, because that of an upload can be removed at any time.
@@ -120,6 +182,7 @@ public final class GuardedCollection implements AutoCloseable {
     BlockChecker walk = new BlockChecker(daemon.blocks(), cid, recursive, _ -> true, new Keeper());
     for (List<BlockChecker.Damage> found = walk.next(); !found.isEmpty(); found = walk.next()) {
       for (BlockChecker.Damage damage : found) {
+        checkMarker(root, damage.block());
         if (damage.isCorrupt()) {
           onCorrupt.accept(damage);
         } else if (mayBeIntact(damage)) {
@@ -213,6 +276,10 @@ public final class GuardedCollection implements AutoCloseable {
       throw failure(
           "cannot protect block " + links.getFirst() + " on a full disk: its hash is too long");
     }
+    pin(guard);
+  }
+
+  private void pin(String guard) {
     if (guards.add(guard) && !daemon.holds(guard, true)) {
       daemon.pinAdd(guard, true, _ -> {});
     }
@@ -228,11 +295,13 @@ public final class GuardedCollection implements AutoCloseable {
     daemon.pinLs(
         PinKind.RECURSIVE,
         pin -> {
-          if (LABEL.equals(GuardNode.label(pin.cid())) && !guards.contains(pin.cid())) {
+          String label = GuardNode.label(pin.cid());
+          if (label != null && label.startsWith(LABEL) && !guards.contains(pin.cid())) {
             leftovers.add(pin.cid());
           }
         });
     leftovers.forEach(daemon::pinRm);
+    replaced.forEach(daemon::pinRm);
   }
 
   /// Removes the unpinned blocks, unless the daemon has lost pins since the check. Call [#prepare]
@@ -243,7 +312,13 @@ public final class GuardedCollection implements AutoCloseable {
     }
     guards.forEach(guard -> requirePin(guard, true));
     witnesses.forEach(this::requirePin);
-    daemon.repoGc(removed);
+    try {
+      daemon.repoGc(removed);
+    } catch (ProblemException e) {
+      // Kubo names only the block.
+      Set<String> pins = DaemonProblem.lacksBlock(e) ? daemon.brokenPins() : Set.of();
+      throw pins.isEmpty() ? e : failure(lacksLinks(pins.iterator().next()));
+    }
   }
 
   private void requirePin(String cid, boolean recursive) {
@@ -264,10 +339,12 @@ public final class GuardedCollection implements AutoCloseable {
         Problem.of(Problem.Kind.UNAVAILABLE, ErrorCodes.DAEMON_FAILED, message));
   }
 
-  /// Removes the guards.
+  /// Removes the guards, unless they replace a broken pin.
   @Override
   public void close() {
-    guards.forEach(daemon::pinRm);
+    if (!lasting) {
+      guards.forEach(daemon::pinRm);
+    }
     guards.clear();
   }
 }

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -364,6 +365,20 @@ public final class KuboClient implements AutoCloseable {
     if (!errors.isEmpty()) {
       throw failure(call, "The IPFS daemon did not remove all blocks.", errors.getFirst());
     }
+  }
+
+  /// Returns the recursive pins whose links the daemon cannot follow. Each prevents [#repoGc].
+  public Set<String> brokenPins() {
+    Set<String> broken = new LinkedHashSet<>();
+    rpc.lines(
+        RpcCall.once("pin/verify").with("quiet", "true"),
+        Deadline.in(timeouts.collect()),
+        line -> {
+          if (!line.path("Cid").asText().isEmpty()) {
+            broken.add(canonical(line.path("Cid").asText()));
+          }
+        });
+    return broken;
   }
 
   /// Returns for each DAG the total size of its distinct blocks, which must all be local.

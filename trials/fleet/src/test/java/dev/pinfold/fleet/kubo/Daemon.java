@@ -311,6 +311,18 @@ public final class Daemon {
     }
   }
 
+  List<Block> brokenPins() {
+    List<Block> broken = new ArrayList<>();
+    for (Block root : disk.pins) {
+      try {
+        mark(root, new HashSet<>());
+      } catch (KuboError _) {
+        broken.add(root);
+      }
+    }
+    return broken;
+  }
+
   private void mark(Block block, Set<Multihash> garbage) {
     garbage.remove(block.cid().multihash());
     if (block.cid().codec() != Cid.RAW && !block.direct()) {

@@ -131,6 +131,8 @@ public final class RpcHandler {
         array("Pins", arguments.stream().map(cid -> "'" + cid + "'"));
       }
       case "pin/ls" -> listPins();
+      case "pin/verify" ->
+          daemon.brokenPins().forEach(root -> json("{'Cid':'" + root.cid() + "'}"));
       case "refs" -> roots().forEach(this::refs);
       case "refs/local" ->
           List.copyOf(daemon.disk.files.keySet())
@@ -204,7 +206,7 @@ public final class RpcHandler {
   }
 
   private boolean hasLabel(String label) {
-    return new String(cid().multihash().digest(), ISO_8859_1).endsWith("pinfold " + label);
+    return new String(cid().multihash().digest(), ISO_8859_1).contains("pinfold " + label);
   }
 
   private Cid inlineLink() {

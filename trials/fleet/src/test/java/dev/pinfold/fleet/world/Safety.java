@@ -339,10 +339,11 @@ final class Safety {
 
   private void checkCopies(
       @Nullable Host host, String peer, Block root, int required, Predicate<Host> counts) {
-    // An incomplete replica is no copy, but may have the last intact blocks.
+    // An incomplete replica is no copy, but its pin may protect the last intact blocks.
     int needed = required;
     if (host != null && !host.daemon.disk.hasCopy(root)) {
-      needed = root.dag().stream().anyMatch(host.daemon.disk::isIntact) ? Math.min(required, 1) : 0;
+      needed =
+          root.dag().stream().anyMatch(block -> isExposed(host, block)) ? Math.min(required, 1) : 0;
     }
     long others =
         world
@@ -358,6 +359,15 @@ final class Safety {
           "%s unpins %s, which leaves %d of %d copies. %s"
               .formatted(peer, root, others, needed, world.describe(root)));
     }
+  }
+
+  /// Returns whether a host has an intact block that no guard keeps and no rule denies.
+  private boolean isExposed(Host host, Block block) {
+    Repository disk = host.daemon.disk;
+    return disk.isIntact(block)
+        && !world.takedowns.denies(block.cid())
+        && disk.collectionGuards.values().stream()
+            .noneMatch(kept -> kept.contains(block.cid().multihash()));
   }
 
   private void checkBlockRemoval(Host host, Block block) {
