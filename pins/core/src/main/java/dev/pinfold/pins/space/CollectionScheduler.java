@@ -2,6 +2,7 @@ package dev.pinfold.pins.space;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.pinfold.base.SteadyClock;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
@@ -90,8 +91,8 @@ public final class CollectionScheduler {
     }
   }
 
-  /// The bytes that a peer's daemon had pinned when it acquired a lease.
-  private record Start(String lease, long protectedBytes) {}
+  /// The monotonic time at which a peer acquired a lease, and the bytes that its daemon had pinned.
+  private record Start(String lease, Duration elapsed, long protectedBytes) {}
 
   private final PinStore store;
   private final Registry registry;
@@ -99,8 +100,9 @@ public final class CollectionScheduler {
   private final ProtectedPins protectedPins;
   private final CollectionGate gate;
   private final Clock clock;
+  private final SteadyClock timer;
   private volatile int watermark;
-  private volatile Start start = new Start("", 0);
+  private volatile Start start = new Start("", Duration.ZERO, 0);
 
   CollectionScheduler(
       PinStore store,
@@ -114,6 +116,7 @@ public final class CollectionScheduler {
     this.protectedPins = new ProtectedPins(store, health);
     this.gate = new CollectionGate(registry);
     this.clock = clock;
+    this.timer = new SteadyClock(clock);
   }
 
   /// Sets the used percentage from which a peer collects. The default, 0, schedules nothing.
@@ -179,7 +182,7 @@ public final class CollectionScheduler {
       long bytes = protectedBytes(peer);
       lease = replace(null, next);
       if (lease != null && lease.peer().equals(peer)) {
-        start = new Start(lease.id(), bytes);
+        start = new Start(lease.id(), timer.read().elapsed(), bytes);
       }
     }
     return lease != null && lease.peer().equals(peer) ? lease.id() : null;
@@ -272,13 +275,21 @@ public final class CollectionScheduler {
         - Math.max(before, protectedBytes(lease.peer()));
   }
 
+  /// Returns zero for a lease of another server, whose start may be by a wrong clock.
+  private Duration duration(Lease lease) {
+    Start began = start;
+    return began.lease().equals(lease.id())
+        ? timer.read().elapsed().minus(began.elapsed())
+        : Duration.ZERO;
+  }
+
   private void finish(Lease lease, String error) {
     String peer = lease.peer();
     RecordKind.FLEET_SPACE.remove(registry, REFUSED + peer);
     if (fleet.peers().get().contains(peer)) {
       long rest =
           Math.clamp(
-              age(lease.started()).toMillis() * REST_FACTOR,
+              duration(lease).toMillis() * REST_FACTOR,
               (error.isEmpty() ? REST_MIN : REST_AFTER_FAILURE).toMillis(),
               DAY.toMillis());
       long before = baseline(peer);

@@ -401,6 +401,21 @@ class FleetSpaceTest {
   }
 
   @Test
+  void collection_clockIsCorrectedMeanwhile_restsOnlyAsAfterAnyFailure() {
+    stage.clock.jump(Duration.ofDays(365));
+    used("a", 900);
+    String id = Objects.requireNonNull(offered("a"));
+    stage.clock.jump(Duration.ofDays(-365));
+    used("a", 900);
+    assertNull(scheduler().heartbeat("a", id, null, true));
+
+    stage.clock.advance(Duration.ofMinutes(10));
+    used("a", 900);
+
+    assertNotNull(offered("a"));
+  }
+
+  @Test
   void leaseOfASilentPeerExpires() {
     used("a", 900);
     assertNotNull(offered("a"));
