@@ -277,11 +277,13 @@ final class Clients {
   }
 
   /// Returns the request whose root must stay until `successor` has its minimum of copies. In a
-  /// chain of replacements, that is the last one that was `pinned`, or the only one.
+  /// chain of replacements, that is the last one that was `pinned`, or the only one. A chain that
+  /// returns to a CID does not replace it, so a direct request then needs only its own block.
   Optional<Accepted> predecessor(Accepted successor) {
     return successor.replaced.reversed().stream()
         .filter(old -> wasPinned(old) || successor.replaced.size() == 1)
         .findFirst()
+        .filter(old -> old.root.direct() || !old.root.alone().equals(successor.root))
         .filter(
             old ->
                 !purged.contains(old.root.whole())
