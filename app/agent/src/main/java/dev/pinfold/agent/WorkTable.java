@@ -365,9 +365,13 @@ final class WorkTable {
   /// Starts no further pin or unpin, and waits for the running ones. Returns false on timeout.
   synchronized boolean pauseTransfers(Duration timeout) throws InterruptedException {
     Deadline deadline = Deadline.in(timeout);
+    if (!pause(List.of(transfers, restores), deadline)) {
+      return false;
+    }
+    // A search can wait for minutes, and the collection would remove the root that it finds.
+    List.copyOf(searches.running()).forEach(run -> stop(run, Run.Stop.PREEMPTED));
     // A local pin would fetch the blocks that a collection removes after their check.
-    return pause(List.of(transfers, restores), deadline)
-        && pause(List.of(transfers, restores, local, unpins), deadline);
+    return pause(lanes, deadline);
   }
 
   private synchronized boolean pause(List<Lane> selected, Deadline deadline)

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +103,32 @@ final class AgentCollectionTest extends AgentFixture {
     server.protectedPins.clear();
     assertNull(collect("gc-2"));
     assertEquals(List.of(), stored(root, inner, leaf, direct));
+  }
+
+  @Test
+  void collection_searchIsRunning_stopsItAndRepeatsItAfterwards() {
+    idleAgent();
+    AtomicInteger searches = new AtomicInteger();
+    AtomicInteger duringCollection = new AtomicInteger();
+    proxy.script(
+        "block/stat",
+        exchange -> {
+          searches.addAndGet(exchange.parameter("offline").equals("true") ? 0 : 1);
+          proxy.forward(exchange);
+        });
+    proxy.script(
+        "repo/gc",
+        exchange -> {
+          duringCollection.set(searches.get());
+          proxy.forward(exchange);
+        });
+    want(absent());
+    Await.until("the search has started", () -> searches.get() == 1);
+
+    assertNull(collect("gc-1"));
+
+    assertEquals(1, duringCollection.get());
+    Await.until("the search is repeated", () -> searches.get() == 2);
   }
 
   @Test

@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Kubo collects nothing while a pin is *broken*: it lacks a block with links, so any other block
 /// may belong to it. A purge replaces such a pin by guards on all allowed blocks, and by a
-/// *marker*.
-/// They stay, and the marker stops ordinary collections while the content is wanted and broken.
+/// *marker*. They stay, and the marker stops other collections while the root is wanted and broken.
 ///
 /// If a method fails, the caller must not [collect][#collect]. Not thread-safe.
 public final class GuardedCollection implements AutoCloseable {
