@@ -127,7 +127,7 @@ class CollectingTest extends KuboFixture {
     JsonObject peers = collect("");
     assertTrue(error(peers, "silent").contains("has not been heard of"));
     assertTrue(error(peers, "old").contains("upgrade the agent"));
-    assertTrue(error(peers, "id").contains("could not"), () -> error(peers, "id"));
+    assertTrue(error(peers, "id").contains("lacks a block"), () -> error(peers, "id"));
   }
 
   @Test
