@@ -139,6 +139,7 @@ final class Planner {
     }
     // A conversion that was handed out while unpins were held has no effect.
     return DirectRules.isNarrowing(pin)
+            || (sweep.equals(SweepId.DIRECT) && DirectRules.mayHaveExceededQuota(pin))
             || DirectRules.mayHaveBeenRecursive(
                 pin, () -> store.events(pin.cid(), PinImage.EVENTS_MAX))
         ? SizeRules.narrow(pin.cid())

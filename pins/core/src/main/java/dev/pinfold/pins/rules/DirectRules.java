@@ -52,18 +52,22 @@ public final class DirectRules {
         && (recorded == null || recorded.blockBytes() == 0);
   }
 
-  /// Returns whether a direct pin may still be recursive on its peers, or have the size of the
-  /// whole DAG. An earlier release leaves such pins, and so does a conversion while unpins are
-  /// held.
+  /// Returns whether an earlier release may have left the size of the whole DAG on a direct pin.
   public static boolean mayHaveBeenRecursive(Pin pin, Supplier<List<PinEvent>> history) {
     return pin.mode() == PinMode.DIRECT
         && hasDirect(pin)
         && !isNarrowing(pin)
         && (pin.size() > RequestId.BLOCK_BYTES_MAX
-            || pin.requests().stream().anyMatch(RequestRef::isRejected)
             || history.get().stream()
                 .map(PinEvent::kind)
                 .anyMatch(kind -> kind == PinEvent.Kind.RELEASED || kind == PinEvent.Kind.EXPIRED));
+  }
+
+  /// Returns whether a direct pin may have been narrowed because a request failed on its quota.
+  public static boolean mayHaveExceededQuota(Pin pin) {
+    return pin.mode() == PinMode.DIRECT
+        && hasDirect(pin)
+        && pin.requests().stream().anyMatch(RequestRef::isRejected);
   }
 
   private static boolean hasDirect(Pin pin) {
