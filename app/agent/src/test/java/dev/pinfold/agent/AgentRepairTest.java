@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,18 +43,6 @@ final class AgentRepairTest extends AgentFixture {
 
   private byte[] read(String cid) {
     return daemon.blocks().read(Cid.parse(cid));
-  }
-
-  private Path file(String cid) throws IOException {
-    byte[] block = read(cid);
-    try (Stream<Path> files = Files.walk(kubo.repository().resolve("blocks"))) {
-      for (Path file : files.filter(path -> path.toString().endsWith(".data")).toList()) {
-        if (Arrays.equals(block, Files.readAllBytes(file))) {
-          return file;
-        }
-      }
-    }
-    throw new AssertionError("no file for " + cid);
   }
 
   private String wantChecked(String cid) {
@@ -121,7 +108,7 @@ final class AgentRepairTest extends AgentFixture {
     String unrelated = want(parentOf(local()));
     agent(LIMITS, STALL);
     awaitAllPinned();
-    Path file = Files.write(file(leaf), WRONG);
+    Path file = Files.write(kubo.blockFile(leaf), WRONG);
 
     awaitDamaged(wantChecked(parentOf(leaf, local())));
     awaitDamaged(existing);
@@ -138,7 +125,7 @@ final class AgentRepairTest extends AgentFixture {
     String leaf = local();
     byte[] intact = read(leaf);
     String root = parentOf(leaf, absent());
-    Path file = Files.write(file(leaf), WRONG);
+    Path file = Files.write(kubo.blockFile(leaf), WRONG);
     agent(LIMITS, STALL);
     awaitDamaged(wantChecked(root));
 
@@ -161,7 +148,7 @@ final class AgentRepairTest extends AgentFixture {
       daemon.pinAdd(root, true, _ -> {});
       want(root);
     }
-    Files.write(file(broken), WRONG);
+    Files.write(kubo.blockFile(broken), WRONG);
     List<String> reads = new CopyOnWriteArrayList<>();
     proxy.script(
         "block/get",
@@ -219,8 +206,8 @@ final class AgentRepairTest extends AgentFixture {
         new BlockReplacer(client.blocks()).offer(Cid.parse(cid));
       }
       source.connect(kubo);
-      Path leafFile = Files.write(file(leaf), new byte[0]);
-      Path nodeFile = Files.write(file(node), WRONG);
+      Path leafFile = Files.write(kubo.blockFile(leaf), new byte[0]);
+      Path nodeFile = Files.write(kubo.blockFile(node), WRONG);
       String first = wantChecked(parentOf(node));
       String second = wantChecked(parentOf(node, local()));
       agent();
@@ -240,7 +227,7 @@ final class AgentRepairTest extends AgentFixture {
       source.pipe(intact, "block", "put");
       source.connect(kubo);
       String root = pinned(List.of(parentOf(leaf))).getFirst();
-      Path file = Files.write(file(leaf), WRONG);
+      Path file = Files.write(kubo.blockFile(leaf), WRONG);
       idleAgent();
       await(wantChecked(root), Status.PINNED);
       assertArrayEquals(intact, Files.readAllBytes(file));
@@ -259,13 +246,13 @@ final class AgentRepairTest extends AgentFixture {
   void repairSkipsADamagedAliasAndOfferRewritesIt() throws Exception {
     String leaf = local();
     byte[] intact = read(leaf);
-    Path leafFile = file(leaf);
+    Path leafFile = kubo.blockFile(leaf);
     Multihash hash = Cid.parse(leaf).multihash();
     Multihash alias = Multihash.of(hash.code(), Arrays.copyOf(hash.digest(), 31));
     // A file is found by its content, which only the alias may have meanwhile.
     Files.write(leafFile, WRONG);
     daemon.blocks().put(alias, intact);
-    Path aliasFile = file(Cid.v1(Cid.RAW, alias).toString());
+    Path aliasFile = kubo.blockFile(Cid.v1(Cid.RAW, alias).toString());
     Files.write(leafFile, intact);
     BlockReplacer replacer = new BlockReplacer(daemon.blocks());
     replacer.offer(Cid.parse(leaf));
@@ -285,7 +272,7 @@ final class AgentRepairTest extends AgentFixture {
     String last = absent();
     String root = want(parentOf(fetched, last));
     byte[] intact = read(fetched);
-    Path file = file(fetched);
+    Path file = kubo.blockFile(fetched);
     new BlockReplacer(daemon.blocks()).offer(Cid.parse(fetched));
     agent();
     await(root, Status.PINNING);
@@ -303,7 +290,7 @@ final class AgentRepairTest extends AgentFixture {
     Canaries canaries = new Canaries(daemon, new DamageLedger());
     canaries.add(cid, true);
     assertFalse(canaries.isOneLost());
-    Files.write(file(cid), WRONG);
+    Files.write(kubo.blockFile(cid), WRONG);
     assertTrue(canaries.isOneLost());
   }
 }

@@ -609,30 +609,20 @@ abstract class UsageContract extends ContractSection {
 
   @Test
   void wantAll_secondChangeIsRejected_restoresADirectRequest() {
-    PinSpec direct = ONE.toBuilder().mode(PinMode.DIRECT).build();
-    List<Outcome.Done> before =
-        services.pins().wantAll(alice, List.of(measured(A, direct, 10), measured(B, ONE, 40)));
-
-    assertThrows(
-        ProblemException.class,
-        () ->
-            services
-                .pins()
-                .wantAll(
-                    alice, List.of(measured(A, ONE, 60), measured(B, Samples.some(9, 9), 40))));
-
-    RequestId id = Objects.requireNonNull(before.getFirst().request()).id();
-    assertEquals(PinMode.DIRECT, Objects.requireNonNull(store.request(id)).spec().mode());
+    assertRestoredAfterRejection(ONE.toBuilder().mode(PinMode.DIRECT).build(), 10);
   }
 
   @Test
   void wantAll_secondChangeIsRejected_restoresTheFirstRequest() {
-    PinSpec named = ONE.toBuilder().name("before").build();
+    assertRestoredAfterRejection(ONE.toBuilder().name("before").build(), 60);
+  }
+
+  private void assertRestoredAfterRejection(PinSpec first, long bytes) {
     PinRequest before =
         Objects.requireNonNull(
             services
                 .pins()
-                .wantAll(alice, List.of(measured(A, named, 60), measured(B, ONE, 40)))
+                .wantAll(alice, List.of(measured(A, first, bytes), measured(B, ONE, 40)))
                 .getFirst()
                 .request());
 
@@ -646,6 +636,7 @@ abstract class UsageContract extends ContractSection {
 
     PinRequest after = Objects.requireNonNull(store.request(before.id()));
     assertEquals(List.of(before.spec(), before.created()), List.of(after.spec(), after.created()));
+    assertEquals(first.mode(), after.spec().mode());
   }
 
   @Test
