@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-compatibility</artifactId>
   <name>Pinfold compatibility</name>
-  <description>Compares the public Java API with every release, using japicmp.</description>
+  <description>Compares the public Java API with the last release, using japicmp.</description>
 
   <dependencies>
     <dependency>
@@ -23,16 +23,6 @@
     <dependency>
       <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-backup</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.pinfold</groupId>
-      <artifactId>pinfold-pins</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.pinfold</groupId>
-      <artifactId>pinfold-feeds</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

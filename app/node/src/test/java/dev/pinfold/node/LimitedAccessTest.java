@@ -2,7 +2,6 @@ package dev.pinfold.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -176,12 +175,10 @@ class LimitedAccessTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Released programs authenticate with the deprecated method.
   void limitedToken_readByCodeThatIgnoresLimits_hasNoPermission() throws Exception {
     String secret = admin(201, TOKENS, OPERATOR, "{'classes':['us']}").path("token").asText();
     Token stored = Objects.requireNonNull(server.owners().tokens().authenticate(secret));
     assertEquals(Right.NONE, Right.ofToken(stored.right(), true));
-    assertNull(server.owners().authenticate(secret));
   }
 
   @Test

@@ -1,13 +1,11 @@
 package dev.pinfold.pins;
 
-import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.Tier;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the IPFS peers for one command. It must return the same result for the same input,
@@ -17,29 +15,8 @@ public interface Allocator {
   /// Returns the peers that should hold a pin with a replication factor. Its other peers keep it
   /// until the [#confirmations] justify their release.
   ///
-  /// An implementation must override this method. The default exists for older implementations,
-  /// which override [#allocate(List, int, int, List)] instead.
-  ///
   /// @throws ProblemException `not_enough_peers`, if the demand is strict
-  default List<String> allocate(Demand demand) {
-    try {
-      return allocate(demand.current(), demand.min(), demand.max(), demand.preferred());
-    } catch (ProblemException e) {
-      if (demand.strict() || !e.problem().code().equals(ErrorCodes.NOT_ENOUGH_PEERS)) {
-        throw e;
-      }
-      return demand.current();
-    }
-  }
-
-  /// Chooses between `min` and `max` peers for a pin that is allocated to `current`.
-  ///
-  /// @throws ProblemException `not_enough_peers`
-  /// @deprecated Use [#allocate(Demand)], which also knows which peers have pinned the content.
-  @Deprecated
-  default List<String> allocate(List<String> current, int min, int max, List<String> preferred) {
-    return allocate(new Demand(current, Set.of(), Set.of(), min, max, preferred, true));
-  }
+  List<String> allocate(Demand demand);
 
   /// Returns the peers for the requests of one storage class. A maximum of -1 asks for all eligible
   /// peers. The default ignores the constraints.
@@ -146,19 +123,6 @@ public interface Allocator {
   /// An allocator with the same peers for every pin. Where requests ask for more, the pin keeps
   /// enough of its current peers.
   static Allocator fixed(List<String> peers, List<String> everyone) {
-    return fixedLazily(peers, () -> everyone);
-  }
-
-  /// Returns an allocator with the same peers for every pin. It calls `everyone` each time a pin
-  /// needs all peers.
-  ///
-  /// @deprecated Use [#fixed(List, List)].
-  @Deprecated
-  static Allocator fixed(List<String> peers, Supplier<List<String>> everyone) {
-    return fixedLazily(peers, everyone);
-  }
-
-  private static Allocator fixedLazily(List<String> peers, Supplier<List<String>> everyone) {
     return new Allocator() {
       @Override
       public List<String> allocate(Demand demand) {
@@ -173,7 +137,7 @@ public interface Allocator {
 
       @Override
       public List<String> everyone() {
-        return everyone.get();
+        return everyone;
       }
     };
   }

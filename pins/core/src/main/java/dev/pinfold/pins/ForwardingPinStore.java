@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The base class of a [PinStore] decorator. A subclass implements `apply` and `close`. The
-/// deprecated methods are not forwarded, nor are transactions, which would bypass `apply`.
+/// The base class of a [PinStore] decorator. A subclass implements `apply` and `close`.
+/// Transactions are not forwarded, because they would bypass `apply`.
 public abstract class ForwardingPinStore implements PinStore {
 
   protected ForwardingPinStore() {}

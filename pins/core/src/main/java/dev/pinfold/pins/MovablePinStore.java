@@ -20,8 +20,6 @@ public interface MovablePinStore extends PinStore {
   ///
   /// @param images at most [#BATCH_MAX], of different CIDs
   /// @throws dev.pinfold.base.ProblemException the first failure; images before it may be installed
-  @Override
-  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   void install(List<PinImage> images);
 
   /// Images of pins, to be installed in another store, in their order. Pins that changed since they
@@ -29,30 +27,22 @@ public interface MovablePinStore extends PinStore {
   ///
   /// @param pins as they were read, here or from another store
   /// @param events the most events of each
-  @Override
-  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   List<PinImage> images(List<Pin> pins, int events);
 
   /// Installs operations that were done in another store. An operation that is known already stays.
   ///
   /// @param operations at most [#BATCH_MAX]
-  @Override
-  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   void installOperations(List<PastOperation> operations);
 
   /// Operations that were done at `since` or later, in the order of their times.
   ///
   /// @param max how many at most
   /// @param token of the page before; null for the first
-  @Override
-  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   OperationPage operations(Instant since, int max, @Nullable String token);
 
   /// Waits until the feed has all changes that were acknowledged before this call, by any node.
   ///
   /// @throws dev.pinfold.base.ProblemException `store_moment_unclear` if that takes too long
-  @Override
-  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   void awaitSettled();
 
   /// Starts or resumes a bulk load. The caller closes it.

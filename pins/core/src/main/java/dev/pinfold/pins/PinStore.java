@@ -13,7 +13,6 @@ import dev.pinfold.pins.usage.UsageCounters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -80,12 +79,8 @@ public interface PinStore extends AutoCloseable {
   /// outcome, marked as repeated, or a refusal as `operation_reused` if the hash differs. Null for
   /// an operation that was not done, or is forgotten.
   ///
-  /// The default finds none. A repeated command still gets its first outcome from [#apply(List)].
-  ///
   /// @param operations at most [#BATCH_MAX]
-  default List<@Nullable Outcome> outcomesOf(List<Operation> operations) {
-    return Collections.<@Nullable Outcome>nCopies(operations.size(), null);
-  }
+  List<@Nullable Outcome> outcomesOf(List<Operation> operations);
 
   /// The outcome of one past operation, or null.
   default @Nullable Outcome outcomeOf(Operation operation) {
@@ -129,12 +124,7 @@ public interface PinStore extends AutoCloseable {
 
   /// Returns a page token with which [#requests] resumes after an id. The id does not have to
   /// belong to an existing request.
-  ///
-  /// @throws UnsupportedOperationException by default. Only `RequestSearch`, changes of storage
-  ///     classes and lists that are served by the search index call this method.
-  default String tokenBehind(RequestId id) {
-    throw unsupported("tokenBehind");
-  }
+  String tokenBehind(RequestId id);
 
   /// A page of requests.
   ///
@@ -218,9 +208,7 @@ public interface PinStore extends AutoCloseable {
   /// Only differences are meaningful: a command changes a digest as [PinDigests#differences]
   /// defines. A digest starts at an arbitrary value, and may jump to another one, for example when
   /// the store is reopened.
-  default List<Long> digests(String peer) {
-    return List.of();
-  }
+  List<Long> digests(String peer);
 
   /// A page of pins.
   ///
@@ -293,70 +281,17 @@ public interface PinStore extends AutoCloseable {
   /// Placements by status, of one peer or of all. Exact and maintained.
   Map<PlacementStatus, Long> placementCounts(@Nullable String peer);
 
-  /// Returns the byte counters of a peer. They lack the changes that older versions have made. The
-  /// default counts nothing, so that the server has to recount the peer's pins periodically.
-  default PeerBytes peerBytes(String peer) {
-    return PeerBytes.NONE;
-  }
+  /// Returns the byte counters of a peer. They lack the changes that older versions have made.
+  PeerBytes peerBytes(String peer);
 
   /// Number of pins. Exact and maintained.
   long pinCount();
 
   /// Returns the counters of stored bytes.
-  ///
-  /// @throws UnsupportedOperationException by default. Only byte quotas, the usage ledger and the
-  ///     APIs call this method.
-  default UsageCounters usage() {
-    throw unsupported("usage");
-  }
+  UsageCounters usage();
 
   /// Returns the storage engine's metrics.
   Map<String, Map<String, Long>> figures();
-
-  /// Installs pins that were read from another store.
-  ///
-  /// @deprecated Use [MovablePinStore#install].
-  @Deprecated
-  default void install(List<PinImage> images) {
-    throw unsupported("install");
-  }
-
-  /// Returns images of pins that another store can install.
-  ///
-  /// @deprecated Use [MovablePinStore#images].
-  @Deprecated
-  default List<PinImage> images(List<Pin> pins, int events) {
-    throw unsupported("images");
-  }
-
-  /// Installs operations that were read from another store.
-  ///
-  /// @deprecated Use [MovablePinStore#installOperations].
-  @Deprecated
-  default void installOperations(List<PastOperation> operations) {
-    throw unsupported("installOperations");
-  }
-
-  /// Returns a page of the operations that ran at `since` or later.
-  ///
-  /// @deprecated Use [MovablePinStore#operations].
-  @Deprecated
-  default OperationPage operations(Instant since, int max, @Nullable String token) {
-    throw unsupported("operations");
-  }
-
-  /// Waits until the change feed contains all acknowledged changes.
-  ///
-  /// @deprecated Use [MovablePinStore#awaitSettled].
-  @Deprecated
-  default void awaitSettled() {
-    throw unsupported("awaitSettled");
-  }
-
-  private UnsupportedOperationException unsupported(String method) {
-    return new UnsupportedOperationException(
-        getClass().getName() + " does not implement " + method);
-  }
 
   @Override
   void close();

@@ -105,22 +105,6 @@ public record RequestQuery(
     priorities = Set.copyOf(priorities);
   }
 
-  /// Creates a query without conditions on tags and priorities.
-  ///
-  /// @deprecated Use [#of] and the `with` methods.
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // The annotations of Error Prone are not part of the API.
-  public RequestQuery(
-      int owner,
-      Set<PinStatus> statuses,
-      @Nullable NameMatch name,
-      List<Cid> cids,
-      @Nullable Instant after,
-      @Nullable Instant before,
-      Map<String, String> metadata) {
-    this(owner, statuses, name, cids, after, before, metadata, Set.of(), Set.of());
-  }
-
   /// All requests of an owner.
   public static RequestQuery of(int owner) {
     return new RequestQuery(

@@ -1,9 +1,7 @@
 package dev.pinfold.model;
 
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -48,19 +46,6 @@ public enum PinStatus {
       }
     }
     throw new IllegalArgumentException("unknown pin status " + number);
-  }
-
-  /// Returns the status of a pin whose placements have these statuses. No failed placement is
-  /// assumed to be retried, and the pin's previous status is ignored.
-  ///
-  /// @deprecated Use [#of(Collection, int, PinStatus)].
-  @Deprecated
-  public static PinStatus of(Collection<PlacementStatus> statuses, int needed) {
-    List<Placement> placements =
-        statuses.stream()
-            .map(status -> new Placement(status, 0, 0, "", Instant.EPOCH, Instant.EPOCH, null))
-            .toList();
-    return of(placements, Math.max(1, needed), QUEUED);
   }
 
   /// The status of a pin with these placements.

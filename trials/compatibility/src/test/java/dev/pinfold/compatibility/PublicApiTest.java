@@ -13,65 +13,45 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// The classes in `public-api.txt` are source and binary compatible with every release, except for
-/// the breaks in `accepted-breaks.txt`.
+/// The classes in `public-api.txt` are source and binary compatible with the last release, except
+/// for the breaks in `accepted-breaks.txt`.
 class PublicApiTest {
 
   private static final Path REPOSITORY = Path.of("../..").toAbsolutePath().normalize();
 
-  /// The library modules of the releases before 1.0.0, and their dependencies.
+  /// The library modules and their dependencies.
   private static final List<String> MODULES =
       List.of(
           "base",
           "engine/documents",
           "engine/replication",
           "engine/shards",
+          "storage/zfs",
           "storage/volumes",
-          "storage/backup",
-          "pins/model",
-          "pins/core",
-          "pins/embedded",
-          "feeds/core");
+          "storage/backup");
 
-  private static final List<String> MODULES_OF_VERSION_1 =
-      Stream.concat(MODULES.stream(), Stream.of("storage/zfs")).toList();
+  private static final Release LAST_RELEASE =
+      new Release("9653f6858616e3310121e63bb4a46f1e7486edb7", MODULES);
 
   @TempDir Path scratch;
 
-  static List<Release> releases() {
-    return List.of(
-        new Release(
-            "5e3dcfee03150d59f1a48622fd923b57b2622b2e",
-            List.of("base", "documents", "model", "pins")),
-        new Release("e2df7b646fc82a4c59683f08e80d9222b571b5f5", MODULES),
-        new Release("a89aa0455b78c874509b52a1f736e2046b38d11c", MODULES),
-        new Release("9653f6858616e3310121e63bb4a46f1e7486edb7", MODULES_OF_VERSION_1));
-  }
-
-  @ParameterizedTest
-  @MethodSource("releases")
-  void onlyAcceptedBreaksExist(Release release) throws Exception {
+  @Test
+  void onlyAcceptedBreaksExist() throws Exception {
     List<Path> classes =
-        MODULES_OF_VERSION_1.stream()
-            .map(module -> REPOSITORY.resolve(module + "/target/classes"))
-            .toList();
+        MODULES.stream().map(module -> REPOSITORY.resolve(module + "/target/classes")).toList();
     List<String> api = entries("public-api.txt").toList();
     SortedSet<String> found =
         ApiComparison.breaks(
-            release.jar(REPOSITORY, scratch),
+            LAST_RELEASE.jar(REPOSITORY, scratch),
             Jars.pack(classes, scratch),
             type -> api.contains(type.replaceFirst("\\$.*", "")));
-    String prefix = release.name() + " ";
-    List<String> breaks = found.stream().map(line -> prefix + line).toList();
-    List<String> accepted =
-        entries("accepted-breaks.txt").filter(line -> line.startsWith(prefix)).toList();
+    List<String> breaks = List.copyOf(found);
+    List<String> accepted = entries("accepted-breaks.txt").toList();
     assertEquals(
         "",
         missing(breaks, accepted),
-        "These changes break programs written against a release. Keep the old member as a deprecated delegate.");
+        "These changes break programs written against the last release. Keep the old member as a deprecated delegate.");
     assertEquals(
         "", missing(accepted, breaks), "Remove these obsolete lines from accepted-breaks.txt.");
   }

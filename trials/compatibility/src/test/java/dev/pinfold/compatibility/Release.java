@@ -71,9 +71,4 @@ record Release(String commit, List<String> modules) {
     }
     return sources;
   }
-
-  @Override
-  public String toString() {
-    return name();
-  }
 }

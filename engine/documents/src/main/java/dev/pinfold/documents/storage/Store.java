@@ -369,26 +369,6 @@ public final class Store implements Tables, AutoCloseable {
         first);
   }
 
-  /// Returns the failure after which writes are rejected, or null.
-  ///
-  /// @deprecated Use [#failure()], which also detects failures of background threads.
-  @Deprecated
-  public @Nullable ProblemException firstFailure() {
-    return recordedFailure();
-  }
-
-  /// Reads every block of every table file and verifies its checksum.
-  ///
-  /// @deprecated Use `Database.check`, which also reports which files are damaged.
-  @Deprecated
-  public void verifyChecksums() {
-    try {
-      open().verifyChecksum();
-    } catch (RocksDBException e) {
-      throw StorageFailure.of(e, "verify the checksums in " + directory);
-    }
-  }
-
   /// Why nothing can be written until the database is opened again; null if that is not so.
   ///
   /// RocksDB's threads fail where nobody waits for them. It counts that, and refuses writes if it

@@ -1,7 +1,6 @@
 package dev.pinfold.pins.move;
 
 import dev.pinfold.pins.MovablePinStore;
-import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import java.util.List;
@@ -10,16 +9,7 @@ import java.util.stream.Stream;
 /// A pin store together with its registry.
 ///
 /// @param name the store's name in the configuration: `embedded` or `cql`
-public record Backend(String name, MovablePinStore pins, Registry registry)
-    implements LegacyBackend {
-
-  /// Creates a backend from a store that implements the deprecated migration methods of [PinStore].
-  ///
-  /// @deprecated Implement [MovablePinStore] and use the canonical constructor.
-  @Deprecated
-  public Backend(String name, PinStore pins, Registry registry) {
-    this(name, LegacyBackend.movable(pins), registry);
-  }
+public record Backend(String name, MovablePinStore pins, Registry registry) {
 
   /// The exported kinds of records, except for the audit log, the usage ledger and the access
   /// counts, which a migration copies separately.

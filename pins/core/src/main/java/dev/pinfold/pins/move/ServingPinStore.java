@@ -11,8 +11,6 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.ForwardingPinStore;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Outcome;
-import dev.pinfold.pins.PastOperation;
-import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.RequestIndex;
@@ -204,62 +202,4 @@ final class ServingPinStore extends ForwardingPinStore {
   /// Does nothing: the stores are closed by their opener.
   @Override
   public void close() {}
-
-  // ---- deprecated methods of PinStore
-
-  @Deprecated
-  @Override
-  public void install(List<PinImage> images) {
-    try {
-      serving
-          .gate()
-          .pass(
-              () -> {
-                serving.now().pins().install(images);
-                return images;
-              });
-    } finally {
-      Set<String> subjects = new HashSet<>();
-      for (PinImage image : images) {
-        subjects.add(ReadCache.ofPin(image.cid()));
-        Pin pin = image.pin();
-        if (pin != null) {
-          pin.requests().forEach(request -> subjects.add(ReadCache.ofLists(request.owner())));
-        }
-      }
-      serving.cache().changed(subjects);
-    }
-  }
-
-  @Deprecated
-  @Override
-  public List<PinImage> images(List<Pin> pins, int events) {
-    return serving.now().pins().images(pins, events);
-  }
-
-  @Deprecated
-  @Override
-  public void installOperations(List<PastOperation> operations) {
-    serving
-        .gate()
-        .pass(
-            () -> {
-              serving.now().pins().installOperations(operations);
-              return operations;
-            });
-  }
-
-  @Deprecated
-  @Override
-  public OperationPage operations(Instant since, int max, @Nullable String token) {
-    Backend backend = serving.now();
-    OperationPage page = backend.pins().operations(since, max, taken(backend, token));
-    return new OperationPage(page.operations(), given(backend, page.next()));
-  }
-
-  @Deprecated
-  @Override
-  public void awaitSettled() {
-    serving.now().pins().awaitSettled();
-  }
 }

@@ -33,15 +33,6 @@ public record Outages(Map<String, String> reasons) {
     return reasons.get(peer);
   }
 
-  /// Returns the number of live daemons that hold a pin.
-  ///
-  /// @deprecated The count includes replicas that their peers have not confirmed since an outage.
-  ///     Use [#isUnavailable] or [#placement].
-  @Deprecated
-  public int liveCopies(Pin pin) {
-    return (int) available(pin).filter(PlacementStatus.PINNED::equals).count();
-  }
-
   /// Returns whether a pin is stored as pinned although no live daemon holds it.
   public boolean isUnavailable(Pin pin) {
     return !isEmpty()

@@ -14,15 +14,6 @@ import java.time.Instant;
 public record Owner(
     int number, String name, Quota quota, boolean suspended, boolean leaving, Instant created) {
 
-  /// Creates an owner that is not being removed.
-  ///
-  /// @deprecated Use the canonical constructor.
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // The annotations of Error Prone are not part of the API.
-  public Owner(int number, String name, Quota quota, boolean suspended, Instant created) {
-    this(number, name, quota, suspended, false, created);
-  }
-
   /// Checks that the owner is not suspended, and stays.
   ///
   /// @throws ProblemException `owner_suspended`, `owner_leaving`

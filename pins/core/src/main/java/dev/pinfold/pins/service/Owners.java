@@ -61,14 +61,6 @@ public final class Owners {
     return tokens;
   }
 
-  /// Lists the tokens of one owner, or of all owners if `owner` is null.
-  ///
-  /// @deprecated Use [Tokens#of].
-  @Deprecated
-  public List<Token> tokens(@Nullable String owner) {
-    return owner == null ? tokens.all(token -> token.owner() != null) : tokens.of(owner);
-  }
-
   /// The owner of that name, or null.
   public @Nullable Owner find(String name) {
     return NAME.matcher(name).matches()
@@ -278,59 +270,6 @@ public final class Owners {
         node.path("suspended").asBoolean(),
         isLeaving(node),
         Instant.ofEpochMilli(node.path("created").asLong()));
-  }
-
-  // ---- deprecated token methods
-
-  /// A newly issued token together with its secret.
-  ///
-  /// @deprecated Use [Tokens.Issued].
-  @Deprecated
-  public record NewToken(String text, Token token) {}
-
-  /// Issues a token that has all of the owner's permissions.
-  ///
-  /// @deprecated Use [Tokens#issue].
-  @Deprecated
-  public NewToken issue(String owner, String label, @Nullable Instant expires) {
-    Tokens.Issued issued = tokens.issue(owner, label, null, expires);
-    return new NewToken(issued.text(), issued.token());
-  }
-
-  /// Stores a token whose secret is `text`.
-  ///
-  /// @deprecated Use [Tokens#issue], which generates the secret.
-  @Deprecated
-  public Token register(String text, String owner, String label, @Nullable Instant expires) {
-    return tokens.register(text, owner, label, expires);
-  }
-
-  /// Returns the owner of a valid token, or null. A token with restricted permissions is rejected,
-  /// because the caller of this method cannot enforce the restriction.
-  ///
-  /// @deprecated Use [Tokens#authenticate].
-  @Deprecated
-  public @Nullable Owner authenticate(String text) {
-    return authenticateHash(Tokens.hash(text));
-  }
-
-  /// Authenticates like [#authenticate], given the token's SHA-256 in hexadecimal.
-  ///
-  /// @deprecated Use [Tokens#holding].
-  @Deprecated
-  public @Nullable Owner authenticateHash(String hash) {
-    Token token = tokens.holding(hash);
-    return token == null || token.owner() == null || token.right() != null
-        ? null
-        : find(token.owner());
-  }
-
-  /// Revokes the token whose hash begins with `id`.
-  ///
-  /// @deprecated Use [Tokens#revoke].
-  @Deprecated
-  public Token revoke(String id) {
-    return tokens.revoke(id);
   }
 
   // ---- records

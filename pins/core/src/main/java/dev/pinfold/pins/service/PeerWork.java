@@ -91,15 +91,6 @@ public final class PeerWork {
   private volatile @Nullable BackupTransfers backup;
   private volatile OriginPolicy originPolicy = OriginPolicy.PUBLIC;
 
-  /// Creates the service with a [RestoreMark] that it reads from the registry of `peers`.
-  ///
-  /// @deprecated Pass the [RestoreMark] explicitly.
-  @Deprecated
-  public PeerWork(
-      PinService service, Peers peers, Sweeps sweeps, ServiceSettings settings, Clock clock) {
-    this(service, peers, sweeps, new RestoreMark(peers.registry()), settings, clock);
-  }
-
   public PeerWork(
       PinService service,
       Peers peers,

@@ -338,15 +338,6 @@ public final class Peers {
     return registry;
   }
 
-  /// Records a heartbeat and returns whether the peer is new.
-  ///
-  /// @deprecated Use [#heartbeat].
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // The annotations of Error Prone are not part of the API.
-  public boolean tell(Peer told, String session) {
-    return heartbeat(told, session);
-  }
-
   /// Records a heartbeat that confirms no replica. The times in it are ignored.
   ///
   /// @param session identifies the start of the agent

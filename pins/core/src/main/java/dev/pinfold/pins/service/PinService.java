@@ -174,30 +174,6 @@ public final class PinService {
     return confirmedClock;
   }
 
-  /// The store, for reading.
-  ///
-  /// @deprecated Use [Services#store].
-  @Deprecated
-  public PinStore store() {
-    return store;
-  }
-
-  /// Returns the peers that cannot serve content now.
-  ///
-  /// @deprecated Use [Peers#outages].
-  @Deprecated
-  public Outages outages() {
-    return peers.outages();
-  }
-
-  /// Returns the channel for reporting exceeded quotas.
-  ///
-  /// @deprecated Use [Services#quotaEvents].
-  @Deprecated
-  public QuotaEvents quotaEvents() {
-    return quotaEvents;
-  }
-
   /// Rejects all further commands that would pin content which `chosen` rejects.
   public void filter(ContentFilter chosen) {
     filter = chosen;
@@ -224,22 +200,6 @@ public final class PinService {
     if (rejection != null) {
       throw new ProblemException(rejection);
     }
-  }
-
-  /// Returns the owners' limits on stored bytes.
-  ///
-  /// @deprecated Use [Services#byteQuotas].
-  @Deprecated
-  public ByteQuotas byteQuotas() {
-    return byteQuotas;
-  }
-
-  /// Returns the requests that were removed because of a byte quota.
-  ///
-  /// @deprecated Use [Services#quotaFailures].
-  @Deprecated
-  public QuotaFailures quotaFailures() {
-    return wiring.quotaFailures();
   }
 
   /// Checks that an owner may create at least one more request, without reserving it.

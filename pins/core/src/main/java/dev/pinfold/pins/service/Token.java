@@ -20,16 +20,6 @@ public record Token(
     Instant created,
     @Nullable Instant expires) {
 
-  /// Creates a token that has all of its owner's permissions.
-  ///
-  /// @deprecated Use the canonical constructor.
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // The annotations of Error Prone are not part of the API.
-  public Token(
-      String hash, String owner, String label, Instant created, @Nullable Instant expires) {
-    this(hash, owner, label, null, created, expires);
-  }
-
   /// The permission of a token that can do only one peer's work. Its label is the peer's ID.
   public static final String PEER = "peer";
 

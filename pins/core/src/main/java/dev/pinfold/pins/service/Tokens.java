@@ -221,13 +221,6 @@ public final class Tokens {
     return new Issued(text, store(text, owner, label, right, expires));
   }
 
-  /// Stores a token whose secret the caller has chosen.
-  Token register(String text, String owner, String label, @Nullable Instant expires) {
-    Token token = store(text, owner, label, null, expires);
-    cache.changed(List.of(subject(token.hash())));
-    return token;
-  }
-
   private Token store(
       String text,
       @Nullable String owner,

@@ -329,7 +329,6 @@ public final class CqlPinStore implements MovablePinStore {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public void install(List<PinImage> images) {
     List<Attempt> attempts = new ArrayList<>(images.size());
     for (PinImage image : images) {
@@ -341,7 +340,6 @@ public final class CqlPinStore implements MovablePinStore {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public void installOperations(List<PastOperation> past) {
     Rounds.checkSize(past.size(), "operations");
     for (int from = 0; from < past.size(); from += ROUND_MAX) {
@@ -356,7 +354,6 @@ public final class CqlPinStore implements MovablePinStore {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public OperationPage operations(Instant since, int max, @Nullable String token) {
     return operations.page(since, max, token);
   }
@@ -392,7 +389,6 @@ public final class CqlPinStore implements MovablePinStore {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public List<PinImage> images(List<Pin> pins, int most) {
     List<PrimaryRowReader.@Nullable Whole> all = truth.whole(pins);
     List<List<PinEvent>> told =
@@ -529,7 +525,6 @@ public final class CqlPinStore implements MovablePinStore {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public void awaitSettled() {
     long _ = scans.awaitMoment();
   }

@@ -235,7 +235,6 @@ public final class DocumentPinStore implements MovablePinStore {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public void install(List<PinImage> images) {
     Rounds.checkSize(images.size(), "pins");
     try {
@@ -246,7 +245,6 @@ public final class DocumentPinStore implements MovablePinStore {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public void installOperations(List<PastOperation> operations) {
     Rounds.checkSize(operations.size(), "operations");
     installing.installOperations(operations);
@@ -278,7 +276,6 @@ public final class DocumentPinStore implements MovablePinStore {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public OperationPage operations(Instant since, int max, @Nullable String token) {
     return installing.operations(since, max, token);
   }
@@ -310,7 +307,6 @@ public final class DocumentPinStore implements MovablePinStore {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public List<PinImage> images(List<Pin> pins, int events) {
     List<PinImage> images = new ArrayList<>(pins.size());
     List<@Nullable Pin> now = pins(pins.stream().map(Pin::cid).toList());
@@ -450,7 +446,6 @@ public final class DocumentPinStore implements MovablePinStore {
 
   /// Returns at once: acknowledged changes are committed, and the feed has all commits.
   @Override
-  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public void awaitSettled() {}
 
   @Override

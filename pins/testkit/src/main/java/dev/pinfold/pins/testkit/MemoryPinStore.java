@@ -11,10 +11,12 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.PinEvent;
-import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.ActorRules;
@@ -44,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An in-memory store with the operations that the service needs. It never forgets an idempotency
 /// key, and does not detect its reuse for another command. Not thread-safe.
-public final class MemoryPinStore implements PinStore {
+public final class MemoryPinStore implements MovablePinStore {
 
   private final PinRules rules;
   private final Clock clock;
@@ -251,6 +253,31 @@ public final class MemoryPinStore implements PinStore {
 
   private static UnsupportedOperationException unasked() {
     return new UnsupportedOperationException("the service does not ask for this");
+  }
+
+  @Override
+  public void install(List<PinImage> images) {
+    throw unasked();
+  }
+
+  @Override
+  public List<PinImage> images(List<Pin> pins, int events) {
+    throw unasked();
+  }
+
+  @Override
+  public void installOperations(List<PastOperation> operations) {
+    throw unasked();
+  }
+
+  @Override
+  public OperationPage operations(Instant since, int max, @Nullable String token) {
+    throw unasked();
+  }
+
+  @Override
+  public void awaitSettled() {
+    throw unasked();
   }
 
   @Override

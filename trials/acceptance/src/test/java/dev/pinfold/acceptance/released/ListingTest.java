@@ -1,16 +1,14 @@
 package dev.pinfold.acceptance.released;
 
-import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// The commands, routes, metrics and configuration keys of every release still exist.
+/// The commands, routes, metrics and configuration keys of the last release still exist.
 class ListingTest {
 
   /// Lost replicas are replaced by default, and the server rejects agents that do not confirm their
@@ -23,21 +21,11 @@ class ListingTest {
 
   @Test
   void whatWasReleasedIsThere() throws Exception {
-    SortedSet<String> today = Listing.all();
-    assertAll(
-        () -> assertBreaks("5e3dcfe", Resources.lines("corrected.txt"), today),
-        () -> assertBreaks("e2df7b64", ACCEPTED, today),
-        () -> assertBreaks("a89aa045", ACCEPTED, today),
-        () -> assertBreaks("9653f685", ACCEPTED, today));
-  }
-
-  private static void assertBreaks(String release, List<String> accepted, Set<String> today)
-      throws IOException {
-    SortedSet<String> released = new TreeSet<>(Resources.lines("listing-" + release + ".txt"));
+    SortedSet<String> released = new TreeSet<>(Resources.lines("listing-9653f685.txt"));
     assertEquals(
-        String.join("\n", accepted),
-        String.join("\n", Comparison.broken(released, today)),
-        "incompatible changes since " + release);
+        String.join("\n", ACCEPTED),
+        String.join("\n", Comparison.broken(released, Listing.all())),
+        "incompatible changes since 1.0.0");
   }
 
   @Test

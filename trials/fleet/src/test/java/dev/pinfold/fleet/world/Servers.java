@@ -23,6 +23,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.Priority;
 import dev.pinfold.pins.ForwardingPinStore;
+import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
@@ -103,7 +104,7 @@ final class Servers {
   /// The wall clock of the servers and the store, which may be wrong.
   final Clock clock;
 
-  final PinStore store;
+  final MovablePinStore store;
   final List<Server> running = new ArrayList<>();
   boolean holdsUnpins;
 
@@ -142,8 +143,6 @@ final class Servers {
     world.site.serversStarted();
   }
 
-  @SuppressWarnings(
-      "deprecation") // Only the deprecated constructor accepts a store that cannot migrate.
   private Server boot(SimulatedProcess process) {
 
     ServiceSettings defaults = ServiceSettings.DEFAULT;

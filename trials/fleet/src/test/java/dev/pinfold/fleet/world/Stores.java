@@ -1,8 +1,8 @@
 package dev.pinfold.fleet.world;
 
 import dev.pinfold.documents.Database;
+import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Outcome;
-import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.rules.PinRules;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The pin store and the registry that the servers share, and their backup.
 final class Stores implements AutoCloseable {
-  final PinStore pins;
+  final MovablePinStore pins;
   final MemoryRegistry registry = new MemoryRegistry();
 
   private final MemoryPinStore pinsBackup;
