@@ -1,0 +1,169 @@
+package dev.pinfold.pins.records;
+
+import static dev.pinfold.pins.records.RecordMapper.JSON;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.pins.Registry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and writes the records of one [RecordKind] as Java records. Thread-safe.
+///
+/// Each component is a JSON field in snake case, so renaming a component changes the stored format.
+/// Times and durations are milliseconds, enums are in lower case, and nulls are omitted. Jackson's
+/// annotations override these rules.
+///
+/// An absent field is read as null if the component is [Nullable]. Otherwise it is read as zero,
+/// false, the epoch, or an empty string or collection. Other components are required.
+public final class RecordTable<T extends Record> {
+
+  private final RecordKind kind;
+  private final Class<T> type;
+  private final ObjectReader reader;
+
+  private RecordTable(RecordKind kind, Class<T> type) {
+    this.kind = kind;
+    this.type = type;
+    this.reader = JSON.readerFor(type);
+  }
+
+  public static <T extends Record> RecordTable<T> of(RecordKind kind, Class<T> type) {
+    return new RecordTable<>(kind, type);
+  }
+
+  public RecordKind kind() {
+    return kind;
+  }
+
+  public Class<T> type() {
+    return type;
+  }
+
+  public @Nullable T get(Registry registry, String id) {
+    byte[] json = registry.get(kind.storedName(), id);
+    return json == null ? null : decode(json);
+  }
+
+  /// Stores a record. An existing one is replaced, including its unknown fields.
+  public void put(Registry registry, String id, T record) {
+    registry.put(kind.storedName(), id, encode(record));
+  }
+
+  /// Changes a record atomically, and keeps the fields that another release has added to it.
+  ///
+  /// @param change maps the record or null to the new one or null; it may run more than once
+  /// @return the last result of `change`
+  public @Nullable T update(Registry registry, String id, UnaryOperator<@Nullable T> change) {
+    var result =
+        new Object() {
+          @Nullable T record;
+        };
+    registry.update(
+        kind.storedName(),
+        id,
+        stored -> {
+          T after = change.apply(stored == null ? null : decode(stored));
+          result.record = after;
+          return after == null ? null : stored == null ? encode(after) : encode(after, stored);
+        });
+    return result.record;
+  }
+
+  /// Removes a record, and returns whether it existed.
+  public boolean remove(Registry registry, String id) {
+    return registry.remove(kind.storedName(), id);
+  }
+
+  /// Lists up to `max` records with ids after `after`, in the order of their ids.
+  public SortedMap<String, T> list(Registry registry, String after, int max) {
+    return decodeAll(registry.list(kind.storedName(), after, max));
+  }
+
+  /// Lists like [#list(Registry, String, int)], but only ids that start with `prefix`.
+  public SortedMap<String, T> list(Registry registry, String prefix, String after, int max) {
+    return decodeAll(registry.list(kind.storedName(), prefix, after, max));
+  }
+
+  /// Visits every record, in the order of the ids.
+  public void forEach(Registry registry, BiConsumer<String, T> action) {
+    registry.forEach(kind.storedName(), (id, json) -> action.accept(id, decode(json)));
+  }
+
+  /// Visits every record whose id starts with `prefix`, in the order of the ids.
+  public void forEach(Registry registry, String prefix, BiConsumer<String, T> action) {
+    SortedMap<String, T> page = list(registry, prefix, "", Registry.PAGE);
+    page.forEach(action);
+    while (page.size() == Registry.PAGE) {
+      page = list(registry, prefix, page.lastKey(), Registry.PAGE);
+      page.forEach(action);
+    }
+  }
+
+  private SortedMap<String, T> decodeAll(SortedMap<String, byte[]> stored) {
+    SortedMap<String, T> records = new TreeMap<>(stored.comparator());
+    stored.forEach((id, json) -> records.put(id, decode(json)));
+    return records;
+  }
+
+  public T decode(byte[] json) {
+    try {
+      return reader.readValue(json);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read a record of " + kind.storedName(), e);
+    }
+  }
+
+  public byte[] encode(T record) {
+    try {
+      return JSON.writeValueAsBytes(record);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Encodes a record together with the unknown fields of the stored record that it replaces.
+  public byte[] encode(T record, byte[] stored) {
+    try {
+      JsonNode changed = JSON.valueToTree(record);
+      keepUnknown(JSON.readTree(stored), JSON.valueToTree(decode(stored)), changed);
+      return JSON.writeValueAsBytes(changed);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Adds to `changed` the fields that `stored` has and `known` lacks, at every depth. An array
+  /// element has no identity, so it keeps its unknown fields only while it is unchanged.
+  private static void keepUnknown(JsonNode stored, JsonNode known, JsonNode changed) {
+    if (changed instanceof ObjectNode object) {
+      for (Map.Entry<String, JsonNode> field : stored.properties()) {
+        String name = field.getKey();
+        if (known.has(name)) {
+          keepUnknown(field.getValue(), known.get(name), object.path(name));
+        } else {
+          object.putIfAbsent(name, field.getValue());
+        }
+      }
+    } else if (changed.path(0).isObject() && known.size() == stored.size()) {
+      Map<JsonNode, Integer> positions = new HashMap<>();
+      for (int i = 0; i < known.size(); i++) {
+        positions.putIfAbsent(known.path(i), i);
+      }
+      for (JsonNode element : changed) {
+        Integer position = positions.get(element);
+        if (position != null) {
+          keepUnknown(stored.path(position), known.path(position), element);
+        }
+      }
+    }
+  }
+}
