@@ -57,6 +57,10 @@
     </dependency>
     <dependency>
       <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-pins-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-volumes</artifactId>
     </dependency>
     <dependency>

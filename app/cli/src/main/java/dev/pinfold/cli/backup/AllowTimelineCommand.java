@@ -6,7 +6,7 @@ import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.node.backup.Archives;
-import dev.pinfold.node.backup.DocumentArchive;
+import dev.pinfold.pinbackup.DocumentArchive;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

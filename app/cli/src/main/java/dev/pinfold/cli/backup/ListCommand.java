@@ -13,7 +13,7 @@ import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.node.backup.Archives;
-import dev.pinfold.node.backup.DocumentArchive;
+import dev.pinfold.pinbackup.DocumentArchive;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

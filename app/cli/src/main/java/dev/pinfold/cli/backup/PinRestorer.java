@@ -18,7 +18,7 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Rfc3339;
-import dev.pinfold.node.backup.PastRequests;
+import dev.pinfold.pinbackup.PastRequests;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.List;

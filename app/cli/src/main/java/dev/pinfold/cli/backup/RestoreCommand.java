@@ -25,11 +25,11 @@ import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.backup.BackupRestore;
 import dev.pinfold.node.backup.DocumentRestore;
 import dev.pinfold.node.backup.ExportRestore;
-import dev.pinfold.node.backup.ExportTrial;
-import dev.pinfold.node.backup.KeyspacePoint;
-import dev.pinfold.node.backup.PastRequests;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.documents.DocumentStore;
+import dev.pinfold.pinbackup.ExportTrial;
+import dev.pinfold.pinbackup.KeyspacePoint;
+import dev.pinfold.pinbackup.PastRequests;
 import dev.pinfold.pins.state.StateImport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -338,10 +338,9 @@ public final class RestoreCommand implements Callable<Integer> {
     try {
       if (!Export.list(opened).isEmpty()) {
         KeyspacePoint point = ExportRestore.choose(opened, moment, this::warn);
-        try (Database database = restoreAside(new ExportTrial(config, opened), point, aside)) {
+        try (Database database = restoreAside(new ExportTrial(opened), point, aside)) {
           check(database);
-          ExitCode code =
-              new PinRestorer(common, admin).run(new PastRequests(database, config), pins);
+          ExitCode code = new PinRestorer(common, admin).run(new PastRequests(database), pins);
           tell(point);
           return code;
         }
@@ -353,8 +352,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 .run(moment, aside, (database, _) -> check(database), this::warn);
       }
       try (Database database = Database.open(aside)) {
-        ExitCode code =
-            new PinRestorer(common, admin).run(new PastRequests(database, config), pins);
+        ExitCode code = new PinRestorer(common, admin).run(new PastRequests(database), pins);
         tell(restored);
         return code;
       }

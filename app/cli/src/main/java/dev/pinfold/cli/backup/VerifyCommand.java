@@ -17,11 +17,11 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Progress;
 import dev.pinfold.node.backup.Archives;
-import dev.pinfold.node.backup.DocumentArchive;
-import dev.pinfold.node.backup.ExportTrial;
-import dev.pinfold.node.backup.KeyspacePoint;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.pinbackup.DocumentArchive;
+import dev.pinfold.pinbackup.ExportTrial;
+import dev.pinfold.pinbackup.KeyspacePoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,8 +96,7 @@ final class VerifyCommand implements Callable<Integer> {
     Path copy = scratch.resolve("copy");
     try (Archive opened = Archives.open(config)) {
       boolean isKeyspace = !Export.list(opened).isEmpty();
-      Checked pins =
-          isKeyspace ? keyspace(new ExportTrial(node, opened), copy) : database(opened, copy);
+      Checked pins = isKeyspace ? keyspace(new ExportTrial(opened), copy) : database(opened, copy);
       DocumentArchive kind = DocumentArchive.at(opened, moment);
       tell(pins, kind == null ? null : documents(kind, opened, copy), false, isKeyspace);
     } finally {

@@ -8,7 +8,7 @@ import dev.pinfold.cli.CommandRun;
 import dev.pinfold.cli.client.RunningServer;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
-import dev.pinfold.node.backup.PendingRestoreMark;
+import dev.pinfold.pinbackup.PendingRestoreMark;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Wish;

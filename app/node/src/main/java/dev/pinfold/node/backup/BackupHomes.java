@@ -13,6 +13,7 @@ import dev.pinfold.documents.storage.SlotHash;
 import dev.pinfold.mongo.store.Catalog;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.pinbackup.DocumentArchive;
 import dev.pinfold.shards.router.Bootstrap;
 import dev.pinfold.shards.router.InitialRestore;
 import java.util.List;

@@ -1,8 +1,10 @@
 package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
-import dev.pinfold.http.admin.parts.Backups;
+import dev.pinfold.backup.Backups;
 import dev.pinfold.node.metrics.ScrapeBuilder;
+import dev.pinfold.pinbackup.BackupWork;
+import dev.pinfold.pinbackup.RunningBackup;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Instant;

@@ -1,6 +1,7 @@
 package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Backups;
 import dev.pinfold.backup.ChangeArchive;
 import dev.pinfold.backup.Export;
 import dev.pinfold.backup.Moment;
@@ -10,7 +11,6 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.admin.parts.BackupResource;
-import dev.pinfold.http.admin.parts.Backups;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
@@ -24,6 +24,9 @@ import dev.pinfold.node.part.Part;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.Store;
 import dev.pinfold.node.store.UnfinishedRestore;
+import dev.pinfold.pinbackup.DocumentArchive;
+import dev.pinfold.pinbackup.KeyspacePoint;
+import dev.pinfold.pinbackup.PendingRestoreMark;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.shards.ShardNode;
 import dev.pinfold.shards.router.InitialRestore;

@@ -11,6 +11,8 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.store.UnfinishedRestore;
+import dev.pinfold.pinbackup.PastRequests;
+import dev.pinfold.pinbackup.PendingDocuments;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.service.RestoreMark;
@@ -71,7 +73,7 @@ public final class BackupRestore {
             (later, time) -> revocations.add(new DocumentRegistry(later), time),
             (database, found) -> {
               check.accept(database);
-              pins.set(new PastRequests(database, config).pins());
+              pins.set(new PastRequests(database).pins());
               Registry registry = new DocumentRegistry(database);
               revocations.apply(registry, warnings);
               RestoreMark.set(registry, found.time(), role);

@@ -14,6 +14,15 @@ import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.Store;
+import dev.pinfold.pinbackup.Archiving;
+import dev.pinfold.pinbackup.BackupWork;
+import dev.pinfold.pinbackup.ClusterArchiving;
+import dev.pinfold.pinbackup.CombinedBackup;
+import dev.pinfold.pinbackup.DatabaseArchiving;
+import dev.pinfold.pinbackup.DocumentArchive;
+import dev.pinfold.pinbackup.KeyspaceBackup;
+import dev.pinfold.pinbackup.ReplacementCheck;
+import dev.pinfold.pinbackup.RunningBackup;
 import dev.pinfold.shards.ShardNode;
 import java.time.Clock;
 import java.util.Objects;
@@ -51,7 +60,7 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
     if (store.config().store() == StoreKind.CQL) {
       KeyspaceBackup exports =
           new KeyspaceBackup(
-              store.config(),
+              backup.schedule(),
               Backends.host() + "/" + UUID.randomUUID(),
               store.mover().serving()::now,
               Objects.requireNonNull(store.backends().cqlStore()).changeHistory(),
@@ -65,7 +74,7 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
     Database database = Objects.requireNonNull(store.backends().database());
     return run(
         new DatabaseArchiving(
-            backup,
+            backup.schedule(),
             database,
             archive,
             writer(),
@@ -81,7 +90,7 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
     Archive own = DocumentArchive.LOCAL.in(archive);
     return run(
         new DatabaseArchiving(
-            backup,
+            backup.schedule(),
             documents.database(),
             own,
             writer(),
@@ -98,7 +107,7 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
     Archive own = DocumentArchive.SHARDED.in(archive);
     return run(
         new ClusterArchiving(
-            backup,
+            backup.schedule(),
             node,
             own,
             "node " + Objects.requireNonNull(config.shards()).self().name(),
@@ -154,7 +163,12 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
   private RunningBackup run(Archiving archiving, Archive into, BooleanSupplier serves) {
     BackupWork work =
         new BackupWork(
-            backup, archiving, into, serves, clock(), context.store().services().confirmedClock());
+            backup.schedule(),
+            archiving,
+            into,
+            serves,
+            clock(),
+            context.store().services().confirmedClock());
     work.start();
     closing.add("backup", work::close);
     return work;

@@ -1,5 +1,6 @@
 package dev.pinfold.node.backup;
 
+import dev.pinfold.contentbackup.ContentAlerts;
 import dev.pinfold.contentbackup.archive.ArchiveStatus;
 import dev.pinfold.http.admin.parts.ContentBackups;
 import dev.pinfold.node.metrics.ScrapeBuilder;

@@ -2,6 +2,7 @@ package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.targets.Target;
 import dev.pinfold.base.MemoryPool;
+import dev.pinfold.contentbackup.ContentAlerts;
 import dev.pinfold.contentbackup.ContentBackup;
 import dev.pinfold.contentbackup.archive.ArchiveOptions;
 import dev.pinfold.contentbackup.archive.ArchiveStatus;
@@ -13,6 +14,8 @@ import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.node.role.Identity;
 import dev.pinfold.node.store.Backends;
+import dev.pinfold.pinbackup.AlertLog;
+import dev.pinfold.pinbackup.BackupTask;
 import dev.pinfold.pins.service.Services;
 import java.security.SecureRandom;
 import java.time.Clock;

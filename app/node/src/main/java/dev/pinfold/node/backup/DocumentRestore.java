@@ -11,6 +11,8 @@ import dev.pinfold.mongo.store.Catalog;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.documents.UnfinishedDocuments;
+import dev.pinfold.pinbackup.DocumentArchive;
+import dev.pinfold.pinbackup.PendingDocuments;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.shards.ShardSurvivor;
 import java.io.IOException;

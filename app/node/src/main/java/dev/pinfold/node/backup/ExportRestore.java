@@ -16,6 +16,7 @@ import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.UnfinishedRestore;
+import dev.pinfold.pinbackup.KeyspacePoint;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.state.Revocations;

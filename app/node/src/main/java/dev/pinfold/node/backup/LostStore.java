@@ -15,6 +15,7 @@ import dev.pinfold.node.documents.UnfinishedDocuments;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.Store;
 import dev.pinfold.node.store.UnfinishedRestore;
+import dev.pinfold.pinbackup.DocumentArchive;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.Services;
 import java.util.function.BooleanSupplier;

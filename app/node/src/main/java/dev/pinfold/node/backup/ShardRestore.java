@@ -14,6 +14,8 @@ import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.documents.PinReader;
 import dev.pinfold.node.part.Part;
+import dev.pinfold.pinbackup.DocumentArchive;
+import dev.pinfold.pinbackup.PendingDocuments;
 import dev.pinfold.shards.ShardNode;
 import dev.pinfold.shards.router.InitialRestore;
 import java.time.Duration;

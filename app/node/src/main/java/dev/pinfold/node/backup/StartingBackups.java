@@ -1,8 +1,10 @@
 package dev.pinfold.node.backup;
 
-import dev.pinfold.http.admin.parts.Backups;
+import dev.pinfold.backup.Backups;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.part.Components.Component;
+import dev.pinfold.pinbackup.BackupVerifier;
+import dev.pinfold.pinbackup.RunningBackup;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

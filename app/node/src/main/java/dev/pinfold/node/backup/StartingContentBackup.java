@@ -3,6 +3,7 @@ package dev.pinfold.node.backup;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.contentbackup.ContentAlerts;
 import dev.pinfold.contentbackup.ContentBackup;
 import dev.pinfold.contentbackup.archive.ArchiveStatus;
 import dev.pinfold.contentbackup.archive.ContentArchive;

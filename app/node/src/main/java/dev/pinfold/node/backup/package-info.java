@@ -1,5 +1,4 @@
-/// The server's background tasks for archiving and verifying backups, and support for restoring
-/// single pins. The archive format is defined elsewhere.
+/// Connects the backups to the configuration, the data directory, the metrics and `doctor`.
 @NullMarked
 package dev.pinfold.node.backup;
 

@@ -2,6 +2,7 @@ package dev.pinfold.node.config;
 
 import dev.pinfold.backup.Pruning;
 import dev.pinfold.backup.targets.Bucket;
+import dev.pinfold.pinbackup.BackupSchedule;
 import dev.pinfold.volumes.spec.KeySource;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +40,10 @@ public record BackupConfig(
 
   public Location location() {
     return new Location(to, bucket, defaultCredentials, key);
+  }
+
+  public BackupSchedule schedule() {
+    return new BackupSchedule(every, baseEvery, keep, verifyEvery, verifyIn, lease, key != null);
   }
 
   /// Reads the backup keys. Returns null if no backup is configured.

@@ -10,6 +10,7 @@ import dev.pinfold.cassandra.Ring;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.store.Backends;
+import dev.pinfold.pinbackup.ChangeArchiver;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.service.RestoreMark;
 import java.io.IOException;

@@ -1,0 +1,124 @@
+package dev.pinfold.pinbackup;
+
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Archiver;
+import dev.pinfold.backup.Restoration;
+import dev.pinfold.backup.Verification;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.storage.Fingerprint;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Archives the files and the journal of a database on this server.
+public final class DatabaseArchiving implements Archiving {
+
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration LOOK = Duration.ofMillis(50);
+
+  private final BackupSchedule config;
+  private final Database database;
+  private final Archive archive;
+  private final Archiver archiver;
+  private final BooleanSupplier mayWrite;
+  private final Runnable archived;
+  private final Clock clock;
+
+  /// @param scratch a dedicated directory on the database's file system
+  /// @param mayWrite whether this server may become the archive's writer now; throws if it must not
+  /// @param archived runs after each round in which this server was the writer
+  public DatabaseArchiving(
+      BackupSchedule config,
+      Database database,
+      Archive archive,
+      String writer,
+      Path scratch,
+      BooleanSupplier mayWrite,
+      Runnable archived,
+      Clock clock) {
+    this.config = config;
+    this.database = database;
+    this.archive = archive;
+    this.mayWrite = mayWrite;
+    this.archived = archived;
+    this.clock = clock;
+    this.archiver =
+        new Archiver(
+            database,
+            archive,
+            new Archiver.Options(writer, scratch, config.baseEvery(), config.lease()),
+            clock);
+  }
+
+  @Override
+  public boolean step() {
+    if (archiver.progress() == null && !mayWrite.getAsBoolean()) {
+      return false;
+    }
+    archiver.step();
+    if (archiver.progress() != null) {
+      archived.run();
+    }
+    return true;
+  }
+
+  @Override
+  public void finish() {
+    try (archiver) {
+      step();
+    }
+  }
+
+  @Override
+  public boolean base() throws IOException {
+    return archiver.base();
+  }
+
+  @Override
+  public void survey() {
+    archiver.survey();
+  }
+
+  @Override
+  public Verification.Passed verify(Path parent) throws IOException, InterruptedException {
+    // A state from before the base backup cannot be restored, so wait for that backup first.
+    awaitArchived(0, "the base backup has not finished");
+    Fingerprint original = database.fingerprint();
+    awaitArchived(
+        Objects.requireNonNull(original.last()).number(),
+        "the archive is not catching up with the database");
+    Path scratch = parent.resolve("backup-trial-" + database.identity());
+    return new Verification(new Restoration(archive, clock, (_, _) -> {}), scratch).run(original);
+  }
+
+  /// Waits until the archive has a base backup and reaches a journal entry.
+  private void awaitArchived(long entry, String timeoutReason) throws InterruptedException {
+    for (long looks = PATIENCE.plus(config.every()).dividedBy(LOOK); looks > 0; looks--) {
+      Archiver.Progress progress = archiver.progress();
+      if (progress != null && progress.base() != null && progress.entry() >= entry) {
+        return;
+      }
+      Thread.sleep(LOOK);
+    }
+    throw BackupVerifier.notReady(timeoutReason);
+  }
+
+  @Override
+  public void distrust() {
+    archiver.distrust();
+  }
+
+  @Override
+  public void trim() {
+    database.trimJournal();
+  }
+
+  @Override
+  public Archiver.@Nullable Progress progress() {
+    return archiver.progress();
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.pinbackup;
+
+import org.jspecify.annotations.NullMarked;
