@@ -15,8 +15,8 @@ public interface ChangeReader {
   /// Returns the next commit without passing it, or null if none is available yet. A commit may
   /// have no changes.
   ///
-  /// @throws dev.pinfold.base.ProblemException `changes_gone`; on shards also `shard_unavailable`
-  ///     and `upgrade_incomplete`, after which the call can be repeated
+  /// @throws dev.pinfold.base.ProblemException `changes_gone`; on shards also `shard_unavailable`,
+  ///     after which the call can be repeated
   @Nullable CommittedChanges peek();
 
   /// Passes the commit that [#peek] has returned.

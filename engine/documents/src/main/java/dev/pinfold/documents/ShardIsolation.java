@@ -38,10 +38,10 @@ public interface ShardIsolation {
   /// @throws dev.pinfold.base.ProblemException `shard_unavailable` if no usable mirror exists
   Mirror readMirror(String collection, @Nullable String known);
 
-  /// Returns whether servers may rely on each other to keep shards isolated.
+  /// Returns whether isolation is enabled. It is not while the stored data has receipts of a
+  /// release before 1.0.0, which are not on the shard of their hash tag.
   boolean isIsolationEnabled();
 
-  /// Disables isolation if a node runs an earlier release. Enables it if all nodes respond, none
-  /// runs an earlier release, and `ready` returns true.
-  void negotiateIsolation(BooleanSupplier ready);
+  /// Enables isolation permanently if `ready` returns true.
+  void enableIsolation(BooleanSupplier ready);
 }

@@ -52,12 +52,18 @@ final class PeerPoller implements AutoCloseable {
     }
   }
 
-  /// The response to a poll: the fields of a [Report], and two fields that older versions omit.
+  /// The response to a poll: the fields of a [Report], and two fields from the [Tenant].
   record Response(@JsonUnwrapped Report report, String warning, String metadata) {}
 
+  /// Releases before 1.0.0 omit `metadata`.
   private record TenantFields(@Nullable String warning, @Nullable String metadata) {}
 
   private static final Heard UNASKED = new Heard("it has not responded yet", 0);
+  private static final Heard OUTDATED =
+      new Heard(
+          "it runs a release before 1.0.0: upgrade all members to 1.0.0 first, or stop them all and"
+              + " start them with this version",
+          0);
 
   private final Dialer dialer;
   private final Duration every;
@@ -119,14 +125,11 @@ final class PeerPoller implements AutoCloseable {
       byte[] response = link.receive(TIMEOUT);
       Report report = Wire.decode(response, Report.class);
       TenantFields tenant = Wire.decode(response, TenantFields.class);
-      heard.put(
-          address,
-          new Heard(
-              report,
-              "",
-              0,
-              Objects.requireNonNullElse(tenant.warning(), ""),
-              Objects.requireNonNullElse(tenant.metadata(), "")));
+      if (tenant.warning() == null || tenant.metadata() == null) {
+        heard.put(address, OUTDATED);
+        return;
+      }
+      heard.put(address, new Heard(report, "", 0, tenant.warning(), tenant.metadata()));
       if (silences >= LOST_POLLS) {
         Thread.startVirtualThread(() -> returned.accept(report));
       }

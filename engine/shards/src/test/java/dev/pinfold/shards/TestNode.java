@@ -129,6 +129,11 @@ final class TestNode implements AutoCloseable {
     Poll.every(50, TIMEOUT).until(() -> what + ": " + node.status(), condition::getAsBoolean);
   }
 
+  /// Stops the node, and keeps its ports reserved.
+  void stop() {
+    node.close();
+  }
+
   @Override
   public void close() throws IOException {
     try (portLock) {

@@ -168,7 +168,7 @@ public final class MemberAlerts implements AutoCloseable {
     return chain;
   }
 
-  /// Omits the members that are unreachable, are starting, or run a version without metadata.
+  /// Omits the members that are unreachable or are starting.
   private SortedMap<String, Metadata> published(ClusterStatus status) {
     SortedMap<String, Metadata> members = new TreeMap<>();
     for (ClusterStatus.Seen seen : status.members()) {

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// node's listeners and samples the other nodes periodically.
 ///
 /// Requests use a node's cluster address only while the last sample has reached that node there.
-/// The address is therefore stored nowhere, and nodes of earlier releases need not know it.
+/// The address is therefore stored nowhere.
 ///
 /// Thread-safe.
 public final class NodeNetwork {

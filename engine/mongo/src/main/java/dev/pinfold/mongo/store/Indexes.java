@@ -268,7 +268,7 @@ public record Indexes(Catalog catalog) {
   private void upgrade(Namespace namespace, Fields index) {
     String name = index.text("name");
     IndexParts parts = parts(namespace, index);
-    // The nodes of a sharded cluster may still run the earlier release.
+    // In a sharded cluster, users drop the index and create it again instead.
     if (catalog.isSharded()
         || catalog.note(namespace, name) == null
         || TextIndex.isOne(index)

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Stores the [Receipt]s. A session has one record, and in a sharded cluster also one for each hash
 /// tag that it has written to, on that tag's shard.
 ///
-/// Earlier releases know only the session's record. A write with a hash tag therefore uses both
-/// records until isolation is enabled, which waits for the receipts of those releases to expire.
+/// Releases before 1.0.0 stored only the session's record. A write with a hash tag therefore uses
+/// both records until isolation is enabled, which waits for those stored receipts to expire.
 ///
 /// Safe for use by many threads.
 final class Receipts {

@@ -102,7 +102,7 @@ public final class Store {
             catalog::maintainNotes,
             catalog.views()::maintain,
             changes::maintain,
-            () -> shards.negotiateIsolation(() -> !receipts.hasEarlierReceipts()),
+            () -> shards.enableIsolation(() -> !receipts.hasEarlierReceipts()),
             receipts::createTtlIndexes)
         : List.of();
   }

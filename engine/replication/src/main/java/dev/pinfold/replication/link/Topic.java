@@ -19,7 +19,7 @@ public enum Topic {
   CHECKPOINT,
   /// Application traffic.
   TENANT,
-  /// Measures the network. Earlier releases reject this topic as unknown.
+  /// Measures the network.
   PROBE;
 
   private static final class Frames implements MethodDescriptor.Marshaller<byte[]> {

@@ -18,6 +18,7 @@ import dev.pinfold.shards.plan.Plan;
 import dev.pinfold.shards.plan.Planner;
 import dev.pinfold.shards.plan.RegionOverview;
 import dev.pinfold.shards.wire.Caller;
+import dev.pinfold.shards.wire.OutdatedNodes;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
 import dev.pinfold.shards.wire.RetryableErrors;
@@ -123,7 +124,7 @@ public final class DirectoryLeader implements Leader {
 
   private void amend(Event event) {
     synchronized (amending) {
-      commit(Rules.amend(map, event, System.currentTimeMillis(), tracker.allowsOnePort(map)));
+      commit(Rules.amend(map, event, System.currentTimeMillis()));
     }
   }
 
@@ -139,7 +140,6 @@ public final class DirectoryLeader implements Leader {
   }
 
   private boolean changeRegions(Request.ChangeRegions change) {
-    tasks.await(tracker::isComplete, LeaderContext.TIMEOUT);
     synchronized (amending) {
       MapUpdate update =
           switch (change) {
@@ -148,31 +148,9 @@ public final class DirectoryLeader implements Leader {
             case Request.MoveHome move -> regionRules().move(move.name(), move.region());
             case Request.SetShares set -> regionRules().share(set.shares());
           };
-      // Once the map has homes or shares, a node of an earlier release can neither start nor join.
-      List<String> unaware = tracker.unawareOfHomes(map);
-      if (update != null && map.header().regions() == null && !unaware.isEmpty()) {
-        throw upgradeIncomplete(
-            "homes and shares need upgraded nodes, but these are down or run an earlier release: "
-                + String.join(", ", unaware));
-      }
       commit(update);
       return true;
     }
-  }
-
-  private void propose(Event event, boolean knowsHomes) {
-    synchronized (amending) {
-      if (event instanceof Event.Join join && !knowsHomes && map.header().regions() != null) {
-        throw upgradeIncomplete(
-            "the cluster has homes or shares: upgrade node " + join.node().name());
-      }
-      amend(event);
-    }
-  }
-
-  private static ProblemException upgradeIncomplete(String message) {
-    return new ProblemException(
-        Problem.of(Problem.Kind.UNAVAILABLE, ErrorCodes.UPGRADE_INCOMPLETE, message));
   }
 
   @Override
@@ -186,8 +164,11 @@ public final class DirectoryLeader implements Leader {
   private Object answer(Request request) {
     return switch (request) {
       case Request.Propose propose -> {
+        if (propose.event() instanceof Event.Join join && propose.knowsHomes() == null) {
+          throw OutdatedNodes.rejection(join.node().name());
+        }
         if (propose.event() != null) {
-          propose(propose.event(), propose.knowsHomes() != null);
+          amend(propose.event());
         }
         yield new Reply.Amended(map.since(propose.since()), true);
       }
@@ -209,6 +190,9 @@ public final class DirectoryLeader implements Leader {
   }
 
   private Reply.HeartbeatAck hear(Request.Heartbeat beat) {
+    if (beat.knowsHomes() == null) {
+      throw OutdatedNodes.rejection(beat.node());
+    }
     tracker.note(beat);
     try {
       map.awaitAfter(beat.since(), BEAT);

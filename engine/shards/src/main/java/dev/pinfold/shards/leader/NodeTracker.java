@@ -16,7 +16,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -46,23 +45,7 @@ final class NodeTracker {
   /// The voter counts in each node's last heartbeat.
   private final Map<String, Map<Integer, Integer>> counted = new ConcurrentHashMap<>();
 
-  /// The nodes that have reported that they can run replicas on their own port.
-  private final Set<String> onePort = ConcurrentHashMap.newKeySet();
-
-  /// The nodes that have reported that they obey homes and shares.
-  private final Set<String> knowingHomes = ConcurrentHashMap.newKeySet();
-
   void note(Request.Heartbeat beat) {
-    if (beat.knowsHomes() == null) {
-      knowingHomes.remove(beat.node());
-    } else {
-      knowingHomes.add(beat.node());
-    }
-    if (beat.onePort() == null) {
-      onePort.remove(beat.node());
-    } else {
-      onePort.add(beat.node());
-    }
     long now = System.nanoTime();
     heard.put(beat.node(), now);
     Map<Integer, Integer> before = counted.put(beat.node(), beat.voters());
@@ -91,27 +74,6 @@ final class NodeTracker {
     leaders.keySet().retainAll(loads.keySet());
     voters.keySet().removeIf(shard -> map.shard(shard) == null);
     pressures.keySet().removeIf(node -> !isUp(node));
-  }
-
-  /// Returns whether new replicas can use their node's port. That needs all nodes to be upgraded,
-  /// which is certain if a replica already does so.
-  boolean allowsOnePort(ShardMap map) {
-    return map.nodes().stream().map(Node::name).allMatch(onePort::contains)
-        || map.nodes().stream()
-            .anyMatch(
-                node ->
-                    map.shardsOn(node.name()).stream()
-                        .flatMap(shard -> shard.copies().stream())
-                        .anyMatch(
-                            copy -> copy.node().equals(node.name()) && copy.port() == node.port()));
-  }
-
-  /// Returns the nodes that run an earlier release or have sent no heartbeat to this leader.
-  List<String> unawareOfHomes(ShardMap map) {
-    return map.nodes().stream()
-        .map(Node::name)
-        .filter(name -> !knowingHomes.contains(name))
-        .toList();
   }
 
   Duration silence(String node) {

@@ -157,7 +157,6 @@ public final class RecoveredMap {
   }
 
   private void apply(Event event) {
-    Optional.ofNullable(Rules.amend(map, event, System.currentTimeMillis(), true))
-        .ifPresent(map::apply);
+    Optional.ofNullable(Rules.amend(map, event, System.currentTimeMillis())).ifPresent(map::apply);
   }
 }

@@ -24,7 +24,7 @@ public record Header(
   /// The format of every map that is sent, and of a stored map without homes and shares.
   public static final int FORMAT = 1;
 
-  /// The format of a stored map with homes or shares. Nodes of earlier releases reject it, because
+  /// The format of a stored map with homes or shares. Releases before 1.0.0 reject it, because
   /// their planners would ignore them. Clients do not plan, so they still receive [#FORMAT].
   static final int FORMAT_WITH_REGIONS = 2;
 

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,13 +29,10 @@ final class MapUpdateBuilder {
   /// Whether the update changes the catalog, so that shards must reject routes of earlier epochs.
   boolean changesCatalog;
 
-  private final boolean onePort;
+  /// The number of replicas, by node.
+  private final Map<String, Integer> replicas = new HashMap<>();
 
-  /// The port of each replica, by node.
-  private final Map<String, List<Integer>> ports = new HashMap<>();
-
-  MapUpdateBuilder(ShardMap map, long now, boolean onePort) {
-    this.onePort = onePort;
+  MapUpdateBuilder(ShardMap map, long now) {
     this.map = map;
     this.now = now;
     this.lastShard = map.header().lastShard();
@@ -109,30 +105,23 @@ final class MapUpdateBuilder {
     return shard;
   }
 
-  /// Allocates a replica on a node. Ports are assigned in rotation, so that a freed port is not
-  /// soon reused for another shard.
+  /// Allocates a replica on a node.
   Copy copyOn(String name, Copy.Role role, long replaces) {
     Node node = node(name);
-    List<Integer> taken =
-        ports.computeIfAbsent(
+    int taken =
+        replicas.computeIfAbsent(
             name,
             _ ->
-                map.shardsOn(name).stream()
-                    .flatMap(shard -> shard.copies().stream())
-                    .filter(copy -> copy.node().equals(name))
-                    .map(Copy::port)
-                    .collect(Collectors.toCollection(ArrayList::new)));
-    if (!node.isUsable() || taken.size() >= node.copiesMax()) {
+                (int)
+                    map.shardsOn(name).stream()
+                        .flatMap(shard -> shard.copies().stream())
+                        .filter(copy -> copy.node().equals(name))
+                        .count());
+    if (!node.isUsable() || taken >= node.copiesMax()) {
       throw conflict(
           ErrorCodes.NODE_UNUSABLE, "node " + name + " is draining, lost, or at its replica limit");
     }
-    long number = ++lastNumber;
-    for (long turn = number; ; turn++) {
-      int port = onePort ? node.port() : node.port() + 1 + (int) (turn % node.copiesMax());
-      if (onePort || !taken.contains(port)) {
-        taken.add(port);
-        return new Copy(number, name, port, role, replaces);
-      }
-    }
+    replicas.put(name, taken + 1);
+    return new Copy(++lastNumber, name, node.port(), role, replaces);
   }
 }

@@ -224,7 +224,7 @@ public record RegionRules(ShardMap map, int copies) {
   }
 
   private @Nullable MapUpdate update(Regions regions) {
-    MapUpdateBuilder draft = new MapUpdateBuilder(map, 0, true);
+    MapUpdateBuilder draft = new MapUpdateBuilder(map, 0);
     draft.regions = regions;
     return draft.update();
   }

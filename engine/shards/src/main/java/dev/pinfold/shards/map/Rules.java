@@ -14,10 +14,9 @@ public final class Rules {
   /// Returns the update for an event, or null if the event changes nothing.
   ///
   /// @param now the time in milliseconds since 1970
-  /// @param onePort whether new replicas use their node's port, which earlier releases cannot do
   /// @throws ProblemException if the event is not valid for this map
-  public static @Nullable MapUpdate amend(ShardMap map, Event event, long now, boolean onePort) {
-    MapUpdateBuilder draft = new MapUpdateBuilder(map, now, onePort);
+  public static @Nullable MapUpdate amend(ShardMap map, Event event, long now) {
+    MapUpdateBuilder draft = new MapUpdateBuilder(map, now);
     CatalogRules catalog = new CatalogRules(draft);
     TransferRules transfers = new TransferRules(draft);
     switch (event) {

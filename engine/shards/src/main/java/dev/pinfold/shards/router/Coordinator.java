@@ -199,7 +199,7 @@ final class Coordinator implements ShardReader, AutoCloseable {
   /// Runs a transaction's only operation. Commits in the same round trip unless other shards must
   /// take part.
   Reply.Done alone(ShardConnection connection, Operation operation) {
-    // An earlier release must not commit the locks of a batch without its writes.
+    // A batch commits without this flag. A node that ignores its writes must not report a commit.
     boolean commit = !(operation instanceof Operation.Acquire);
     Reply.Done done;
     try {

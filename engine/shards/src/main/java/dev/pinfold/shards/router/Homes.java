@@ -14,7 +14,6 @@ import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.plan.RegionOverview;
-import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
 import dev.pinfold.shards.wire.RetryableErrors;
 import java.time.Duration;
@@ -49,7 +48,7 @@ public record Homes(Router router) {
 
   /// Starts to create a home. Hash tags are issued once [#overview] reports it as ready.
   ///
-  /// @throws ProblemException `upgrade_incomplete`, and as [RegionRules#add] does
+  /// @throws ProblemException as [RegionRules#add] does
   public void add(String name, String region) {
     change(new Request.AddHome(name, region));
   }
@@ -63,7 +62,7 @@ public record Homes(Router router) {
 
   /// Replaces the shares of the regions. An empty map removes them.
   ///
-  /// @throws ProblemException `upgrade_incomplete`, and as [RegionRules#share] does
+  /// @throws ProblemException as [RegionRules#share] does
   public void share(Map<String, Integer> shares) {
     change(new Request.SetShares(shares));
   }
@@ -77,21 +76,8 @@ public record Homes(Router router) {
     router.amendWithRetry(null);
   }
 
-  /// An earlier release would close the link and log an error, so the directory is probed first.
   private <T> T ask(Request request, Class<T> reply) {
-    return router.retry(
-        () -> {
-          Request probe = new Request.Propose(null, router.map().epoch(), true);
-          if (router.ask(Shard.DIRECTORY, probe, Reply.Amended.class).knowsHomes() == null) {
-            throw new ProblemException(
-                Problem.of(
-                    Problem.Kind.UNAVAILABLE,
-                    ErrorCodes.UPGRADE_INCOMPLETE,
-                    "homes and shares need upgraded nodes, but the leader of the shard directory"
-                        + " runs an earlier release"));
-          }
-          return router.ask(Shard.DIRECTORY, request, reply);
-        });
+    return router.retry(() -> router.ask(Shard.DIRECTORY, request, reply));
   }
 
   /// See [dev.pinfold.documents.HomeRegions#homeTag]. It needs no other node for a known home.

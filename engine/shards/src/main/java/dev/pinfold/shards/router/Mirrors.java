@@ -7,9 +7,7 @@ import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.ShardIsolation;
 import dev.pinfold.shards.map.CollectionInfo;
-import dev.pinfold.shards.map.Route;
 import dev.pinfold.shards.map.Shard;
-import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
 import java.util.HashMap;
@@ -27,20 +25,17 @@ record Mirrors(Catalog catalog) {
   void update(String collection, Supplier<String> version) {
     while (true) {
       CollectionInfo listing = catalog.find(collection);
-      Reply.Mirrored stored =
-          listing == null
-              ? null
-              : ask(new Request.ReadMirror(collection, false), Reply.Mirrored.class);
-      if (listing == null || stored == null) {
+      if (listing == null) {
         return;
       }
+      Reply.Mirrored stored = ask(new Request.ReadMirror(collection, false), Reply.Mirrored.class);
       String current = prefix(listing) + version.get();
       if (current.equals(stored.version())) {
         return;
       }
       Request write =
           new Request.WriteMirror(collection, stored.version(), current, documents(collection));
-      if (Boolean.TRUE.equals(ask(write, Boolean.class))) {
+      if (ask(write, Boolean.class)) {
         return;
       }
     }
@@ -73,19 +68,16 @@ record Mirrors(Catalog catalog) {
     if (listing == null) {
       return new ShardIsolation.Mirror("", Map.of());
     }
-    // An earlier release changes the collection without its mirror.
-    if (catalog.map().listing(NodeSurvey.ISOLATION) != null) {
+    // Releases before 1.0.0 changed the collection without its mirror.
+    if (catalog.map().listing(ShardedDatabase.ISOLATION) != null) {
       String prefix = prefix(listing);
       Reply.Mirrored stored = ask(new Request.ReadMirror(collection, false), Reply.Mirrored.class);
-      if (known != null && stored != null && (prefix + known).equals(stored.version())) {
+      if (known != null && (prefix + known).equals(stored.version())) {
         return new ShardIsolation.Mirror(known, null);
       }
       stored = ask(new Request.ReadMirror(collection, true), Reply.Mirrored.class);
-      String version = stored == null ? null : stored.version();
-      if (stored != null
-          && stored.documents() != null
-          && version != null
-          && version.startsWith(prefix)) {
+      String version = stored.version();
+      if (stored.documents() != null && version != null && version.startsWith(prefix)) {
         return new ShardIsolation.Mirror(version.substring(prefix.length()), stored.documents());
       }
     }
@@ -96,17 +88,8 @@ record Mirrors(Catalog catalog) {
             "a shard is unavailable, and the shard directory has no mirror of " + collection));
   }
 
-  /// Returns null if the directory's leader runs an earlier release, which would close the link.
-  private <T> @Nullable T ask(Request request, Class<T> reply) {
+  private <T> T ask(Request request, Class<T> reply) {
     Router router = catalog.router();
-    return router.<@Nullable T>retry(
-        () -> {
-          try (ShardConnection leader = router.open(new Route(Shard.DIRECTORY, Slots.NONE, 0))) {
-            Request probe = new Request.Probe(Shard.DIRECTORY, router.map().epoch());
-            return leader.ask(probe, Reply.Probed.class).isolatesShards() == null
-                ? null
-                : leader.ask(request, reply);
-          }
-        });
+    return router.retry(() -> router.ask(Shard.DIRECTORY, request, reply));
   }
 }

@@ -1,7 +1,5 @@
 package dev.pinfold.shards.router;
 
-import dev.pinfold.base.ErrorCodes;
-import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.map.Event;
 import dev.pinfold.shards.map.Node;
@@ -10,6 +8,7 @@ import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.wire.Connections;
+import dev.pinfold.shards.wire.OutdatedNodes;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
 import dev.pinfold.shards.wire.RetryableErrors;
@@ -20,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,9 +52,6 @@ public final class Router {
 
   /// The time without a leader after which requests for a shard no longer wait for one.
   private final Duration outageAfter;
-
-  /// The addresses of the nodes that are known to serve change logs.
-  private final Set<String> servingChanges = ConcurrentHashMap.newKeySet();
 
   private final AtomicLong lastMicros = new AtomicLong();
   private final int mark = new SecureRandom().nextInt(1 << AGE_BITS);
@@ -153,47 +150,8 @@ public final class Router {
     }
   }
 
-  /// Does the same as [#askAll] for requests about change logs. An earlier release would close the
-  /// link and log an error, so each leader is probed first.
-  ///
-  /// @throws ProblemException `upgrade_incomplete`
-  <T> List<T> askForChanges(List<Route> routes, Function<Route, Request> request, Class<T> reply) {
-    for (Route route : routes) {
-      String known = leaders.get(route.shard());
-      String address = known == null ? findLeader(route.shard()) : known;
-      if (!servingChanges.contains(address)) {
-        requireServingChanges(route.shard(), address);
-      }
-    }
-    return askAll(routes, request, reply);
-  }
-
-  private void requireServingChanges(int shard, String address) {
-    // If the probe fails, the next attempt looks for the leader again.
-    leaders.remove(shard, address);
-    Reply.Probed probed =
-        connections.ask(address, new Request.Probe(shard, map.epoch()), Reply.Probed.class);
-    if (!probed.leads()) {
-      throw RetryableErrors.elsewhere("the leader of shard " + shard + " has changed");
-    }
-    leaders.put(shard, address);
-    if (probed.servesChanges() == null) {
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.UNAVAILABLE,
-              ErrorCodes.UPGRADE_INCOMPLETE,
-              "cannot read the changes of shard "
-                  + shard
-                  + ": upgrade the node at "
-                  + address
-                  + ", which runs an earlier release"));
-    }
-    servingChanges.add(address);
-  }
-
   /// Runs a function for several nodes in parallel, and returns its results by node name. Nodes
-  /// that
-  /// fail or do not respond in time are omitted.
+  /// that fail or do not respond in time are omitted.
   <T> Map<String, T> askNodes(List<Node> nodes, Duration wait, Function<Node, T> ask) {
     Map<String, T> results = new ConcurrentHashMap<>();
     CountDownLatch ended = new CountDownLatch(nodes.size());
@@ -250,24 +208,26 @@ public final class Router {
   /// Updates the cached leader and the map after a failed request.
   void failed(int shard, String address, ProblemException failure) {
     if (RetryableErrors.isUnknown(failure)
-        || (RetryableErrors.isElsewhere(failure) && !leads(address, shard))) {
+        || (RetryableErrors.isElsewhere(failure) && probe(address, shard) == null)) {
       leaders.remove(shard, address);
-      servingChanges.remove(address);
     }
   }
 
-  /// Asks a node whether it leads a shard, and applies the newer parts of its map.
-  private boolean leads(String address, int shard) {
+  /// A shard's leader and its response to a probe.
+  private record Found(String address, Reply.Probed probed) {}
+
+  /// Probes a node and applies the newer parts of its map. Returns null unless it leads the shard.
+  private @Nullable Found probe(String address, int shard) {
     try {
       Reply.Probed probed =
           connections.ask(address, new Request.Probe(shard, map.epoch()), Reply.Probed.class);
       probed.amendments().forEach(map::apply);
-      return probed.leads();
+      return probed.leads() ? new Found(address, probed) : null;
     } catch (ProblemException e) {
       if (!RetryableErrors.isUnknown(e)) {
         throw e;
       }
-      return false;
+      return null;
     }
   }
 
@@ -279,7 +239,7 @@ public final class Router {
             : shard.copies().stream()
                 .flatMap(copy -> Stream.ofNullable(map.node(copy.node())))
                 .toList();
-    String found = firstLeader(holders, id);
+    Found found = firstLeader(holders, id);
     if (found == null) {
       List<Node> others = new ArrayList<>(map.nodes());
       others.removeAll(holders);
@@ -296,24 +256,30 @@ public final class Router {
           ? new ProblemException(failure.problem().with(RetryBackoff.OUTAGE, true))
           : failure;
     }
+    if (found.probed().isolatesShards() == null) {
+      throw OutdatedNodes.rejection(found.address());
+    }
     leaderless.found(id);
-    leaders.put(id, found);
-    return found;
+    leaders.put(id, found.address());
+    return found.address();
   }
 
-  /// Probes nodes in parallel and returns the leader's address, or null. Waits only briefly for an
+  /// Probes nodes in parallel and returns the leader, or null. Waits only briefly for an
   /// unresponsive node, because another node may be elected in the meantime.
-  private @Nullable String firstLeader(List<Node> nodes, int shard) {
-    BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+  private @Nullable Found firstLeader(List<Node> nodes, int shard) {
+    BlockingQueue<Optional<Found>> answers = new LinkedBlockingQueue<>();
     nodes.forEach(
         node ->
             Thread.startVirtualThread(
-                () -> answers.add(leads(node.address(), shard) ? node.address() : "")));
+                () -> answers.add(Optional.ofNullable(probe(node.address(), shard)))));
     try {
       for (int i = 0; i < nodes.size(); i++) {
-        String answer = answers.poll(i == 0 ? 1_000 : 250, TimeUnit.MILLISECONDS);
-        if (answer == null || !answer.isEmpty()) {
-          return answer;
+        Optional<Found> answer = answers.poll(i == 0 ? 1_000 : 250, TimeUnit.MILLISECONDS);
+        if (answer == null) {
+          return null;
+        }
+        if (answer.isPresent()) {
+          return answer.get();
         }
       }
       return null;

@@ -108,7 +108,7 @@ final class ShardedChangeReader implements ChangeReader {
         () -> {
           List<Route> routes = router.routes(null);
           List<Long> commits =
-              router.askForChanges(
+              router.askAll(
                   routes,
                   route -> new Request.LocateChanges(route.shard(), route.slots(), millis),
                   Long.class);
@@ -217,7 +217,7 @@ final class ShardedChangeReader implements ChangeReader {
           }
           int changes = Math.max(CHANGES_MIN, CHANGES / cursors.size());
           List<ChangePage> pages =
-              router.askForChanges(
+              router.askAll(
                   live.values().stream().map(each -> new Route(each.shard, each.slots, 0)).toList(),
                   route ->
                       new Request.ReadChanges(

@@ -17,6 +17,7 @@ import dev.pinfold.documents.transaction.Check;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.shards.map.CollectionInfo;
+import dev.pinfold.shards.map.Event;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.plan.Load;
 import dev.pinfold.shards.plan.Overview;
@@ -38,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 public final class ShardedDatabase extends Database implements HomeRegions, ShardIsolation {
   /// The name prefix of the cluster's own collections, which are neither listed nor backed up.
   public static final String INTERNAL = "$cluster.";
+
+  /// The empty collection that marks isolation as enabled. It reaches all nodes with the map.
+  static final String ISOLATION = INTERNAL + "isolation";
 
   private static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
 
@@ -181,17 +185,20 @@ public final class ShardedDatabase extends Database implements HomeRegions, Shar
   @Override
   public boolean isIsolationEnabled() {
     catalog.requireWhole();
-    return router.map().listing(NodeSurvey.ISOLATION) != null;
+    return router.map().listing(ISOLATION) != null;
   }
 
   @Override
-  public void negotiateIsolation(BooleanSupplier ready) {
-    catalog.requireWhole();
-    new NodeSurvey(router).negotiateIsolation(ready);
+  public void enableIsolation(BooleanSupplier ready) {
+    // The shards exist only once all initial nodes are in the map.
+    router.retry(() -> router.route(0));
+    if (!isIsolationEnabled() && ready.getAsBoolean()) {
+      router.amendWithRetry(new Event.CreateCollection(ISOLATION));
+    }
   }
 
   /// Returns the estimated active users of the shards in an overview, by shard id. Omits the shards
-  /// whose leader does not respond or runs an earlier release.
+  /// whose leader does not respond.
   public Map<Integer, Long> activeUsers(Overview overview) {
     return new NodeSurvey(router).activeUsers(overview);
   }

@@ -24,6 +24,7 @@ import dev.pinfold.shards.map.CounterShare;
 import dev.pinfold.shards.map.Index;
 import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.wire.Operation;
+import dev.pinfold.shards.wire.OutdatedNodes;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
 import dev.pinfold.shards.wire.RetryableErrors;
@@ -247,7 +248,8 @@ final class ShardedTransaction extends DatabaseTransaction {
               writes.stream().map(write -> catalog.slot(write.id())).collect(Collectors.toSet()));
       if (shards.size() != 1 || writes.stream().anyMatch(this::mayNeedOtherShards)) {
         acquire();
-      } else if (commitAtOnce(shards.getFirst(), writes)) {
+      } else {
+        commitAtOnce(shards.getFirst(), writes);
         return;
       }
     }
@@ -258,8 +260,7 @@ final class ShardedTransaction extends DatabaseTransaction {
     return listing(write.collection()).indexes().stream().anyMatch(Index::unique);
   }
 
-  /// Returns false if the shard has only acquired the locks, as an earlier release does.
-  private boolean commitAtOnce(ShardConnection shard, List<WriteBatch.Write> writes) {
+  private void commitAtOnce(ShardConnection shard, List<WriteBatch.Write> writes) {
     List<Operation.Wanted> wanted = new ArrayList<>();
     List<Operation> operations = new ArrayList<>();
     for (WriteBatch.Write write : writes) {
@@ -276,7 +277,9 @@ final class ShardedTransaction extends DatabaseTransaction {
           });
     }
     try {
-      return coordinator.alone(shard, new Operation.Acquire(wanted, operations)).committed();
+      if (!coordinator.alone(shard, new Operation.Acquire(wanted, operations)).committed()) {
+        throw OutdatedNodes.rejection("of shard " + shard.route().shard());
+      }
     } catch (ProblemException e) {
       ProblemException named = e;
       for (CollectionInfo listing : listings.values()) {

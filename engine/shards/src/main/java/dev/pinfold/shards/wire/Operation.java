@@ -22,7 +22,7 @@ public sealed interface Operation {
   /// Acquires the declared locks. This is the first operation of a transaction.
   ///
   /// @param then the transaction's other operations, to run and commit at once; null if they follow
-  ///     in later requests. Earlier releases ignore it, so their response is not `committed`
+  ///     in later requests
   @JsonTypeName("Acquire")
   record Acquire(List<Wanted> accesses, @Nullable List<Operation> then) implements Operation {}
 

@@ -16,9 +16,8 @@ public final class Reply {
 
   /// The response to a probe.
   ///
-  /// @param servesChanges null from a release that lacks [Request.ReadChanges]
-  /// @param isolatesShards null from a release that lacks mirrors, receipts by hash tag and
-  ///     [Request.CountUsers]
+  /// @param servesChanges always true, because release 1.0.0 checks it
+  /// @param isolatesShards true, or null from a release before 1.0.0
   public record Probed(
       boolean leads,
       List<MapUpdate> amendments,
@@ -36,7 +35,7 @@ public final class Reply {
 
   /// The updates that the caller's map is missing.
   ///
-  /// @param knowsHomes null from a release that lacks [Request.ChangeRegions]
+  /// @param knowsHomes always true, because release 1.0.0 checks it
   public record Amended(List<MapUpdate> amendments, @Nullable Boolean knowsHomes) {}
 
   /// The response to a heartbeat.

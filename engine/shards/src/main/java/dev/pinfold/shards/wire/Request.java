@@ -51,7 +51,7 @@ public sealed interface Request {
   /// Applies an event: [Reply.Amended], which includes all updates made before the request.
   ///
   /// @param event the event, or null to only read the updates
-  /// @param knowsHomes null from a release that would ignore homes and shares
+  /// @param knowsHomes true, or null from a release before 1.0.0
   @JsonTypeName("Propose")
   record Propose(@Nullable Event event, long since, @Nullable Boolean knowsHomes)
       implements ToDirectory {}
@@ -61,8 +61,8 @@ public sealed interface Request {
   /// @param loads the load of each shard that the node leads
   /// @param voters the number of responsive voters in each Raft group that the node leads
   /// @param pressure the disk pressure, from 0 (enough free space) to 1 (full)
-  /// @param onePort whether the node can run its replicas on its own port; earlier releases omit it
-  /// @param knowsHomes null from a release that would ignore homes and shares
+  /// @param onePort always true, because release 1.0.0 checks it
+  /// @param knowsHomes true, or null from a release before 1.0.0
   @JsonTypeName("Heartbeat")
   record Heartbeat(
       String node,

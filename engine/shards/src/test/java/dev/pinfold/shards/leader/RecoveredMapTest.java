@@ -98,7 +98,7 @@ class RecoveredMapTest {
   }
 
   private void apply(Event event) {
-    map.apply(Rules.amend(map, event, 0, true));
+    map.apply(Rules.amend(map, event, 0));
   }
 
   private void flip() {

@@ -100,7 +100,7 @@ final class Simulation {
   }
 
   void tell(Event event) {
-    MapUpdate update = Rules.amend(map, event, now, true);
+    MapUpdate update = Rules.amend(map, event, now);
     if (update != null) {
       List<@Nullable Shard> before = new ArrayList<>();
       update.shards().forEach(shard -> before.add(map.shard(shard.id())));
@@ -172,7 +172,7 @@ final class Simulation {
     map.apply(
         map.epoch() == 0
             ? MapUpdate.first("simulated", new SlotHash(1, 2, true), node, "")
-            : Rules.amend(map, new Event.Join(node), now, true));
+            : Rules.amend(map, new Event.Join(node), now));
     replan();
   }
 

@@ -42,8 +42,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// Operates a cluster that stores both pins and documents, with the commands of the manual. Each
 /// test starts with a cluster of the last release, and upgrades it one node at a time.
@@ -75,10 +73,16 @@ class OneClusterTest {
 
   @Test
   void switchFormat_oneMemberRunsTheRelease_waitsForItsSetting() throws Exception {
-    for (int node = 0; node < 3; node++) {
-      serveReleased(node, replicated(node, 0, 1, 2));
+    // The last release creates new stores in format 5, and keeps the format of existing ones.
+    for (ReleasedBuild release : List.of(ReleasedBuild.R_A89AA045, ReleasedBuild.R_9653F685)) {
+      for (int node : List.copyOf(running.keySet())) {
+        stop(node);
+      }
+      for (int node = 0; node < 3; node++) {
+        serveReleased(release, node, replicated(node, 0, 1, 2));
+      }
+      awaitHealthy();
     }
-    awaitHealthy();
     token = running.get(0).newOwner("alice");
     for (int node = 0; node < 3; node++) {
       pin(node);
@@ -97,72 +101,21 @@ class OneClusterTest {
                     && !found.path("store_converting").asBoolean());
     assertEquals(pins.size(), counts.at("/requests/queued").asInt());
     awaitHealthy();
-
-    stop(2);
-    serveReleased(2, replicated(2, 0, 1, 2));
-    Await.until("the release rejects the format", () -> running.get(2).log().contains("format 5"));
-    pin(0);
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"R_A89AA045", "R_9653F685"})
-  void rollback_ofEveryMember_keepsPinsAndUniqueIndexes(ReleasedBuild release) throws Exception {
+  @Test
+  void rollingUpgrade_ofEveryMember_keepsPinsAndUniqueIndexes() throws Exception {
     for (int node = 0; node < 3; node++) {
-      serveReleased(release, node, member(node, 0, 1, 2));
+      serveReleased(node, member(node, 0, 1, 2));
     }
     awaitHealthy();
     token = running.get(0).newOwner("alice");
     writeAndCheck();
 
     upgradeEveryMember();
-    for (int node = 0; node < 3; node++) {
-      stop(node);
-      serveReleased(release, node, member(node, 0, 1, 2));
-      awaitHealthy();
-      pin(node);
-    }
-    writeAndCheck();
-    upgradeEveryMember();
 
     JsonNode counts = running.get(0).admin().get("/v1/statistics?owner=alice").json();
     assertEquals(pins.size(), counts.at("/requests/queued").asInt(), counts::toString);
-  }
-
-  @Test
-  void homeAdd_nodesOfTheLastRelease_waitsForTheUpgradeAndRejectsRollback() throws Exception {
-    serve(0, regionalNode(0));
-    serve(1, regionalNode(1));
-    serveReleased(ReleasedBuild.R_A89AA045, 2, regionalNode(2));
-    for (int node = 0; node < 3; node++) {
-      awaitReady(node);
-    }
-    insert(2);
-    Programs.Ended early = cluster(0, "home", "add", "eu", "--region", "r1").expect(5);
-    assertTrue(early.errors().contains("an earlier release"), early::toString);
-
-    stop(2);
-    serve(2, regionalNode(2));
-    awaitReady(2);
-    cluster(0, "home", "add", "eu", "--region", "r1").orFail();
-    insert(2);
-
-    String config = config(0).toString();
-    String backup = directory.resolve("full").toString();
-    Programs.Ended releasedClient =
-        PinfoldCommand.run(
-            ReleasedBuild.R_A89AA045, "cluster", "backup", "--config", config, "--to", backup);
-    assertTrue(releasedClient.orFail().output().contains("saved as"), releasedClient::toString);
-
-    stop(2);
-    Programs.Ended rollback =
-        PinfoldCommand.run(ReleasedBuild.R_A89AA045, "serve", "--config", config(2).toString());
-    assertNotEquals(0, rollback.status());
-    assertTrue(rollback.errors().contains("shard format 2"), rollback::toString);
-    serve(2, regionalNode(2));
-    awaitReady(2);
-    try (MongoClient client = driver(2, "", "")) {
-      assertEquals(documents, orders(client).countDocuments());
-    }
   }
 
   private void upgradeEveryMember() throws Exception {
@@ -259,11 +212,9 @@ class OneClusterTest {
       }
     }
     assertTrue(cluster(0, "status").errors().contains("REPLICAS"));
-    long ports = listeningPorts(0);
-    assertEquals(4, ports, "the node's port, and those of the replicas from before the upgrade");
     cluster(0, "split", "2").orFail();
     awaitShards(3);
-    assertEquals(ports, listeningPorts(0));
+    assertEquals(1, listeningPorts(0));
 
     for (int node = 0; node < 3; node++) {
       stop(node);
@@ -321,19 +272,19 @@ class OneClusterTest {
         .collect(Collectors.joining(","));
   }
 
+  /// The upgrade notes require `reallocate-after`, whose default differs between the releases.
   private String replicated(int node, int... listed) {
     return """
         data: n%1$d
         store: replicated
+        reallocate-after: 0s
         replicated: {name: n%1$d, tls: tls/n%1$d, election-timeout: 2s, members: [%2$s]}
         """
         .formatted(node, members(listed));
   }
 
-  /// The upgrade notes require `reallocate-after`, whose default differs between the releases.
   private String member(int node, int... listed) {
     return replicated(node, listed)
-        + "reallocate-after: 0s\n"
         + mongodb(node)
         + "shards: {election-timeout: 2s}\nbackup: {to: backup, lease: 10s}\n";
   }
@@ -347,11 +298,6 @@ class OneClusterTest {
         """
             .formatted(node, members(0, 1, 2))
         + mongodb(node);
-  }
-
-  /// Returns the configuration of a shard node that is the only one in its region.
-  private String regionalNode(int node) {
-    return shardNode(node).replace("shards: {", "shards: {copies: 1, region: r" + node + ", ");
   }
 
   private String mongodb(int node) {
@@ -376,7 +322,7 @@ class OneClusterTest {
   }
 
   private void serveReleased(int node, String yaml) throws Exception {
-    serveReleased(ReleasedBuild.R_E2DF7B64, node, yaml);
+    serveReleased(ReleasedBuild.R_9653F685, node, yaml);
   }
 
   private void serveReleased(ReleasedBuild release, int node, String yaml) throws Exception {
@@ -387,7 +333,7 @@ class OneClusterTest {
             release, log + "-released-n" + node, data(node), "--config", config(node).toString()));
   }
 
-  /// Counts the open ports in the range that the last release reserves for a node.
+  /// Counts the open ports in the range that starts at a node's port.
   private long listeningPorts(int node) {
     return IntStream.rangeClosed(port(node), port(node) + 64)
         .filter(port -> MemberAddress.of("n=127.0.0.1:" + port).answers())
