@@ -33,7 +33,6 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Failures;
 import dev.pinfold.cli.command.Interruption;
 import dev.pinfold.cli.command.Json;
-import dev.pinfold.cli.command.LeanCommand;
 import dev.pinfold.cli.command.LiteralValues;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.RootCommand;
@@ -53,7 +52,6 @@ import dev.pinfold.cli.server.PlanCommand;
 import dev.pinfold.cli.server.ServeCommand;
 import dev.pinfold.cli.setup.InitCommand;
 import dev.pinfold.cli.volume.ZfsGroup;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -62,7 +60,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -163,22 +160,10 @@ public final class Pinfold implements RootCommand, Runnable {
     }
   }
 
-  private int execute(List<String> arguments, PrintWriter out, PrintWriter err, Failures failures)
-      throws IOException, ReflectiveOperationException {
+  private int execute(List<String> arguments, PrintWriter out, PrintWriter err, Failures failures) {
     // Scripts run the pin commands in loops, so their startup time matters most.
-    if (arguments.size() > 1
-        && arguments.getFirst().equals(PinCommand.NAME)
-        && !Boolean.getBoolean(AgentPackage.PROPERTY)
-        && PinCommand.commands().create(arguments.get(1)) instanceof Callable<?> command) {
+    if (arguments.indexOf(PinCommand.NAME) == 0) {
       Json.preload();
-      LeanCommand lean = new LeanCommand(this, "pinfold pin " + arguments.get(1), out, err);
-      if (lean.parse(command, arguments.subList(2, arguments.size()))) {
-        try {
-          return (Integer) Objects.requireNonNull(command.call());
-        } catch (Exception e) {
-          return failures.handle(e, lean.optionNames(), out, err);
-        }
-      }
     }
     CommandLine commandLine = commandLine(this, arguments);
     return commandLine

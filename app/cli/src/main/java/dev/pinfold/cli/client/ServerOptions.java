@@ -7,10 +7,10 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.PemContext;
 import dev.pinfold.cli.command.Address;
-import dev.pinfold.cli.command.CommandMixin;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.PlaintextOption;
+import dev.pinfold.cli.command.RootCommand;
 import dev.pinfold.cli.command.TokenFile;
 import dev.pinfold.node.config.AdminConfig;
 import dev.pinfold.node.config.ClientProfile;
@@ -27,13 +27,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /// Mixin with the server address and credentials.
 ///
 /// In order of precedence, the sources are an explicit option, the profile named by `--profile`,
 /// the environment, and the `default` profile.
-public final class ServerOptions extends CommandMixin {
+public final class ServerOptions {
 
   private static final int PLACE = CommonOptions.LAST - 1;
   private static final String DEFAULT_PROFILE = "default";
@@ -121,6 +124,9 @@ public final class ServerOptions extends CommandMixin {
   @Option(names = "--secret", hidden = true)
   @Nullable String secret;
 
+  @Spec(Spec.Target.MIXEE)
+  CommandSpec command = CommandSpec.create();
+
   /// The server selected for an API.
   ///
   /// @param profile the profile that supplied the address and its credentials, or null if an option
@@ -135,10 +141,10 @@ public final class ServerOptions extends CommandMixin {
         && Stream.of("PINFOLD_HOST", "CLUSTER_CREDENTIALS", "PINFOLD_CREDENTIALS_FILE")
             .allMatch(name -> variable(name) == null)) {
       // The default credentials would act for another owner than the token's.
-      throw invocation()
-          .usage(
-              "this command uses the IPFS Cluster API, which does not accept --token-file;"
-                  + " pass --credentials-file instead");
+      throw new ParameterException(
+          command.commandLine(),
+          "this command uses the IPFS Cluster API, which does not accept --token-file;"
+              + " pass --credentials-file instead");
     }
     Choice choice = choose(Api.CLUSTER, host, ClientProfile::host);
     String user = isGiven("--basic-auth") ? basicAuth : null;
@@ -262,7 +268,7 @@ public final class ServerOptions extends CommandMixin {
   }
 
   private boolean isGiven(String option) {
-    return invocation().isGiven(option);
+    return command.commandLine().getParseResult().hasMatchedOption(option);
   }
 
   private @Nullable String variable(String name) {
@@ -271,17 +277,19 @@ public final class ServerOptions extends CommandMixin {
   }
 
   private Map<String, String> environment() {
-    return invocation().root().environment();
+    return ((RootCommand) command.root().userObject()).environment();
   }
 
   /// @param authorization the header value, or null to use the credentials in the URL, if any
   private ApiClient client(Api api, Choice choice, @Nullable String authorization) {
     if (secret != null && !secret.isEmpty()) {
-      throw invocation().usage("--secret is not supported: Pinfold has no libp2p endpoint");
+      throw new ParameterException(
+          command.commandLine(), "--secret is not supported: Pinfold has no libp2p endpoint");
     }
     SSLContext tls = tls(choice);
     if (staleness != null && DurationText.parse(staleness) == null) {
-      throw invocation().usage("--max-staleness must be a duration such as 5s or 2m");
+      throw new ParameterException(
+          command.commandLine(), "--max-staleness must be a duration such as 5s or 2m");
     }
     List<Access> all = new ArrayList<>();
     for (String one : choice.address().split(",", -1)) {
@@ -306,7 +314,7 @@ public final class ServerOptions extends CommandMixin {
 
   private @Nullable SSLContext tls(Choice choice) {
     if (trustsAnybody) {
-      invocation().err().println("warning: the server's certificate is not verified");
+      command.commandLine().getErr().println("warning: the server's certificate is not verified");
       return InsecureTrustManager.trusted();
     }
     Path authorities = file("--ca", "PINFOLD_CA", ca, choice, ClientProfile::ca);

@@ -4,10 +4,12 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /// Mixin with the options that every command has, and with access to the process's streams and
 /// environment.
@@ -15,7 +17,7 @@ import picocli.CommandLine.Option;
 /// ```java
 /// @Mixin CommonOptions common = new CommonOptions();
 /// ```
-public final class CommonOptions extends CommandMixin {
+public final class CommonOptions {
 
   /// The sort order of shared options in the help: after the command's own options.
   public static final int LAST = 1_000;
@@ -49,9 +51,12 @@ public final class CommonOptions extends CommandMixin {
       description = "Show this help.")
   boolean help;
 
+  @Spec(Spec.Target.MIXEE)
+  CommandSpec command = CommandSpec.create();
+
   /// Returns the command's output.
   public Output output() {
-    return new Output(invocation().out(), invocation().err(), format());
+    return new Output(command.commandLine().getOut(), command.commandLine().getErr(), format());
   }
 
   /// Whether the caller used ipfs-cluster-ctl's `--enc` option and so expects its output format.
@@ -84,7 +89,7 @@ public final class CommonOptions extends CommandMixin {
 
   /// Creates a usage error for arguments that parse but are invalid, alone or in combination.
   public RuntimeException usage(String message) {
-    return invocation().usage(message);
+    return new ParameterException(command.commandLine(), message);
   }
 
   /// Runs a command of another group as part of this command, sharing its output.
@@ -92,7 +97,7 @@ public final class CommonOptions extends CommandMixin {
   /// @param arguments the arguments after the group's name
   /// @return its exit code
   public int execute(String name, CommandLine group, List<String> arguments) {
-    CommandLine root = Objects.requireNonNull(spec).root().commandLine();
+    CommandLine root = command.root().commandLine();
     List<String> all = new ArrayList<>(List.of(name));
     all.addAll(arguments);
     return new CommandLine(process())
@@ -107,6 +112,6 @@ public final class CommonOptions extends CommandMixin {
   }
 
   private RootCommand process() {
-    return invocation().root();
+    return (RootCommand) command.root().userObject();
   }
 }

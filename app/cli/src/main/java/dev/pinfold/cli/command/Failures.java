@@ -52,20 +52,12 @@ public final class Failures
   @Override
   public int handleExecutionException(
       Exception e, CommandLine commandLine, CommandLine.ParseResult parsed) {
-    Set<String> accepted = parsedCommand(parsed).optionsMap().keySet();
-    return handle(e, accepted, commandLine.getOut(), commandLine.getErr());
-  }
-
-  /// Reports the failure of a running command and returns its exit code.
-  ///
-  /// @param accepted the names of the command's options
-  public int handle(Exception e, Set<String> accepted, PrintWriter out, PrintWriter err) {
     if (e instanceof CommandLine.ParameterException wrong) {
       return handleParseException(wrong, new String[0]);
     }
-    out.flush();
-    options = accepted;
-    return tell(e, err).number();
+    commandLine.getOut().flush();
+    options = parsedCommand(parsed).optionsMap().keySet();
+    return tell(e, commandLine.getErr()).number();
   }
 
   @Override

@@ -44,12 +44,6 @@ public final class Subcommands {
     return this;
   }
 
-  /// Creates one command, or returns null if none has this name.
-  public @Nullable Object create(String name) {
-    Function<List<String>, Object> command = commands.get(name);
-    return command == null ? null : command.apply(List.of());
-  }
-
   /// Builds the command line of a group.
   ///
   /// @param arguments the arguments after the group's name

@@ -12,22 +12,18 @@ public final class PinCommand {
 
   private PinCommand() {}
 
-  public static Subcommands commands() {
-    return new Subcommands()
-        .with("add", PinAddCommand::new)
-        .with("rm", PinRemoveCommand::new)
-        .with("ls", PinListCommand::new)
-        .with("status", PinStatusCommand::new)
-        .with("access", PinAccessCommand::new)
-        .with("recover", PinRecoverCommand::new)
-        .with("update", PinUpdateCommand::new);
-  }
-
   /// Builds the group from the arguments after its name.
   public static CommandLine commandLine(List<String> arguments) {
     return CommandGroup.commandLine(
         NAME,
-        commands(),
+        new Subcommands()
+            .with("add", PinAddCommand::new)
+            .with("rm", PinRemoveCommand::new)
+            .with("ls", PinListCommand::new)
+            .with("status", PinStatusCommand::new)
+            .with("access", PinAccessCommand::new)
+            .with("recover", PinRecoverCommand::new)
+            .with("update", PinUpdateCommand::new),
         arguments,
         "Adds, removes, lists and retries pins.",
         "",
