@@ -53,7 +53,18 @@ class QueryTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"a=%", "a=%1", "a=%zz", "%g0=1", "a=%ff", "a=%c0%80", "a=%ed%a0%80", "a=%٣١"})
+      strings = {
+        "a=%",
+        "a=%1",
+        "a=%zz",
+        "a=%+1",
+        "a=%-0",
+        "%g0=1",
+        "a=%ff",
+        "a=%c0%80",
+        "a=%ed%a0%80",
+        "a=%٣١"
+      })
   void malformedEscapesAreRefused(String raw) {
     FailureException refused = assertThrows(FailureException.class, () -> Query.parse(raw));
     assertEquals(400, refused.failure().status());

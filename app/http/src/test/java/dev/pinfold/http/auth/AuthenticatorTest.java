@@ -128,7 +128,7 @@ class AuthenticatorTest {
       delimiter = '|',
       value = {
         "{\"iss\":\"alice\",\"exp\":1800000001}                  | alice",
-        "{\"iss\":\"alice\",\"exp\":1800000000.5}                | alice",
+        "{\"iss\":\"alice\",\"exp\":1800000001.5}                | alice",
         "{\"iss\":\"alice\",\"exp\":1800000000}                  | ",
         "{\"iss\":\"alice\",\"exp\":1799999999}                  | ",
         "{\"iss\":\"alice\",\"nbf\":1800000060}                  | alice",
@@ -142,7 +142,9 @@ class AuthenticatorTest {
         "{\"iss\":\"carol\"}                                     | ",
         "{\"iss\":\"\"}                                          | ",
         "{\"iss\":[\"alice\"]}                                   | ",
-        "{\"iss\":\"bob\",\"iss\":\"alice\"}                     | ",
+        "{\"iss\":\"alice\",\"iss\":\"bob\"}                     | ",
+        "{\"iss\":\"alice\",\"exp\":9000000000000000000}         | ",
+        "null                                                    | ",
         "{}                                                      | ",
         "[]                                                      | ",
       })
@@ -159,6 +161,7 @@ class AuthenticatorTest {
       String header = "{\"alg\":\"" + alg + "\"}";
       assertNull(TOKENS.verify(jwt(header, claims, "s:e:cret", "HmacSHA256")), alg);
     }
+    assertNull(TOKENS.verify(jwt("null", claims, "s:e:cret", "HmacSHA256")));
     assertNull(TOKENS.verify(jwt("{}", claims, "s:e:cret", "HmacSHA256")));
     String critical = "{\"alg\":\"HS256\",\"crit\":[\"b64\"],\"b64\":false}";
     assertNull(TOKENS.verify(jwt(critical, claims, "s:e:cret", "HmacSHA256")));

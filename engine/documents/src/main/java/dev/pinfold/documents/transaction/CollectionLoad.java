@@ -3,13 +3,13 @@ package dev.pinfold.documents.transaction;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.sort.ExternalSorter;
 import dev.pinfold.documents.index.IndexEntry;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.query.IndexRule;
 import dev.pinfold.documents.storage.DocumentLayout;
 import dev.pinfold.documents.storage.DocumentLayout.Put;
 import dev.pinfold.documents.storage.Keys;
-import dev.pinfold.documents.storage.Sorter;
 import dev.pinfold.documents.storage.Table;
 import dev.pinfold.documents.storage.TableWriter;
 import dev.pinfold.documents.value.DocumentBody;
@@ -56,8 +56,8 @@ public final class CollectionLoad implements AutoCloseable {
   private final CollectionState collection;
   private final Path scratch;
   private final List<IndexDefinition> indexes;
-  private final List<Sorter> parts = new ArrayList<>();
-  private final List<Sorter> entries = new ArrayList<>();
+  private final List<ExternalSorter> parts = new ArrayList<>();
+  private final List<ExternalSorter> entries = new ArrayList<>();
 
   /// Values of each part, by [TypeCounts#code].
   private final List<long[]> counts = new ArrayList<>();
@@ -90,10 +90,10 @@ public final class CollectionLoad implements AutoCloseable {
     try {
       for (int part = 0; part < PARTS; part++) {
         String name = partName(part);
-        parts.add(new Sorter(runs.resolve(name), kept.apply(name), DOCUMENTS_RUN_BYTES));
+        parts.add(new ExternalSorter(runs.resolve(name), kept.apply(name), DOCUMENTS_RUN_BYTES));
       }
       for (IndexDefinition index : indexes) {
-        entries.add(new Sorter(indexStem(index), 0, ENTRIES_RUN_BYTES));
+        entries.add(new ExternalSorter(indexStem(index), 0, ENTRIES_RUN_BYTES));
       }
       opened = true;
     } finally {
@@ -147,7 +147,9 @@ public final class CollectionLoad implements AutoCloseable {
     try (TableWriter out =
         engine.store().writer(Table.DOCUMENTS, scratch.resolve(partName(part)))) {
       PartWriter writer = new PartWriter(out, visitor);
-      parts.get(part).merge(writer::take);
+      for (var sorted = parts.get(part).sorted(); sorted.next(); ) {
+        writer.take(sorted.key(), sorted.value());
+      }
       writer.passOn();
       List<Path> written = out.finish();
       synchronized (this) {
@@ -233,13 +235,10 @@ public final class CollectionLoad implements AutoCloseable {
   /// @param each is run for each entry
   public void writeIndex(int i, Runnable each) {
     try (TableWriter out = engine.store().writer(Table.INDEXES, indexStem(indexes.get(i)))) {
-      entries
-          .get(i)
-          .merge(
-              (key, value) -> {
-                out.put(key, value);
-                each.run();
-              });
+      for (var sorted = entries.get(i).sorted(); sorted.next(); ) {
+        out.put(sorted.key(), sorted.value());
+        each.run();
+      }
       entries.get(i).delete();
       List<Path> written = out.finish();
       synchronized (this) {
@@ -269,7 +268,7 @@ public final class CollectionLoad implements AutoCloseable {
 
   @Override
   public void close() {
-    parts.forEach(Sorter::close);
-    entries.forEach(Sorter::close);
+    parts.forEach(ExternalSorter::close);
+    entries.forEach(ExternalSorter::close);
   }
 }
