@@ -2749,7 +2749,7 @@ paths:
         Except for `ipfs-cluster-ctl pin ls`, these lists leave an existing request unchanged, and new
         requests get the server's default replication factors. Indirect pins are skipped.
 
-        The input may be UTF-8 or UTF-16, and may be compressed with gzip or zip.
+        The input may be UTF-8, or UTF-16 with a byte order mark, and may be compressed with gzip or zip.
 
         A document with `before` and `after` describes a change made in another system. It is applied only
         if the owner's request matches `before`.

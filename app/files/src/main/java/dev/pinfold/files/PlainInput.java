@@ -6,15 +6,12 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TextFile;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.Charset;
-import java.nio.charset.CharsetEncoder;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -33,7 +30,8 @@ import org.tukaani.xz.XZIOException;
 import org.tukaani.xz.XZInputStream;
 
 /// Reads a file as UTF-8 without a byte order mark. Decompresses gzip, zstd, xz and zip, and
-/// converts UTF-16. Other compression formats are rejected with a hint that names the command to
+/// decodes with [TextFile]. Other compression formats are rejected with a hint that names the
+/// command to
 /// decompress them.
 ///
 /// The format is detected on the first read, so errors in the header surface there. Detection reads
@@ -56,11 +54,10 @@ public final class PlainInput extends InputStream {
   private static final String ZSTD = "28b52ffd";
   private static final String XZ = "fd377a585a00";
   private static final String ZIP = "504b0304";
-  private static final String UTF_8_MARK = "efbbbf";
 
   /// First bytes that take more than two to know.
   private static final List<String> LONG_HEADS =
-      Stream.concat(Stream.of(ZSTD, XZ, ZIP, UTF_8_MARK), UNPACKED_BY.keySet().stream()).toList();
+      Stream.concat(Stream.of(ZSTD, XZ, ZIP), UNPACKED_BY.keySet().stream()).toList();
 
   /// What a file of xz may ask for: its own most is 64 MiB, with room.
   private static final int XZ_KIB_MAX = 80 << 10;
@@ -77,6 +74,7 @@ public final class PlainInput extends InputStream {
   private static final int RATIO_MAX = 2_000;
 
   private final InputStream raw;
+  private final Charset charset;
   private final String reader;
   private InputStream plain = InputStream.nullInputStream();
   private final LongConsumer reserve;
@@ -92,14 +90,16 @@ public final class PlainInput extends InputStream {
 
   /// Reads `raw`; the caller closes it.
   ///
+  /// @param charset the encoding of a file without a byte order mark
   /// @param reader the command that can read the file from standard input, once it is unpacked
-  public PlainInput(InputStream raw, String reader) {
-    this(raw, reader, _ -> {});
+  public PlainInput(InputStream raw, Charset charset, String reader) {
+    this(raw, charset, reader, _ -> {});
   }
 
   /// @param reserve is called with the size of a decoder's large buffers before they are allocated,
   ///     and throws to reject the file
-  public PlainInput(InputStream raw, String reader, LongConsumer reserve) {
+  public PlainInput(InputStream raw, Charset charset, String reader, LongConsumer reserve) {
+    this.charset = charset;
     this.reserve = reserve;
     this.raw = raw;
     this.reader = reader;
@@ -116,10 +116,14 @@ public final class PlainInput extends InputStream {
     try {
       if (!opened) {
         opened = true;
-        plain =
-            decoded(unpacked(new BufferedInputStream(new Metered(raw, RATIO_MAX), BUFFER_BYTES)));
+        InputStream unpacked =
+            unpacked(new BufferedInputStream(new Metered(raw, RATIO_MAX), BUFFER_BYTES));
+        plain = TextFile.asUtf8(unpacked, charset, "The file");
       }
       return plain.read(into, offset, length);
+    } catch (TextFile.InvalidTextException e) {
+      throw new ProblemException(
+          Problem.of(Problem.Kind.INVALID, ErrorCodes.NOT_UTF8, e.getMessage() + "."), e);
     } catch (MemoryLimitException e) {
       throw new ProblemException(compressed("xz -dc").problem(), e);
     } catch (XZIOException | ZstdIOException e) {
@@ -296,29 +300,6 @@ public final class PlainInput extends InputStream {
             .with("next", command + " FILE | " + reader));
   }
 
-  /// Without a byte order mark, a NUL beside the first character tells UTF-16.
-  private static InputStream decoded(BufferedInputStream in) throws IOException {
-    String head = head(in);
-    if (head.startsWith(UTF_8_MARK)) {
-      in.skipNBytes(3);
-      return in;
-    }
-    boolean isMarked = head.startsWith("fffe") || head.startsWith("feff");
-    boolean isLittle = head.startsWith("fffe") || head.startsWith("00", 2);
-    if (!isMarked && !isLittle && !(head.startsWith("00") && !head.startsWith("0000"))) {
-      return in;
-    }
-    if (isMarked) {
-      in.skipNBytes(2);
-    }
-    return new Recoded(in, isLittle ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16BE);
-  }
-
-  /// Text of another encoding as UTF-8.
-  public static InputStream recoded(InputStream in, Charset charset) {
-    return new Recoded(in, charset);
-  }
-
   /// Reports correctly whether there is more: the decoder asks between the members of a file, and
   /// would take a pause of the network for the end.
   private static final class Members extends PushbackInputStream {
@@ -401,45 +382,6 @@ public final class PlainInput extends InputStream {
       return new ProblemException(
           Problem.of(Problem.Kind.INVALID, ErrorCodes.UNUSABLE_ARCHIVE, message)
               .with("next", next));
-    }
-  }
-
-  /// Text of another encoding as UTF-8.
-  private static final class Recoded extends InputStream {
-
-    private final java.io.Reader reader;
-    private final CharBuffer chars = CharBuffer.allocate(BUFFER_BYTES / 4).flip();
-    private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_BYTES).flip();
-    private final CharsetEncoder encoder =
-        StandardCharsets.UTF_8.newEncoder().onMalformedInput(CodingErrorAction.REPLACE);
-    private boolean ended;
-
-    Recoded(InputStream in, Charset charset) {
-      this.reader = new java.io.InputStreamReader(in, charset);
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
-    }
-
-    @Override
-    public int read(byte[] into, int offset, int length) throws IOException {
-      while (!bytes.hasRemaining()) {
-        if (ended) {
-          return -1;
-        }
-        chars.compact();
-        ended = reader.read(chars) < 0;
-        chars.flip();
-        bytes.clear();
-        encoder.encode(chars, bytes, ended);
-        bytes.flip();
-      }
-      int count = Math.min(length, bytes.remaining());
-      bytes.get(into, offset, count);
-      return count;
     }
   }
 }

@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class TableRows {
 
   /// What may stand between cells, the surest first.
-  private static final char[] SEPARATORS = {'\t', ';', ',', '|'};
+  public static final List<Character> SEPARATORS = List.of('\t', ';', ',', '|');
 
-  private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=(.)\"?");
+  /// The line with which a spreadsheet names its separator.
+  public static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=(.)\"?");
 
   /// The most lines of one row: a quote that never ends must not swallow the file.
   private static final int ROW_LINES_MAX = 1_000;
@@ -65,6 +66,12 @@ public final class TableRows {
     public List<Cell> cells() {
       return TableRows.cells(text, separator);
     }
+
+    /// Returns whether all cells are empty.
+    public boolean isBlank() {
+      return text.chars().noneMatch(c -> c != separator && Character.isLetterOrDigit(c))
+          && cells().stream().allMatch(cell -> cell.text().isBlank());
+    }
   }
 
   /// Reads text in UTF-8; the caller closes it.
@@ -91,7 +98,7 @@ public final class TableRows {
       }
       Row row = new Row(begin, text, separator == 0 ? ',' : separator);
       // Around a table that was copied from a page of text stand three backticks.
-      if (!text.startsWith("```") && !isBlank(row)) {
+      if (!text.startsWith("```") && !row.isBlank()) {
         return row;
       }
     }
@@ -100,11 +107,6 @@ public final class TableRows {
   /// What stands between the cells of the rows so far; 0 if that is not known.
   char separator() {
     return separator;
-  }
-
-  private static boolean isBlank(Row row) {
-    return row.text().chars().noneMatch(c -> c != row.separator() && Character.isLetterOrDigit(c))
-        && row.cells().stream().allMatch(cell -> cell.text().isBlank());
   }
 
   /// The row with the lines on which a quoted cell goes on.

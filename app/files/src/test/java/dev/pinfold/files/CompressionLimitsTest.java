@@ -14,6 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
@@ -43,7 +44,7 @@ class CompressionLimitsTest {
   }
 
   private static InputStream open(byte[] file) {
-    return new PlainInput(new ByteArrayInputStream(file), "test");
+    return new PlainInput(new ByteArrayInputStream(file), StandardCharsets.UTF_8, "test");
   }
 
   private static String failure(byte[] file) throws IOException {
@@ -82,7 +83,11 @@ class CompressionLimitsTest {
     }
     AtomicLong reserved = new AtomicLong();
     InputStream file = new ByteArrayInputStream(repeated(stream.toByteArray(), 5).toByteArray());
-    assertEquals(15, new PlainInput(file, "test", reserved::addAndGet).readAllBytes().length);
+    assertEquals(
+        15,
+        new PlainInput(file, StandardCharsets.UTF_8, "test", reserved::addAndGet)
+            .readAllBytes()
+            .length);
     assertEquals(1 << 20, reserved.get());
   }
 

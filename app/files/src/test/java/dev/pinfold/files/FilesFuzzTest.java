@@ -11,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.zip.ZipException;
 
@@ -25,7 +26,8 @@ class FilesFuzzTest {
 
   @FuzzTest
   void compressed(byte[] file) throws IOException {
-    try (InputStream in = new PlainInput(new ByteArrayInputStream(file), "test")) {
+    try (InputStream in =
+        new PlainInput(new ByteArrayInputStream(file), StandardCharsets.UTF_8, "test")) {
       in.readNBytes(1 << 20);
     } catch (ZipException | EOFException _) {
       // Commands report both as corrupt compressed data.

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.github.luben.zstd.ZstdOutputStream;
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -49,7 +50,10 @@ class PlainInputTest {
       all.writeBytes(part);
     }
     try (InputStream in =
-        new PlainInput(new ByteArrayInputStream(all.toByteArray()), "pinfold import -")) {
+        new PlainInput(
+            new ByteArrayInputStream(all.toByteArray()),
+            StandardCharsets.UTF_8,
+            "pinfold import -")) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
@@ -77,7 +81,9 @@ class PlainInputTest {
   @Test
   void readsTextAsItIsMarked() throws IOException {
     for (Charset charset : List.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-      assertEquals(TEXT, read(TEXT.getBytes(charset)));
+      Problem unmarked =
+          assertThrows(ProblemException.class, () -> read(TEXT.getBytes(charset))).problem();
+      assertEquals(ErrorCodes.NOT_UTF8, unmarked.code());
       assertEquals(TEXT, read(("\uFEFF" + TEXT).getBytes(charset)));
     }
     assertEquals(TEXT, read(("\uFEFF" + TEXT).getBytes(StandardCharsets.UTF_8)));

@@ -3,10 +3,10 @@ package dev.pinfold.base.tls;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -170,10 +170,9 @@ public final class PemContext {
 
   static byte[] read(Path file) {
     try {
-      if (Files.size(file) > FILE_BYTES_MAX) {
-        throw unusable(file, "the file is too large to be a certificate or key", null);
-      }
-      return Files.readAllBytes(file);
+      return TextFile.readUtf8(file, FILE_BYTES_MAX);
+    } catch (TextFile.InvalidTextException e) {
+      throw unusable(file, String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
       throw unusable(file, String.valueOf(e), e);
     }

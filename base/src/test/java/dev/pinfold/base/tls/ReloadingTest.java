@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -26,6 +27,8 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReloadingTest {
   private final Instant now = Instant.now();
@@ -60,6 +63,22 @@ class ReloadingTest {
         StandardCopyOption.ATOMIC_MOVE);
     ReloadingKeyManager.shared(certificate, key);
     ReloadingTrustManager.shared(ca);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void of_filesSavedOnWindows_connects(Charset charset) throws IOException {
+    Certificate expected = PemContext.certificates(certificate).getFirst();
+    for (Path file : List.of(certificate, key, ca)) {
+      String text = "\uFEFF" + Files.readString(file).replace("\n", "\r\n");
+      Files.writeString(directory.resolve(file.getFileName() + ".pem"), text, charset);
+    }
+    SSLContext context =
+        PemContext.of(
+            directory.resolve("crt.pem"),
+            directory.resolve("key.pem"),
+            directory.resolve("ca.pem"));
+    assertEquals(expected, connect(context, context));
   }
 
   /// Returns the server's certificate. The fixed peer name and port allow session resumption.

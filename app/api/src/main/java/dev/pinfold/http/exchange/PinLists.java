@@ -16,6 +16,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -75,7 +76,7 @@ public final class PinLists implements AutoCloseable {
   /// @param reserve reserves the memory of a decompressor
   public PinLists(
       InputStream in, ClusterLine cluster, @Nullable String nameFrom, LongConsumer reserve) {
-    this.plain = new PlainInput(in, "pinfold import -", reserve);
+    this.plain = new PlainInput(in, StandardCharsets.UTF_8, "pinfold import -", reserve);
     this.documents =
         documents(
             new FilterInputStream(plain) {

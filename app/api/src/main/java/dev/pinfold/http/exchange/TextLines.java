@@ -88,8 +88,6 @@ final class TextLines {
 
   private static final Pattern NUMBER = Pattern.compile("[\\d.,:TZ +-]*");
   private static final Pattern OPEN_CELL = Pattern.compile("(?:^|[,;|\t])\"");
-  private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)sep=(.)");
-  private static final char[] SEPARATORS = {'\t', ';', ',', '|'};
 
   /// Normalized header names of the CID column, most specific first.
   private static final List<String> CID_NAMES =
@@ -205,6 +203,9 @@ final class TextLines {
     }
     Table known = table;
     if (known != null) {
+      if (new TableRows.Row(row.line(), row.text(), known.separator()).isBlank()) {
+        return;
+      }
       if (undecided.isEmpty()) {
         cells(row, known, to);
       } else {
@@ -245,7 +246,7 @@ final class TextLines {
           found.name() >= 0 && split(title.text(), found.separator()).equals(found.header());
       if (isMeantAsPin(title)) {
         cells(title, found, to);
-      } else if (!isUsedHeader && !SEPARATOR_LINE.matcher(title.text()).matches()) {
+      } else if (!isUsedHeader && !TableRows.SEPARATOR_LINE.matcher(title.text()).matches()) {
         pins.ignored().add("line " + title.line() + " (no CID)");
       }
     }
@@ -463,7 +464,7 @@ final class TextLines {
   // ---- tables
 
   private static boolean isMeantAsPin(Row row) {
-    for (char separator : SEPARATORS) {
+    for (char separator : TableRows.SEPARATORS) {
       for (String cell : split(row.text(), separator)) {
         if (LIKE_CID.matcher(cell).matches()) {
           return true;
@@ -497,11 +498,10 @@ final class TextLines {
 
   /// Detects a table from its header or first row. Returns null if this line is neither.
   private @Nullable Table table(Row row) {
-    Matcher separatorLine = SEPARATOR_LINE.matcher(row.text());
-    if (separatorLine.matches()) {
+    if (TableRows.SEPARATOR_LINE.matcher(row.text()).matches()) {
       return null;
     }
-    for (char separator : SEPARATORS) {
+    for (char separator : TableRows.SEPARATORS) {
       List<String> cells = split(row.text(), separator);
       if (cells.size() > 1) {
         int header = column(cells, CID_NAMES);

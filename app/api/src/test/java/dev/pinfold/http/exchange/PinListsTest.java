@@ -130,6 +130,15 @@ class PinListsTest {
     assertEquals(leftOut, entries.stream().filter(LeftOut.class::isInstance).count());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {",", ";", "\t"})
+  void read_tableWithEmptyRows_skipsThem(String separator) {
+    String table = "\"sep=,\"\nName,CID\n,\nmusic," + MUSIC + "\n\"\",\"\"\n," + NOTES + "\n,\n";
+    List<Listed> entries = read(table.replace(",", separator));
+    assertEquals(List.of(4L, 6L), lines(entries));
+    assertEquals(2, wishes(entries).size());
+  }
+
   @Test
   void takesOverWhatAListTellsOfAPin() throws IOException {
     List<Wish> text = wishes(read(sample("cluster-ctl.txt"), null));
@@ -212,7 +221,14 @@ class PinListsTest {
 
     List<Listed> table =
         read(
-            "name,cid\na," + broken + "\n\"b," + MUSIC + "\nc," + NOTES + "\n,\n\"d\ne\"," + MUSIC);
+            "name,cid\na,"
+                + broken
+                + "\n\"b,"
+                + MUSIC
+                + "\nc,"
+                + NOTES
+                + "\nf,\n\"d\ne\","
+                + MUSIC);
     assertEquals(List.of(NOTES, MUSIC), cids(table));
     assertEquals(List.of("c", "d\ne"), names(table));
     assertEquals(List.of(2L, 3L, 5L), unusable(table).stream().map(Unusable::line).toList());

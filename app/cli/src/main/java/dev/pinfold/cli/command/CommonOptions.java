@@ -1,6 +1,8 @@
 package dev.pinfold.cli.command;
 
 import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -83,8 +85,13 @@ public final class CommonOptions {
   ///
   /// @throws dev.pinfold.base.ProblemException `file_not_found` or another file error
   public Input open(String name) {
+    return open(name, StandardCharsets.UTF_8);
+  }
+
+  /// @param charset the encoding of a file without a byte order mark
+  public Input open(String name, Charset charset) {
     InputStream standard = process().standardInput();
-    return Input.open(name, standard, interruption());
+    return Input.open(name, charset, standard, interruption());
   }
 
   /// Creates a usage error for arguments that parse but are invalid, alone or in combination.

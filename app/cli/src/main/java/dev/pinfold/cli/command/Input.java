@@ -9,6 +9,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -30,16 +31,17 @@ public final class Input extends InputStream {
   private final Counted counted;
   private final InputStream in;
 
-  private Input(String name, long size, InputStream raw) {
+  private Input(String name, long size, Charset charset, InputStream raw) {
     this.name = name;
     this.size = size;
     this.counted = new Counted(raw);
-    this.in = new PlainInput(counted, "the same command with - for FILE");
+    this.in = new PlainInput(counted, charset, "the same command with - for FILE");
   }
 
-  static Input open(String name, InputStream standard, Interruption interruption) {
+  static Input open(String name, Charset charset, InputStream standard, Interruption interruption) {
     if (name.equals(STANDARD)) {
-      return new Input("standard input", 0, new InterruptibleInput(() -> standard, interruption));
+      return new Input(
+          "standard input", 0, charset, new InterruptibleInput(() -> standard, interruption));
     }
     try {
       Path file = Path.of(name);
@@ -47,8 +49,11 @@ public final class Input extends InputStream {
       boolean waits = Files.exists(file) && !Files.isRegularFile(file);
       return waits
           ? new Input(
-              name, 0, new InterruptibleInput(() -> Files.newInputStream(file), interruption))
-          : new Input(name, Files.size(file), Files.newInputStream(file));
+              name,
+              0,
+              charset,
+              new InterruptibleInput(() -> Files.newInputStream(file), interruption))
+          : new Input(name, Files.size(file), charset, Files.newInputStream(file));
     } catch (IOException e) {
       throw problem(name, e);
     } catch (InvalidPathException e) {

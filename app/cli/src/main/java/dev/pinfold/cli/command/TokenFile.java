@@ -3,8 +3,8 @@ package dev.pinfold.cli.command;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 /// Reads secrets from files, which keeps them out of the process list. Error messages never include
 /// the secret.
 public final class TokenFile {
-
-  /// The byte order mark that some Windows editors write.
-  private static final char BYTE_ORDER = '\ufeff';
 
   private TokenFile() {}
 
@@ -29,10 +26,7 @@ public final class TokenFile {
   ///
   /// @throws ProblemException `file_not_found`, `invalid_token_file`
   public static @Nullable String line(@Nullable Path file) {
-    return read(
-        file,
-        "the credentials on a single line",
-        c -> Character.isISOControl(c) || c == BYTE_ORDER);
+    return read(file, "the credentials on a single line", Character::isISOControl);
   }
 
   private static @Nullable String read(@Nullable Path file, String wanted, IntPredicate wrong) {
@@ -40,7 +34,7 @@ public final class TokenFile {
       return null;
     }
     try {
-      String text = Files.readString(file).strip();
+      String text = TextFile.read(file).strip();
       if (text.isEmpty() || text.chars().anyMatch(wrong)) {
         throw new ProblemException(
             Problem.of(
@@ -50,6 +44,14 @@ public final class TokenFile {
                 .with("file", file.toString()));
       }
       return text;
+    } catch (TextFile.InvalidTextException e) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  ErrorCodes.INVALID_TOKEN_FILE,
+                  String.valueOf(e.getMessage()))
+              .with("file", file.toString()),
+          e);
     } catch (IOException e) {
       throw new ProblemException(
           Problem.of(

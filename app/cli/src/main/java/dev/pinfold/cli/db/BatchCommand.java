@@ -3,6 +3,7 @@ package dev.pinfold.cli.db;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TextFile;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Failures;
 import dev.pinfold.cli.command.Input;
@@ -10,7 +11,6 @@ import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseTransaction;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
@@ -68,7 +68,7 @@ final class BatchCommand extends DatabaseAction {
               "the batch exceeds the limit of " + BYTES_MAX + " bytes for one transaction"));
     }
     int number = 0;
-    for (String line : new String(text, StandardCharsets.UTF_8).split("\n", -1)) {
+    for (String line : decode(text).lines().toList()) {
       number++;
       try {
         List<String> words = ShellWords.of(line);
@@ -78,6 +78,15 @@ final class BatchCommand extends DatabaseAction {
       } catch (ProblemException e) {
         throw inLine(number, e);
       }
+    }
+  }
+
+  private static String decode(byte[] text) {
+    try {
+      return TextFile.decode(text, "the batch");
+    } catch (TextFile.InvalidTextException e) {
+      throw new ProblemException(
+          Problem.of(Problem.Kind.INVALID, ErrorCodes.NOT_UTF8, String.valueOf(e.getMessage())), e);
     }
   }
 

@@ -9,14 +9,12 @@ import dev.pinfold.documents.Importer;
 import dev.pinfold.files.DecimalMark;
 import dev.pinfold.files.ExtendedJson;
 import dev.pinfold.files.JsonDocuments;
-import dev.pinfold.files.PlainInput;
 import dev.pinfold.files.TableDocuments;
 import dev.pinfold.files.TableRows;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
@@ -50,14 +48,12 @@ final class FileDocuments implements Importer.Source {
   private @Nullable TableDocuments table;
 
   /// @param in the file
-  /// @param charset its encoding, or null for UTF-8
   /// @param skip documents that start within this many leading lines are skipped
   /// @param allText whether all CSV cells are imported as strings
   /// @param mark the decimal mark of CSV cells, or null to infer it
-  FileDocuments(
-      Input in, @Nullable Charset charset, long skip, boolean allText, @Nullable DecimalMark mark) {
+  FileDocuments(Input in, long skip, boolean allText, @Nullable DecimalMark mark) {
     this.mark = mark;
-    this.in = new BufferedInputStream(charset == null ? in : PlainInput.recoded(in, charset));
+    this.in = new BufferedInputStream(in);
     this.skip = skip;
     this.allText = allText;
     this.isCalledTable = in.name().matches("(?i).*\\.(csv|tsv)(\\.\\w+)?");

@@ -13,6 +13,7 @@ import dev.pinfold.documents.value.Path;
 import dev.pinfold.files.DecimalMark;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -74,8 +75,9 @@ final class ImportCommand extends DatabaseAction {
   @Option(
       names = "--encoding",
       paramLabel = "NAME",
-      description = "The encoding of files that are not UTF-8 or UTF-16, such as windows-1252.")
-  @Nullable Charset encoding;
+      description =
+          "The encoding of files without a byte order mark, such as windows-1252 (default: UTF-8).")
+  Charset encoding = StandardCharsets.UTF_8;
 
   @Option(
       names = "--all-text",
@@ -119,7 +121,7 @@ final class ImportCommand extends DatabaseAction {
     common.interruption().watch();
     // Fail on a missing file before importing anything.
     names().forEach(Input::requireFile);
-    first = common.open(names().getFirst());
+    first = common.open(names().getFirst(), encoding);
   }
 
   @Override
@@ -133,9 +135,9 @@ final class ImportCommand extends DatabaseAction {
     try (OutputFile bad = reportFile == null ? null : OutputFile.open(reportFile)) {
       long skip = skipLines;
       for (String name : names()) {
-        Input in = first == null ? common.open(name) : first;
+        Input in = first == null ? common.open(name, encoding) : first;
         first = null;
-        FileDocuments documentsOf = new FileDocuments(in, encoding, skip, allText, decimalMark);
+        FileDocuments documentsOf = new FileDocuments(in, skip, allText, decimalMark);
         run(importer, new FileImport(in, documentsOf, skip, bad, common.interruption()));
         if (!documentsOf.titleLines().isEmpty()) {
           String message =

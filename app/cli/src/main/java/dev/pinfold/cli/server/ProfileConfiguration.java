@@ -3,9 +3,9 @@ package dev.pinfold.cli.server;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TextFile;
 import dev.pinfold.node.config.ClientProfile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,13 +66,21 @@ final class ProfileConfiguration {
             && Files.isRegularFile(file)
             && Files.isReadable(file)
             && Files.size(file) <= BYTES_MAX
-            && new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
-                .contains(String.valueOf(token.getFileName()))) {
+            && mentions(file, String.valueOf(token.getFileName()))) {
           found.add(file);
         }
       }
     }
     Path usual = folder.resolve("pinfold.yaml");
     return found.contains(usual) ? usual : found.size() == 1 ? found.getFirst() : null;
+  }
+
+  private static boolean mentions(Path file, String name) throws IOException {
+    try {
+      return TextFile.read(file).contains(name);
+    } catch (TextFile.InvalidTextException _) {
+      // No server can use this file as its configuration.
+      return false;
+    }
   }
 }

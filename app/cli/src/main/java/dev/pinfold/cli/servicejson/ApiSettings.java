@@ -2,11 +2,11 @@ package dev.pinfold.cli.servicejson;
 
 import dev.pinfold.base.DurationText;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TextFile;
 import dev.pinfold.cli.command.Failures;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.node.config.value.ListenAddress;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -163,7 +163,7 @@ final class ApiSettings {
     }
     Path file = json.directory().resolve(name);
     try {
-      files.put(key, Files.readString(file));
+      files.put(key, TextFile.read(file));
     } catch (IOException e) {
       throw new ProblemException(Failures.file(file.toString(), e), e);
     }

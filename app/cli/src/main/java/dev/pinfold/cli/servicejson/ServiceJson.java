@@ -1,7 +1,5 @@
 package dev.pinfold.cli.servicejson;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,13 +7,13 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TextFile;
 import dev.pinfold.cli.command.Address;
 import dev.pinfold.cli.command.Failures;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.model.GoDuration;
 import dev.pinfold.model.PeerId;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,12 +68,8 @@ final class ServiceJson {
   }
 
   private JsonNode parse(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
-      if (bytes.length > FILE_BYTES_MAX) {
-        throw invalid(file.getFileName() + " is larger than 16 MiB");
-      }
-      JsonNode json = Json.read(new String(bytes, UTF_8));
+    try {
+      JsonNode json = Json.read(TextFile.read(file, FILE_BYTES_MAX));
       if (json == null || !json.isObject()) {
         throw invalid(file.getFileName() + " does not contain a JSON object");
       }
@@ -87,6 +81,8 @@ final class ServiceJson {
           file.getFileName()
               + " is not valid JSON"
               + (at == null ? "" : " on line " + at.getLineNr()));
+    } catch (TextFile.InvalidTextException e) {
+      throw invalid(String.valueOf(e.getMessage()));
     } catch (IOException e) {
       throw new ProblemException(Failures.file(file.toString(), e), e);
     }

@@ -3,6 +3,7 @@ package dev.pinfold.cli.setup;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TextFile;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
@@ -223,12 +224,12 @@ public final class InitCommand implements Callable<Integer> {
     for (Endpoint endpoint : endpoints) {
       Path own = suppliedCertificate(endpoint, generated);
       if (own != null) {
-        supplied.append('\n').append(Files.readString(own));
+        supplied.append('\n').append(TextFile.read(own));
       }
     }
     Path file = server.authority();
     if (!supplied.isEmpty()) {
-      file = server.writeFile("trusted", ".pem", Files.readString(file) + supplied);
+      file = server.writeFile("trusted", ".pem", TextFile.read(file) + supplied);
     }
     return file.toAbsolutePath().normalize();
   }
@@ -283,7 +284,7 @@ public final class InitCommand implements Callable<Integer> {
   private NodeConfig write(ServerFolder server, Map<String, String> keys, List<String> certificate)
       throws IOException {
     Path file = server.configuration();
-    String before = Files.exists(file) ? Files.readString(file) : null;
+    String before = Files.exists(file) ? TextFile.read(file) : null;
     server.writeConfiguration(keys);
     try {
       return NodeConfig.read(file, Map.of(), Map.of());

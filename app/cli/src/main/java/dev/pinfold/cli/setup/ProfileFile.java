@@ -1,13 +1,13 @@
 package dev.pinfold.cli.setup;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TextFile;
 import dev.pinfold.cli.command.Failures;
 import dev.pinfold.cli.command.PrivateFile;
 import dev.pinfold.node.config.ClientProfile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,7 @@ record ProfileFile(Path file) {
     add(text, "token-file", server.tokenFile());
     add(text, "ca", server.ca());
     try {
-      Files.writeString(file, text, StandardOpenOption.APPEND);
+      PrivateFile.replace(file, TextFile.read(file) + text);
     } catch (IOException e) {
       throw new ProblemException(Failures.problem(e), e);
     }

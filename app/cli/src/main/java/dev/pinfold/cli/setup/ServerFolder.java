@@ -1,5 +1,6 @@
 package dev.pinfold.cli.setup;
 
+import dev.pinfold.base.TextFile;
 import dev.pinfold.base.tls.Authority;
 import dev.pinfold.cli.command.PrivateFile;
 import dev.pinfold.cli.servicejson.ServerSettings;
@@ -79,7 +80,7 @@ record ServerFolder(Path configuration) {
   Path writeFile(String name, String ending, String text) throws IOException {
     Path file = configuration.resolveSibling(name + ending);
     for (int i = 2; Files.exists(file); i++) {
-      if (Files.readString(file).equals(text)) {
+      if (TextFile.read(file).equals(text)) {
         return file;
       }
       file = configuration.resolveSibling(name + "-" + i + ending);

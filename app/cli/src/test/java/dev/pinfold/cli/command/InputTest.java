@@ -39,7 +39,7 @@ class InputTest {
   }
 
   private String read(String name, InputStream standard) throws IOException {
-    try (Input in = Input.open(name, standard, interruption)) {
+    try (Input in = Input.open(name, StandardCharsets.UTF_8, standard, interruption)) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
@@ -96,11 +96,10 @@ class InputTest {
   void waitingForInputEndsWhenTheCommandIsToEnd() throws IOException {
     try (PipedOutputStream silent = new PipedOutputStream();
         PipedInputStream standard = new PipedInputStream(silent)) {
-      silent.write("ab".getBytes(StandardCharsets.UTF_8));
+      silent.write("a line\n".getBytes(StandardCharsets.UTF_8));
       silent.flush();
-      try (Input in = Input.open(Input.STANDARD, standard, interruption)) {
-        assertEquals('a', in.read());
-        assertEquals('b', in.read());
+      try (Input in = Input.open(Input.STANDARD, StandardCharsets.UTF_8, standard, interruption)) {
+        assertEquals("a line\n", new String(in.readNBytes(7), StandardCharsets.UTF_8));
         interruption.request();
         assertThrows(InterruptedIOException.class, in::read);
       }

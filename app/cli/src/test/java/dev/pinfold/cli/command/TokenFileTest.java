@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -15,8 +16,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TokenFileTest {
-
-  private static final String BYTE_ORDER = Character.toString(0xfeff);
 
   @TempDir Path directory;
 
@@ -32,9 +31,17 @@ class TokenFileTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "secret\nsecond", "sec ret", "bom-secret"})
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void read_fileWithAByteOrderMark_returnsOnlyTheSecret(Charset charset) throws IOException {
+    Path file = Files.writeString(directory.resolve("token"), "\uFEFFbob:secret\r\n", charset);
+    assertEquals("bob:secret", TokenFile.read(file));
+    assertEquals("bob:secret", TokenFile.line(file));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "secret\nsecond", "sec ret", "s\0e\0cret"})
   void whatIsNoTokenIsRefusedWithoutBeingShown(String text) throws IOException {
-    Path file = file(text.startsWith("bom") ? BYTE_ORDER + text : text);
+    Path file = file(text);
     ProblemException refused = assertThrows(ProblemException.class, () -> TokenFile.read(file));
     assertEquals("invalid_token_file", refused.problem().code());
     assertFalse(refused.toString().contains("secret"), refused.toString());

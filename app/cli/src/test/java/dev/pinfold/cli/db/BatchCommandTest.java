@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.cli.CommandRun;
 import dev.pinfold.cli.command.ExitCode;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,6 +46,17 @@ class BatchCommandTest {
     assertEquals("{\"sizes\":[3,7]}\n", database.good("get", "fruit", "apple").out());
     assertEquals("\"Conference pear\"\n", database.good("get", "fruit", "pear", "name").out());
     assertEquals(5, database.good("changes", "--after", "1").out().lines().count());
+  }
+
+  @Test
+  void batch_otherEncodingsAndLineEnds_areReadOrRejectedWithTheLine() throws Exception {
+    String lines = "put fruit fig '{}'\rput fruit kiwi '{\"from\":\"Köln\"}'\r";
+    Path file = Files.writeString(directory.resolve("batch"), lines, StandardCharsets.UTF_16);
+    database.good("batch", file.toString());
+    Files.writeString(file, lines, StandardCharsets.ISO_8859_1);
+    CommandRun run = database.withInput("", "batch", file.toString());
+    assertTrue(run.err().contains("not valid UTF-8 on line 2"), run.err());
+    assertEquals("\"Köln\"\n", database.good("get", "fruit", "kiwi", "from").out());
   }
 
   @Test

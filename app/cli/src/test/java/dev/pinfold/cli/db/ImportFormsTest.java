@@ -59,6 +59,9 @@ class ImportFormsTest {
     }
     database.good("import", "utf16", file("utf16", ANN.getBytes(StandardCharsets.UTF_16)));
     assertEquals(ANN + "\n", all("utf16"));
+    String unmarked = file("unmarked", ANN.getBytes(StandardCharsets.UTF_16LE));
+    database.good("import", "unmarked", "--encoding", "UTF-16LE", unmarked);
+    assertEquals(ANN + "\n", all("unmarked"));
   }
 
   @Test

@@ -4,10 +4,9 @@ import dev.pinfold.base.ClosestName;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TextFile;
 import dev.pinfold.node.config.value.ConfigMistake;
 import dev.pinfold.node.config.value.ConfigValue;
-import dev.pinfold.node.config.value.TextFile;
-import dev.pinfold.node.config.value.UnsuitableValueException;
 import dev.pinfold.node.config.value.YamlText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,8 +80,6 @@ public record ClientProfile(
     } catch (YamlText.SyntaxException e) {
       mistakes.add(
           new ConfigMistake("", String.valueOf(e.getMessage()), "", place(file, e.line())));
-    } catch (UnsuitableValueException e) {
-      throw NodeConfig.unreadable(file, e.wrong(), null);
     } catch (IOException e) {
       throw NodeConfig.unreadable(file, String.valueOf(e.getMessage()), e);
     }

@@ -1,8 +1,10 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TextFile;
 import dev.pinfold.base.access.TrustedProxies;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.storage.StoreOptions;
@@ -12,8 +14,6 @@ import dev.pinfold.node.config.value.ConfigValue;
 import dev.pinfold.node.config.value.ListenAddress;
 import dev.pinfold.node.config.value.Setting;
 import dev.pinfold.node.config.value.StoreKind;
-import dev.pinfold.node.config.value.TextFile;
-import dev.pinfold.node.config.value.UnsuitableValueException;
 import dev.pinfold.node.config.value.YamlText;
 import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.rules.RetryPolicy;
@@ -161,8 +161,8 @@ public record NodeConfig(
   private static String text(Path file) {
     try {
       return TextFile.read(file);
-    } catch (UnsuitableValueException e) {
-      throw unreadable(file, e.wrong(), null);
+    } catch (TextFile.InvalidTextException e) {
+      throw unreadable(file, Disk.reason(e), null);
     } catch (IOException e) {
       throw unreadable(
           file, Files.exists(file) ? e.getClass().getSimpleName() : "file not found", e);

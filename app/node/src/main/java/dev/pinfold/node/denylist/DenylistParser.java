@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.pinfold.base.TextFile;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -67,8 +68,10 @@ final class DenylistParser {
 
   /// @throws IOException if the file cannot be read, has an invalid header or exceeds a limit
   static Parsed parse(Path file) throws IOException {
-    try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
-      DenylistParser parser = new DenylistParser(in);
+    try (InputStream in = Files.newInputStream(file)) {
+      DenylistParser parser =
+          new DenylistParser(
+              new BufferedInputStream(TextFile.asUtf8(in, StandardCharsets.UTF_8, "the file")));
       JsonNode header = parser.header();
       return parser.rules(
           new RuleSet(
@@ -122,6 +125,9 @@ final class DenylistParser {
       String item = hasHints ? COMMENT.split(text, 2)[0].strip() : text;
       String[] words = hasHints ? SPACE.split(item, -1) : new String[] {item};
       try {
+        if (words[0].indexOf('\uFFFD') >= 0) {
+          throw new IllegalArgumentException("the rule is not valid UTF-8; save the file as UTF-8");
+        }
         rules.add(words[0], number, reason(words));
         lastRule = words[0];
         // A double hash without hints, which is most of a large list, has been validated
@@ -204,8 +210,7 @@ final class DenylistParser {
     if (++number > LINES_MAX) {
       throw new IOException("the file has more than " + LINES_MAX + " lines; split it");
     }
-    String text = line.toString(StandardCharsets.UTF_8);
-    return (number == 1 && text.startsWith("\uFEFF") ? text.substring(1) : text).strip();
+    return line.toString(StandardCharsets.UTF_8).strip();
   }
 
   private boolean fill() throws IOException {

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.Sha256;
+import dev.pinfold.base.TextFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,21 +60,15 @@ public record KeyFile(String digest, List<byte[]> keys) {
   }
 
   static KeyFile read(Path file) throws IOException {
-    byte[] content;
-    try (InputStream in = Files.newInputStream(file)) {
-      content = in.readNBytes(FILE_BYTES_MAX + 1);
-    }
+    byte[] content = TextFile.readUtf8(file, FILE_BYTES_MAX);
     List<String> lines =
         new String(content, UTF_8)
             .lines()
             .map(String::strip)
             .filter(line -> !line.isEmpty())
             .toList();
-    if (content.length > FILE_BYTES_MAX
-        || lines.isEmpty()
-        || !lines.stream().allMatch(KEY.asMatchPredicate())) {
-      throw new IOException(
-          file + " must have 64 hexadecimal digits on each line, and at most 4 KiB");
+    if (lines.isEmpty() || !lines.stream().allMatch(KEY.asMatchPredicate())) {
+      throw new IOException(file + " must have 64 hexadecimal digits on each line");
     }
     return new KeyFile(
         HexFormat.of().formatHex(Sha256.newDigest().digest(content)),

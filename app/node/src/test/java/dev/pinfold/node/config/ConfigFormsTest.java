@@ -198,7 +198,7 @@ class ConfigFormsTest {
             StandardCharsets.UTF_32BE);
     Charset encoding = encodings.get(random.nextInt(encodings.size()));
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    if (random.nextBoolean()) {
+    if (random.nextBoolean() || !encoding.equals(StandardCharsets.UTF_8)) {
       bytes.writeBytes("\uFEFF".getBytes(encoding));
     }
     bytes.writeBytes(text.getBytes(encoding));

@@ -13,6 +13,7 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DenylistFilesTest {
 
@@ -74,6 +76,30 @@ class DenylistFilesTest {
 
   private static String error(DenylistFiles list) {
     return list.files().getFirst().error();
+  }
+
+  private DenylistFiles list(String text, Charset charset) throws IOException {
+    Path file = Files.writeString(directory.resolve("encoded.deny"), text, charset);
+    return new DenylistFiles(List.of(file), copies("encoded"), Clock.systemUTC());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
+  void load_fileWithAByteOrderMark_appliesAllRules(Charset charset) throws IOException {
+    String rules = "/ipfs/" + cid(1) + "\r\n/ipfs/" + cid(2) + "/café\r\n";
+    for (String header : List.of("", "---\r\n", "name: Zoë\r\n---\r\n")) {
+      assertDenied(list("\uFEFF" + header + rules, charset), rules, "/ipfs/" + cid(2));
+    }
+  }
+
+  @Test
+  void load_unmarkedEncoding_namesTheCauseUnlessOnlyCommentsAreAffected() throws IOException {
+    String rule = "/ipfs/" + cid(1);
+    assertDenied(list("# café\n" + rule, StandardCharsets.ISO_8859_1), rule, "");
+    String legacy = error(list(rule + "/café", StandardCharsets.ISO_8859_1));
+    assertTrue(legacy.startsWith("line 1: the rule is not valid UTF-8"), legacy);
+    String wide = error(list(rule, StandardCharsets.UTF_16LE));
+    assertTrue(wide.contains("without a byte order mark"), wide);
   }
 
   @Test

@@ -3,10 +3,9 @@ package dev.pinfold.backup.targets;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -77,8 +76,10 @@ public final class AwsCredentialSource implements AwsCredentialsProvider, AutoCl
   }
 
   private static byte[] read(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      return in.readNBytes(FILE_BYTES_MAX);
+    try {
+      return TextFile.readUtf8(file, FILE_BYTES_MAX);
+    } catch (TextFile.InvalidTextException e) {
+      throw unusable(String.valueOf(e.getMessage()));
     } catch (IOException e) {
       throw unusable(file + " cannot be read (" + e.getClass().getSimpleName() + ")");
     }
@@ -102,7 +103,7 @@ public final class AwsCredentialSource implements AwsCredentialsProvider, AutoCl
       throw unusable(
           file
               + " must have the lines [default], aws_access_key_id = ... and"
-              + " aws_secret_access_key = ..., in UTF-8 without a byte order mark");
+              + " aws_secret_access_key = ...");
     }
     // To assume a role, the SDK may query the instance metadata service.
     throw unusable(file + " names a role: enable default-credentials instead of naming a file");

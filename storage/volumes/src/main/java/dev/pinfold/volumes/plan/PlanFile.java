@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TextFile;
 import dev.pinfold.volumes.tool.DatasetName;
 import dev.pinfold.volumes.tool.ZfsCommand;
 import java.io.IOException;
@@ -60,10 +61,7 @@ public final class PlanFile {
   /// @throws ProblemException `invalid_plan`
   public static Plan read(Path file) {
     try {
-      if (Files.size(file) > BYTES_MAX) {
-        throw invalid(file, "the file is larger than " + BYTES_MAX + " bytes");
-      }
-      JsonNode json = JSON.readTree(Files.readString(file));
+      JsonNode json = JSON.readTree(TextFile.read(file, BYTES_MAX));
       List<Step> steps = new ArrayList<>();
       for (JsonNode step : json.path("steps")) {
         List<String> argv = new ArrayList<>();
@@ -79,6 +77,8 @@ public final class PlanFile {
       json.path("notes").forEach(note -> notes.add(note.asText()));
       return new Plan(
           new DatasetName(json.path("root").asText()), json.path("pool").asText(), steps, notes);
+    } catch (TextFile.InvalidTextException e) {
+      throw invalid(file, String.valueOf(e.getMessage()));
     } catch (JsonProcessingException e) {
       throw invalid(file, "invalid JSON: " + e.getOriginalMessage());
     } catch (IOException e) {

@@ -6,12 +6,11 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.pinfold.base.DurationText;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.SizeText;
+import dev.pinfold.base.TextFile;
 import dev.pinfold.volumes.tool.DatasetName;
 import dev.pinfold.volumes.tool.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,12 +57,9 @@ public final class SpecFile {
   /// @throws ProblemException `invalid_volumes`, `invalid_dataset`
   public static VolumesSpec read(Path file) {
     try {
-      if (Files.size(file) > BYTES_MAX) {
-        throw Fields.wrong("the file", file.toString(), "at most " + BYTES_MAX + " bytes");
-      }
-      return parse(Files.readString(file), file.resolveSibling("").toAbsolutePath());
-    } catch (CharacterCodingException _) {
-      throw Fields.wrong("the file", file.toString(), "UTF-8 text: convert the file to UTF-8");
+      return parse(TextFile.read(file, BYTES_MAX), file.resolveSibling("").toAbsolutePath());
+    } catch (TextFile.InvalidTextException e) {
+      throw Fields.wrong("the file", file.toString(), "text: " + e.getMessage());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,5 +1,7 @@
 package dev.pinfold.node.config.value;
 
+import dev.pinfold.base.Disk;
+import dev.pinfold.base.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -56,6 +58,8 @@ public final class SecretFiles {
   private static String text(Path file) {
     try {
       return TextFile.read(file);
+    } catch (TextFile.InvalidTextException e) {
+      throw new UnsuitableValueException(Disk.reason(e));
     } catch (IOException e) {
       throw new UnsuitableValueException(
           file + " cannot be read (" + e.getClass().getSimpleName() + ")");
