@@ -7,17 +7,10 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.value.Path;
-import java.io.BufferedReader;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.SequenceInputStream;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,12 +20,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.zip.GZIPInputStream;
 
 /// Compares the document engine with bare RocksDB and PostgreSQL, each pair in the same run.
 ///
-/// `EngineBenchmark [--quick] [--json] PART…`, where a part is `put`, `get`, `fields`, `writers`,
-/// `hold`, `import FILE…` or `disk FILE…`.
+/// `EngineBenchmark [--quick] [--json] PART…`, where a part is `put`, `get`, `fields` or `writers`.
 public final class EngineBenchmark {
 
   private static final int CACHED = 5_000;
@@ -55,8 +46,6 @@ public final class EngineBenchmark {
     List<String> parts = new ArrayList<>(Arrays.asList(arguments));
     boolean quick = parts.remove("--quick");
     EngineBenchmark benchmark = new EngineBenchmark(quick, new Report(parts.remove("--json")));
-    List<String> files =
-        parts.stream().filter(p -> Files.exists(java.nio.file.Path.of(p))).toList();
     for (String part : parts) {
       switch (part) {
         case "put" -> benchmark.put();
@@ -65,17 +54,8 @@ public final class EngineBenchmark {
           benchmark.fields(20, Documents.twentyFields(1), 1.2, 1.6);
           benchmark.fields(1000, Documents.thousandFields(1), 20, 40);
         }
-        case "writers" -> benchmark.writers(0);
-        case "hold" -> benchmark.writers(2);
-        case "import" ->
-            benchmark.bulk(
-                files, quick ? new int[] {100_000} : new int[] {100_000, 1_000_000, 10_000_000});
-        case "disk" -> benchmark.disk(files);
-        default -> {
-          if (!files.contains(part)) {
-            throw new IllegalArgumentException("unknown part: " + part);
-          }
-        }
+        case "writers" -> benchmark.writers();
+        default -> throw new IllegalArgumentException("unknown part: " + part);
       }
     }
     System.exit(0);
@@ -225,7 +205,7 @@ public final class EngineBenchmark {
 
   /// Clients that each write a field of their own; the fields are of one document, or each of its
   /// own.
-  private Measured.Way clients(int clients, int holdMillis, Client client) {
+  private Measured.Way clients(int clients, Client client) {
     return nanos -> {
       AtomicLong done = new AtomicLong();
       CyclicBarrier start = new CyclicBarrier(clients);
@@ -241,8 +221,7 @@ public final class EngineBenchmark {
                         long end = System.nanoTime() + nanos;
                         long own = 0;
                         while (System.nanoTime() < end) {
-                          client.write(
-                              number, ThreadLocalRandom.current().nextInt(1_000_000), holdMillis);
+                          client.write(number, ThreadLocalRandom.current().nextInt(1_000_000));
                           own++;
                         }
                         done.addAndGet(own);
@@ -258,18 +237,17 @@ public final class EngineBenchmark {
     };
   }
 
-  /// Writes once, working for some time while it holds its locks.
   private interface Client {
-    void write(int client, int value, int holdMillis) throws Exception;
+    void write(int client, int value) throws Exception;
   }
 
-  private void writers(int holdMillis) throws Exception {
+  private void writers() throws Exception {
     StringBuilder json = new StringBuilder("{");
     for (int i = 0; i < 64; i++) {
       json.append(i == 0 ? "" : ",").append("\"f").append(i).append("\":\"0123456789abcdefghij\"");
     }
     byte[] document = json.append('}').toString().getBytes(UTF_8);
-    try (Database database = open("writers" + holdMillis, Durability.SYNCED);
+    try (Database database = open("writers", Durability.SYNCED);
         PostgresPeer postgres = new PostgresPeer(document, 64)) {
       Collection documents = database.collection("docs");
       documents.put("hot", document);
@@ -281,178 +259,33 @@ public final class EngineBenchmark {
         paths[i] = Path.of("f" + i);
       }
       Map<String, ReentrantLock> documentLocks = new ConcurrentHashMap<>();
-      Client hot = (c, v, hold) -> set(database, "hot", paths[c], v, hold);
-      Client own = (c, v, hold) -> set(database, "own" + c, paths[c], v, hold);
+      Client hot = (c, v) -> set(database, "hot", paths[c], v);
+      Client own = (c, v) -> set(database, "own" + c, paths[c], v);
       Client locked =
-          (c, v, hold) -> {
+          (c, v) -> {
             ReentrantLock lock = documentLocks.computeIfAbsent("hot", _ -> new ReentrantLock());
             lock.lock();
             try {
-              set(database, "hot", paths[c], v, hold);
+              set(database, "hot", paths[c], v);
             } finally {
               lock.unlock();
             }
           };
       for (int clients : new int[] {16, 64}) {
-        Measured measured =
-            measured(
-                holdMillis > 0 ? "hold" : "writers",
-                clients
-                    + " writers, each to its own field of the SAME document, durable"
-                    + (holdMillis > 0 ? ", " + holdMillis + " ms of work under locks" : ""));
-        measured.way("pinfold, path locks", clients(clients, holdMillis, hot));
-        if (holdMillis == 0) {
-          measured
-              .way("PostgreSQL jsonb_set", clients(clients, holdMillis, postgres::setHot))
-              .way("pinfold, different documents", clients(clients, holdMillis, own))
-              .way("pinfold, document locks (unfair)", clients(clients, holdMillis, locked))
-              .run(clients == 16 ? 15 : 30, 0.8, 0);
-        } else {
-          measured
-              .way("pinfold, document locks (unfair)", clients(clients, holdMillis, locked))
-              .way("PostgreSQL jsonb_set", clients(clients, holdMillis, postgres::setHot))
-              .run(clients == 16 ? 12 : 40, 0);
-        }
+        measured(
+                "writers",
+                clients + " writers, each to its own field of the SAME document, durable")
+            .way("pinfold, path locks", clients(clients, hot))
+            .way("PostgreSQL jsonb_set", clients(clients, postgres::setHot))
+            .way("pinfold, different documents", clients(clients, own))
+            .way("pinfold, document locks (unfair)", clients(clients, locked))
+            .run(clients == 16 ? 15 : 30, 0.8, 0);
       }
     }
   }
 
-  private static void set(Database database, String id, Path path, int value, int holdMillis) {
+  private static void set(Database database, String id, Path path, int value) {
     byte[] json = ("\"" + value + "-0123456789\"").getBytes(UTF_8);
-    if (holdMillis == 0) {
-      database.collection("docs").set(id, path, json);
-      return;
-    }
-    database.transact(
-        database.access().writes("docs", id, path),
-        transaction -> {
-          transaction.set("docs", id, path, json);
-          try {
-            Thread.sleep(holdMillis);
-          } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-          }
-          return null;
-        });
-  }
-
-  // ---- import
-
-  private static List<byte[]> lines(List<String> files) throws IOException {
-    List<byte[]> lines = new ArrayList<>();
-    for (String file : files) {
-      InputStream raw = Files.newInputStream(java.nio.file.Path.of(file));
-      try (BufferedReader in =
-          new BufferedReader(
-              new InputStreamReader(
-                  file.endsWith(".gz") ? new GZIPInputStream(raw) : raw, UTF_8))) {
-        String line;
-        while ((line = in.readLine()) != null) {
-          lines.add(line.getBytes(UTF_8));
-        }
-      }
-    }
-    return lines;
-  }
-
-  /// The lines again and again, each with an id of its own put before its members.
-  @SuppressWarnings("JdkObsolete") // SequenceInputStream requires an Enumeration.
-  private static InputStream repeated(List<byte[]> lines, int count) {
-    return new SequenceInputStream(
-        new Enumeration<>() {
-          private int next;
-
-          @Override
-          public boolean hasMoreElements() {
-            return next < count;
-          }
-
-          @Override
-          public InputStream nextElement() {
-            StringBuilder chunk = new StringBuilder();
-            for (int i = 0; i < 2_000 && next < count; i++, next++) {
-              String line = new String(lines.get(next % lines.size()), UTF_8);
-              chunk
-                  .append("{\"_id\":\"")
-                  .append(Integer.toHexString(next * 0x9E3779B1))
-                  .append("-pin\",")
-                  .append(line, 1, line.length())
-                  .append('\n');
-            }
-            return new ByteArrayInputStream(chunk.toString().getBytes(UTF_8));
-          }
-        });
-  }
-
-  private void bulk(List<String> files, int[] counts) throws Exception {
-    List<byte[]> lines = lines(files);
-    report.note("importing " + lines.size() + " records repeatedly, durable at the end");
-    double first = 0;
-    for (int count : counts) {
-      try (Database database = open("import" + count, Durability.SYNCED)) {
-        long cpuStart = cpuNanos();
-        long start = System.nanoTime();
-        database
-            .collection("pins")
-            .importer(null)
-            .run(
-                repeated(lines, count),
-                0,
-                (_, _, problem) -> {
-                  throw problem;
-                },
-                (_, _, _) -> true);
-        double elapsed = (System.nanoTime() - start) / 1e9;
-        double cpu = (cpuNanos() - cpuStart) / 1e9;
-        double perCore = count / cpu;
-        first = first == 0 ? count / elapsed : first;
-        report.figure(
-            () -> "import",
-            "documents per CPU second",
-            count,
-            perCore,
-            "/s",
-            Report.Goal.atLeast(50_000),
-            Report.print(count / elapsed) + "/s in total");
-        report.figure(
-            () -> "import",
-            "time per document / that of the smallest import",
-            count,
-            first / (count / elapsed),
-            "times",
-            Report.Goal.atMost(1.3),
-            "");
-      }
-    }
-  }
-
-  private static long cpuNanos() {
-    return ((com.sun.management.OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
-        .getProcessCpuTime();
-  }
-
-  private void disk(List<String> files) throws Exception {
-    List<byte[]> lines = lines(files);
-    try (Database database = open("disk", Durability.BUFFERED);
-        RawStore raw = raw("disk-raw")) {
-      int i = 0;
-      for (byte[] line : lines) {
-        String id = id(i++);
-        database.collection("pins").put(id, line);
-        raw.put(id, line);
-      }
-      database.compact();
-      raw.compact();
-      long own = database.figure("documents", "bytes_on_disk");
-      long other = raw.bytesOnDisk();
-      report.figure(
-          () -> "disk",
-          "bytes on disk / one LZ4 value per record",
-          lines.size(),
-          (double) own / other,
-          "times",
-          Report.Goal.atMost(1.2),
-          Report.print((double) own) + " against " + Report.print((double) other));
-    }
+    database.collection("docs").set(id, path, json);
   }
 }

@@ -41,13 +41,10 @@ final class PostgresPeer implements AutoCloseable {
     }
   }
 
-  void setHot(int client, int value, int holdMillis) throws SQLException, InterruptedException {
+  void setHot(int client, int value) throws SQLException {
     PreparedStatement statement = statements.get(client);
     statement.setString(1, "\"" + value + "-0123456789\"");
     statement.executeUpdate();
-    if (holdMillis > 0) {
-      Thread.sleep(holdMillis);
-    }
     statement.getConnection().commit();
   }
 

@@ -112,7 +112,8 @@ public final class Report {
   /// Numbers that people compare at a glance: three digits, or whole.
   public static String print(double value) {
     double size = Math.abs(value);
-    String form = size >= 100 ? "%,.0f" : size >= 10 ? "%.1f" : "%.2f";
+    String form =
+        size >= 100 ? "%,.0f" : size >= 10 ? "%.1f" : size >= 0.005 || size == 0 ? "%.2f" : "%.1g";
     return String.format(Locale.ROOT, form, value);
   }
 

@@ -1,4 +1,4 @@
-/// Microbenchmarks and workload benchmarks, including comparisons with PostgreSQL.
+/// Workload benchmarks, including comparisons with PostgreSQL.
 ///
 /// These are not tests. No result fails the build.
 @NullMarked

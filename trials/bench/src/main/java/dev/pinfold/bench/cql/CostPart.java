@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 final class CostPart {
   private static final int CLIENTS = 64;
   private static final int OWNERS = 8;
-  private static final int ROWS_PER_PIN = 250;
   private static final List<String> PEERS = List.of("a", "b", "c", "d");
   private static final Duration SETTLING_MAX = Duration.ofMinutes(10);
 
@@ -55,7 +54,7 @@ final class CostPart {
     this.plan = plan;
     this.ring = ring;
     this.report = report;
-    this.pins = Math.max(CLIENTS, plan.rows().get(1) / ROWS_PER_PIN);
+    this.pins = Math.max(CLIENTS, plan.pins());
   }
 
   void run() throws Exception {

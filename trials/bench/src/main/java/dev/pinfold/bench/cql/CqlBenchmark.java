@@ -38,13 +38,9 @@ public final class CqlBenchmark {
     switch (part) {
       case UPSERT -> new UpsertPart(plan, ring, report).run();
       case CONDITIONAL -> new ConditionalPart(plan, ring, report).run();
-      case STEADY -> new SteadyPart(plan, ring, report).compareReports();
-      case SCALE_OUT -> new SteadyPart(plan, ring, report).compareServers();
+      case SCALE_OUT -> new ScaleOutPart(plan, ring, report).run();
       case COST -> new CostPart(plan, ring, report).run();
       case BATCH_COST -> new CostPart(plan, ring, report).runBatches();
-      case VERIFICATION -> new VerificationPart(plan, ring, report).run();
-      case QUEUE -> new QueuePart(plan, ring, report).run();
-      case EXPORT -> new ExportPart(plan, ring, report).run();
     }
   }
 }

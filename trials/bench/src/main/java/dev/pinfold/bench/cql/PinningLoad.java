@@ -45,11 +45,9 @@ final class PinningLoad {
 
   private final List<Services> servers;
   private final Owner owner;
-  private final List<Observation> reports;
   private final List<String> peers;
 
-  /// @param reports what an agent acknowledges for each pin, in order; empty to run no agents
-  PinningLoad(List<? extends PinStore> stores, Registry registry, List<Observation> reports) {
+  PinningLoad(List<? extends PinStore> stores, Registry registry) {
     ServiceSettings settings = new ServiceSettings(2, 2, List.of(), DAY, Duration.ZERO, DAY, DAY);
     this.servers =
         stores.stream()
@@ -65,10 +63,7 @@ final class PinningLoad {
                         new SecureRandom()))
             .toList();
     this.owner = servers.getFirst().owners().ensure("bench");
-    this.reports = reports;
-    // Work that no agent fetches must not fill the queues of other loads.
-    String prefix = reports.isEmpty() ? "idle-" : "peer-";
-    this.peers = IntStream.range(0, PEERS).mapToObj(peer -> prefix + peer).toList();
+    this.peers = IntStream.range(0, PEERS).mapToObj(peer -> "peer-" + peer).toList();
     Instant now = Instant.now();
     for (Services server : servers) {
       for (String id : peers) {
@@ -88,7 +83,7 @@ final class PinningLoad {
         (member, crew) -> {
           Services server = servers.get(member % servers.size());
           if (member < PEERS) {
-            work(server, peers.get(member), reports.isEmpty() ? 0 : 2 * pins / PEERS, crew);
+            work(server, peers.get(member), 2 * pins / PEERS, crew);
           } else {
             while (!crew.hasFailed() && left.getAndDecrement() > 0) {
               Wish wish = wish(NEXT_PIN.getAndIncrement());
@@ -127,14 +122,12 @@ final class PinningLoad {
       throws InterruptedException {
     for (int done = 0; done < assignments && !crew.hasFailed(); ) {
       List<Pin> work = server.work().work(peer, WORK_MAX, WORK_MAX, WORK_WAIT);
-      for (Observation state : reports) {
-        retrying(() -> acknowledge(server, peer, work, state));
-      }
+      retrying(() -> acknowledge(server, peer, work));
       done += work.size();
     }
   }
 
-  private static void acknowledge(Services server, String peer, List<Pin> pins, Observation state) {
+  private static void acknowledge(Services server, String peer, List<Pin> pins) {
     server
         .work()
         .acknowledge(
@@ -142,7 +135,8 @@ final class PinningLoad {
                 .map(
                     pin -> {
                       long epoch = Objects.requireNonNull(pin.placements().get(peer)).epoch();
-                      return new Command.Acknowledge(pin.cid(), peer, epoch, state, "", 0);
+                      return new Command.Acknowledge(
+                          pin.cid(), peer, epoch, Observation.PINNED, "", 0);
                     })
                 .toList())
         .forEach(Outcome::orThrow);

@@ -8,7 +8,6 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param nodes the size of the ring; each row has at most three replicas
 /// @param rounds the number of rounds per variant
-/// @param rows the queue sizes, ascending
+/// @param pins the number of pins in a round of the parts `cost` and `batch-cost`
 /// @param optimized whether the nodes use the optimizing compiler
 /// @param heapMegabytes the heap of each node
 /// @param baseline the jar of another build for the part `cost`, or null
@@ -25,7 +24,7 @@ record Plan(
     Set<Part> parts,
     int nodes,
     int rounds,
-    List<Integer> rows,
+    int pins,
     boolean quick,
     boolean json,
     boolean optimized,
@@ -36,25 +35,18 @@ record Plan(
       """
       Usage: ./dev bench-cql [OPTIONS] [PART...]
 
-      Parts: upsert conditional steady scale-out cost batch-cost verification queue export
-      (default: all).
+      Parts: upsert conditional scale-out cost batch-cost (default: all).
         --nodes N      Cassandra nodes (3); 1 starts faster, but is less representative
         --rounds N     rounds per comparison (5; with --quick 3)
         --quick        a short smoke test with small data sets
-        --rows N       rows in long queues (1,000,000; with --quick 100,000); short ones have 1%,
-                       and a round of cost or batch-cost has 0.4%
+        --pins N       pins in a round of cost or batch-cost (4,000; with --quick 400)
         --baseline JAR pinfold.jar of another checkout or package, which the part cost also measures
-        --large        also measure queues of 10,000,000 rows
         --c1           run the nodes without the optimizing compiler, whose warm-up distorts short runs
         --heap MB      heap of each node; with a small one, flushes and compactions distort short runs
         --json         print results as JSON lines on stdout, and everything else on stderr\
       """;
 
-  private static final int LARGE = 10_000_000;
-
-  /// More than any page has.
-  private static final int FEW = 1_000;
-
+  private static final int PINS_MAX = 1_000_000;
   private static final int NODES_MAX = 16;
   private static final int HEAP_MEGABYTES_MAX = 31 << 10;
   private static final int ROUNDS_MAX = 1_000;
@@ -63,13 +55,9 @@ record Plan(
   enum Part implements Report.Part {
     UPSERT,
     CONDITIONAL,
-    STEADY,
     SCALE_OUT,
     COST,
-    BATCH_COST,
-    VERIFICATION,
-    QUEUE,
-    EXPORT;
+    BATCH_COST;
 
     @Override
     public String word() {
@@ -83,8 +71,7 @@ record Plan(
     Set<Part> parts = EnumSet.noneOf(Part.class);
     boolean quick = words.contains("--quick");
     boolean optimized = !words.contains("--c1");
-    boolean large = false;
-    int rows = quick ? 100_000 : 1_000_000;
+    int pins = quick ? 400 : 4_000;
     boolean json = false;
     String baseline = null;
     int nodes = 3;
@@ -94,22 +81,20 @@ record Plan(
       String word = words.remove();
       switch (word) {
         case "--quick", "--c1" -> {}
-        case "--large" -> large = true;
         case "--json" -> json = true;
         case "--baseline" -> baseline = file(word, words);
-        case "--rows" -> rows = number(word, words, LARGE);
+        case "--pins" -> pins = number(word, words, PINS_MAX);
         case "--heap" -> heap = number(word, words, HEAP_MEGABYTES_MAX);
         case "--nodes" -> nodes = number(word, words, NODES_MAX);
         case "--rounds" -> rounds = number(word, words, ROUNDS_MAX);
         default -> parts.add(part(word));
       }
     }
-    int few = Math.max(FEW, rows / 100);
     return new Plan(
         parts.isEmpty() ? EnumSet.allOf(Part.class) : parts,
         nodes,
         rounds,
-        large ? List.of(few, rows, LARGE) : List.of(few, rows),
+        pins,
         quick,
         json,
         optimized,

@@ -1,6 +1,7 @@
 package dev.pinfold.bench.endurance;
 
 import dev.pinfold.bench.Crew;
+import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
 import dev.pinfold.bench.served.harness.Client;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
@@ -44,12 +44,20 @@ record Overload(Plan plan, Testbed bed, Report report) {
             .map(round -> Report.print(round.served()) + " of " + Report.print(round.peak()))
             .collect(Collectors.joining("; ", "requests per second: ", ""));
     figure(
-        "served rate / peak rate", median(rounds, Round::ratio), "times", Goal.atLeast(0.8), note);
+        "served rate / peak rate",
+        InTurn.median(rounds, Round::ratio),
+        "times",
+        Goal.atLeast(0.8),
+        note);
     figure(
-        "p99 of accepted requests", median(rounds, Round::p99Millis), "ms", Goal.atMost(250), "");
+        "p99 of accepted requests",
+        InTurn.median(rounds, Round::p99Millis),
+        "ms",
+        Goal.atMost(250),
+        "");
     figure(
         "time to clear the backlogs",
-        median(rounds, Round::backlogSeconds),
+        InTurn.median(rounds, Round::backlogSeconds),
         "s",
         Goal.atMost(5),
         "");
@@ -90,10 +98,6 @@ record Overload(Plan plan, Testbed bed, Report report) {
     bed.awaitBacklogs();
     report.note(micros.getTotalCount() + " requests were accepted, and " + rejected + " rejected");
     return new Round(peak, served, micros.getValueAtPercentile(99) / 1e3, secondsSince(end));
-  }
-
-  private static double median(List<Round> rounds, ToDoubleFunction<Round> value) {
-    return rounds.stream().mapToDouble(value).sorted().toArray()[rounds.size() / 2];
   }
 
   private static double secondsSince(long nanoTime) {

@@ -44,7 +44,6 @@ final class ContentBackupPart {
   private static final int SMALL_BYTES = 4 << 10;
   private static final Poll POLL = Poll.every(50, Duration.ofMinutes(15));
 
-  private final Part name;
   private final Report report;
   private final Kubo kubo;
   private final ServerProcess server;
@@ -58,16 +57,14 @@ final class ContentBackupPart {
     void run() throws Exception;
   }
 
-  private ContentBackupPart(
-      Part name, Report report, Kubo kubo, ServerProcess server, Target bucket) {
-    this.name = name;
+  private ContentBackupPart(Report report, Kubo kubo, ServerProcess server, Target bucket) {
     this.report = report;
     this.kubo = kubo;
     this.server = server;
     this.bucket = bucket;
   }
 
-  static void run(Part name, Plan plan, PinSets sets, Report report) throws Exception {
+  static void run(Plan plan, PinSets sets, Report report) throws Exception {
     Path data = Files.createDirectories(sets.empty("content-backup"));
     try (SystemProcess minio = Systems.minio();
         Kubo kubo = Kubo.start()) {
@@ -85,14 +82,10 @@ final class ContentBackupPart {
                   "--set=backup.content.to=s3://pins/backup",
                   "--set=backup.s3.endpoint=" + endpoint,
                   "--set=backup.s3.credentials-file=" + credentials)) {
-        ContentBackupPart part = new ContentBackupPart(name, report, kubo, server, bucket);
+        ContentBackupPart part = new ContentBackupPart(report, kubo, server, bucket);
         POLL.until("the backup is ready", () -> part.admin("").contains("\"ready\":true"));
-        if (name == Part.CONTENT_HUGE) {
-          part.hugeFile(plan.quick() ? 512 : 5_120);
-        } else {
-          part.largeFiles(plan.quick() ? 256 : 512, plan.quick() ? 1 : 3);
-          part.smallPins(plan.quick() ? 1_000 : 2_000);
-        }
+        part.largeFiles(plan.quick() ? 256 : 512, plan.quick() ? 1 : 3);
+        part.smallPins(plan.quick() ? 1_000 : 2_000);
       }
     }
     PinSets.delete(data);
@@ -137,15 +130,6 @@ final class ContentBackupPart {
     collect(cid);
     bucket.delete(parts);
     return new Round(export, backup, dagImport, restore);
-  }
-
-  private void hugeFile(int mebibytes) throws Exception {
-    String cid = addFile(mebibytes);
-    report.begin();
-    figure(mebibytes + " MiB file, backup", backUp(cid, mebibytes), "MB/s", null);
-    figure(mebibytes + " MiB file, restore", restore(cid, mebibytes), "MB/s", null);
-    figure(
-        "peak resident memory of server and agent", server.memoryBytes("VmHWM") / 1e6, "MB", null);
   }
 
   /// Measures from the first replica to the recorded backup, including the scheduling delay.
@@ -318,6 +302,6 @@ final class ContentBackupPart {
   }
 
   private void figure(String work, double value, String unit, @Nullable Goal goal) {
-    report.figure(name, work, 1, value, unit, goal, "");
+    report.figure(Part.CONTENT_BACKUP, work, 1, value, unit, goal, "");
   }
 }

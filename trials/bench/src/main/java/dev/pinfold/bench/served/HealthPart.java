@@ -1,5 +1,8 @@
 package dev.pinfold.bench.served;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.served.harness.Client;
 import dev.pinfold.bench.served.harness.PinSets;
@@ -26,7 +29,7 @@ record HealthPart(Plan plan, PinSets sets, Report report) {
     Path data = sets.empty("health");
     ServerProcess.run(
         plan,
-        LongStream.range(0, pins).mapToObj(number -> VerificationPart.line(number, PEERS)),
+        LongStream.range(0, pins).mapToObj(HealthPart::line),
         "load",
         "-",
         "--pinned",
@@ -76,5 +79,15 @@ record HealthPart(Plan plan, PinSets sets, Report report) {
       Thread.sleep(50);
     }
     return (System.nanoTime() - start) / 1e9;
+  }
+
+  /// Returns the import line of a pin on both peers.
+  private static byte[] line(long number) {
+    String line = new String(new PinLines(false).line(number), US_ASCII);
+    long next = number;
+    for (int peer : PinLines.peers(number)) {
+      line = line.replace(PinLines.PEERS.get(peer), PEERS.get((int) (next++ % PEERS.size())));
+    }
+    return line.getBytes(US_ASCII);
   }
 }

@@ -83,31 +83,21 @@ public final class ServedBenchmark {
       case BACKUP -> new BackupPart(plan, sets, report).run();
       case CLUSTER -> new ClusterPart(plan, sets, report).run();
       case SHARDS -> new ShardsPart(plan, sets, report).run();
-      case HOMES -> new ShardsPart(plan, sets, report).homes();
-      case CONSOLE -> new ConsolePart(plan, sets, report).run();
       case SEARCH -> new SearchPart(plan, sets, report).run();
       case FEEDS -> new FeedsPart(plan, sets, report).run();
       case SINKS -> new SinksPart(plan, sets, report).run();
-      case CACHES -> new CachesPart(plan, sets, report).run();
       case DRIVERS -> new DriversPart(plan, sets, report).run();
       case QUERIES -> new QueriesPart(plan, sets, report).run();
       case PINNING -> PinningPart.run(plan, sets, report);
       case IPFS_CLUSTER, IPFS_CLUSTER_WRITES, IPFS_CLUSTER_LARGE ->
           new IpfsClusterPart(plan, sets, report).run(part);
       case GROWTH -> GrowthPart.run(plan, sets.empty("growth"), report);
-      case VERIFICATION -> new VerificationPart(plan, sets, report).run();
-      case FOLLOWERS -> new FollowersPart(plan, sets, report).run();
       case HEALTH -> new HealthPart(plan, sets, report).run();
       case FLEET -> FleetPart.run(plan, sets, report);
       case DRAIN -> DrainPart.run(plan, sets, report);
       case UPLOAD -> UploadPart.run(plan, sets, report);
-      case CONTENT_BACKUP, CONTENT_HUGE -> ContentBackupPart.run(part, plan, sets, report);
+      case CONTENT_BACKUP -> ContentBackupPart.run(plan, sets, report);
       case GATEWAY -> GatewayPart.run(plan, sets, report);
-      case WAKING -> {
-        for (int peers : List.of(20, 200)) {
-          new WakingPart(plan, report).run(sets.empty("waking"), peers);
-        }
-      }
       case POST -> post(part, plan, sets.empty("post"), report);
       case POST_LOADED ->
           post(part, plan, sets.copy(sets.settled(plan.pins(), false), "post"), report);

@@ -21,16 +21,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Measures sharded documents through the library: puts relative to replicated pins, the overhead
@@ -42,7 +39,6 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
   private static final int ROUNDS = 3;
   private static final int SHARDS = 8;
   private static final int FIRST_PORT = 12_000;
-  private static final String REGION = "eu-west";
   private static final byte[] DOCUMENT =
       ("{\"name\":\"" + "n".repeat(200) + "\",\"size\":1}").getBytes(UTF_8);
 
@@ -82,47 +78,6 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
     } finally {
       nodes.forEach(ServerProcess::close);
     }
-  }
-
-  /// Compares the requests for a hash tag in a home with those for a hash tag without one.
-  void homes() throws Exception {
-    List<ServerProcess> nodes = new ArrayList<>();
-    try (Cluster cluster = begin(nodes, 1)) {
-      cluster.homes().add("eu", REGION);
-      while (!cluster.homes().overview().homes().getFirst().state().equals("ready")
-          || cluster.overview(0, 0).underWay() > 0) {
-        Thread.sleep(250);
-      }
-      String inside = cluster.homeTag("alice", "eu");
-      String outside =
-          Stream.generate(() -> "{" + id() + "}")
-              .filter(tag -> cluster.homes().locate(tag).home() == null)
-              .findFirst()
-              .orElseThrow();
-      Collection things = cluster.database().collection("things");
-      List.of(inside, outside).forEach(tag -> things.put(tag, DOCUMENT));
-      compareTags("put", tag -> things.put(tag + id(), DOCUMENT), inside, outside);
-      compareTags("get", tag -> Objects.requireNonNull(things.get(tag)), inside, outside);
-    } finally {
-      nodes.forEach(ServerProcess::close);
-    }
-  }
-
-  private void compareTags(String name, Consumer<String> request, String inside, String outside)
-      throws Exception {
-    List<InTurn.Way> ways =
-        List.of(
-            () -> rate(() -> request.accept(inside)), () -> rate(() -> request.accept(outside)));
-    InTurn.warmUp(2, ways);
-    List<Double> rates = report.medians(5, ways);
-    report.figure(
-        Plan.Part.HOMES,
-        "cost of a " + name + " in a home / without one",
-        0,
-        rates.get(1) / rates.get(0),
-        "times",
-        Goal.atMost(1.1),
-        Report.print(rates.get(0)) + " and " + Report.print(rates.get(1)) + " per second");
   }
 
   /// Compares puts with pins on one cluster that stores both.
@@ -217,7 +172,6 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
         "--set",
         "shards.name=n" + node,
         "--set",
-        "shards.region=" + REGION,
         "--set",
         "shards.initial=" + shards,
         "--set",

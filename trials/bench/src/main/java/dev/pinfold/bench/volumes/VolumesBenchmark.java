@@ -1,5 +1,6 @@
 package dev.pinfold.bench.volumes;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.bench.Crew;
 import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.PinLines;
@@ -16,37 +17,26 @@ import dev.pinfold.volumes.spec.SpecFile;
 import dev.pinfold.volumes.tool.Dataset;
 import dev.pinfold.volumes.tool.DatasetName;
 import dev.pinfold.volumes.tool.Host;
-import dev.pinfold.volumes.tool.SnapshotName;
 import dev.pinfold.volumes.tool.Tool;
 import dev.pinfold.volumes.tool.Zfs;
 import dev.pinfold.volumes.tool.ZfsCommand;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
-/// Measures throughput, snapshots and incremental sends on ZFS datasets. See `--help` for usage.
+/// Measures the throughput of a database on ZFS datasets. See `--help` for usage.
 public final class VolumesBenchmark {
 
   private static final String USAGE =
       """
-      Usage: ./dev bench-zfs [--here] [--root DATASET --plain DIRECTORY] [--pins N] [--json] [PART...]
+      Usage: ./dev bench-zfs [--here] [--root DATASET --plain DIRECTORY] [--pins N] [--json] [throughput]
 
-        throughput   durable and buffered writes, and reads that miss the cache, on the "hot" tier,
-                     the ZFS defaults and a plain directory
-        snapshots    writes with and without a snapshot every second
-        send         an incremental send after 1% of the pins change, and a copy of all files
+        Measures durable and buffered writes, and reads that miss the cache, on the "hot" tier, the ZFS defaults and a
+        plain directory.
 
         By default, it creates an in-memory pool in a guest VM with 64 MiB of ZFS cache. With --here, DATASET must exist
         and DIRECTORY should be on a similar device. Both are restored to their previous state.
@@ -57,20 +47,9 @@ public final class VolumesBenchmark {
   private static final double ROUND_SECONDS = 3;
   private static final int BATCH = 200;
   private static final long NANOS = 1_000_000_000L;
-  private static final int CHANGED_SHARE = 100;
-  private static final int BUFFER = 1 << 20;
   private static final long BLOCK_CACHE = 8 << 20;
 
-  private enum Part implements Report.Part {
-    THROUGHPUT,
-    SNAPSHOTS,
-    SEND;
-
-    @Override
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
-  }
+  private static final Report.Part THROUGHPUT = () -> "throughput";
 
   private final Zfs zfs = new Zfs(new Tool(Host.HERE));
   private final DatasetName root;
@@ -96,12 +75,12 @@ public final class VolumesBenchmark {
     DatasetName root = new DatasetName(option(given, "--root", ""));
     Path plain = Path.of(option(given, "--plain", ""));
     long pins = Long.parseLong(option(given, "--pins", "20000"));
-    EnumSet<Part> parts = EnumSet.noneOf(Part.class);
-    given.forEach(word -> parts.add(Part.valueOf(word.toUpperCase(Locale.ROOT))));
+    if (!List.of("throughput").containsAll(given)) {
+      throw new IllegalArgumentException("unknown arguments: " + given);
+    }
     Report report = new Report(json);
     VolumesBenchmark benchmark = new VolumesBenchmark(root, plain, pins, report);
-    System.exit(
-        report.run(parts.isEmpty() ? EnumSet.allOf(Part.class) : parts, benchmark::run) ? 0 : 1);
+    System.exit(report.run(List.of(THROUGHPUT), _ -> benchmark.run()) ? 0 : 1);
   }
 
   private static String option(List<String> given, String name, String otherwise) {
@@ -113,7 +92,7 @@ public final class VolumesBenchmark {
     return given.remove(at);
   }
 
-  private void run(Part part) throws Exception {
+  private void run() throws Exception {
     // Creates the planner's tier, and a dataset with the ZFS defaults.
     LayoutPlanner planner =
         new LayoutPlanner(
@@ -122,11 +101,7 @@ public final class VolumesBenchmark {
     DatasetName defaults = root.child("bench-defaults");
     zfs.tool().run(ZfsCommand.zfs(defaults, "create", defaults));
     try {
-      switch (part) {
-        case THROUGHPUT -> throughput();
-        case SNAPSHOTS -> snapshots();
-        case SEND -> send();
-      }
+      throughput();
     } finally {
       for (String name : List.of("bench-hot", "bench-defaults")) {
         DatasetName dataset = root.child(name);
@@ -147,8 +122,6 @@ public final class VolumesBenchmark {
     }
     return found.property(property).value();
   }
-
-  // ---- parts
 
   private void throughput() throws Exception {
     List<Path> places = List.of(place("bench-hot"), place("bench-defaults"), plain.resolve("db"));
@@ -171,12 +144,12 @@ public final class VolumesBenchmark {
       }
       reads(places);
     } finally {
-      deleteTree(plain.resolve("db"));
+      Disk.deleteTree(plain.resolve("db"));
     }
     zfs.tool().run(ZfsCommand.zpool(root.pool(), "sync", root.pool()));
     for (String dataset : List.of("bench-hot", "bench-defaults")) {
       long used = Long.parseLong(property(dataset, "used"));
-      report.figure(Part.THROUGHPUT, "disk usage of " + dataset, pins, used / 1e6, "MB", null, "");
+      report.figure(THROUGHPUT, "disk usage of " + dataset, pins, used / 1e6, "MB", null, "");
     }
   }
 
@@ -211,7 +184,7 @@ public final class VolumesBenchmark {
     double peer = medians.getLast();
     for (int i = 0; i < names.length; i++) {
       report.figure(
-          Part.THROUGHPUT,
+          THROUGHPUT,
           work + ", " + names[i],
           pins,
           medians.get(i),
@@ -219,119 +192,6 @@ public final class VolumesBenchmark {
           null,
           String.format(Locale.ROOT, "%.2f of a plain directory", medians.get(i) / peer));
     }
-  }
-
-  private void snapshots() throws Exception {
-    try (Database database = Database.open(place("bench-hot"))) {
-      fill(database, pins);
-      Writing without = new Writing(database, Durability.SYNCED);
-      List<Long> took = new ArrayList<>();
-      InTurn.Way with =
-          () -> {
-            CountDownLatch over = new CountDownLatch(1);
-            Thread snapshots = Thread.ofPlatform().start(() -> snapshotEverySecond(took, over));
-            try {
-              return without.run();
-            } finally {
-              over.countDown();
-              snapshots.join();
-            }
-          };
-      List<Double> medians = InTurn.medians(ROUNDS, List.of(without, with));
-      report.figure(Part.SNAPSHOTS, "durable writes", pins, medians.getFirst(), "/s", null, "");
-      report.figure(
-          Part.SNAPSHOTS,
-          "durable writes, one snapshot per second",
-          pins,
-          medians.getLast(),
-          "/s",
-          null,
-          String.format(
-              Locale.ROOT,
-              "%.2f of the rate without snapshots",
-              medians.getLast() / medians.getFirst()));
-      took.sort(null);
-      report.figure(
-          Part.SNAPSHOTS,
-          "a snapshot, median of " + took.size(),
-          pins,
-          took.get(took.size() / 2) / 1e6,
-          "ms",
-          null,
-          String.format(Locale.ROOT, "longest %.0f ms", took.getLast() / 1e6));
-    }
-  }
-
-  private void snapshotEverySecond(List<Long> took, CountDownLatch over) {
-    DatasetName dataset = root.child("bench-hot");
-    try {
-      while (!over.await(1, TimeUnit.SECONDS)) {
-        long start = System.nanoTime();
-        SnapshotName name = SnapshotName.snapshot(dataset, "bench" + took.size());
-        zfs.tool().run(ZfsCommand.zfs(name, "snapshot", name));
-        took.add(System.nanoTime() - start);
-      }
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
-  private void send() throws Exception {
-    DatasetName dataset = root.child("bench-hot");
-    SnapshotName before = SnapshotName.snapshot(dataset, "before");
-    SnapshotName after = SnapshotName.snapshot(dataset, "after");
-    long changed = pins / CHANGED_SHARE;
-    try (Database database = Database.open(place("bench-hot"))) {
-      fill(database, pins);
-      database.compact();
-      zfs.tool().run(ZfsCommand.zfs(before, "snapshot", before));
-      put(database.collection("pins"), 0, changed);
-      database.sync();
-      zfs.tool().run(ZfsCommand.zfs(after, "snapshot", after));
-    }
-    AtomicLong sent = new AtomicLong();
-    AtomicLong copied = new AtomicLong();
-    List<Double> medians =
-        InTurn.medians(
-            ROUNDS,
-            List.<InTurn.Way>of(
-                () ->
-                    seconds(
-                        () ->
-                            sent.set(
-                                drain(ZfsCommand.zfs(after, "send", "-c", "-i", before, after)))),
-                () -> seconds(() -> copied.set(copy(place("bench-hot"), plain.resolve("copy"))))));
-    deleteTree(plain.resolve("copy"));
-    report.figure(
-        Part.SEND, "incremental send", pins, medians.getFirst() * 1e3, "ms", null, megabytes(sent));
-    report.figure(
-        Part.SEND,
-        "copy of all files",
-        pins,
-        medians.getLast() * 1e3,
-        "ms",
-        null,
-        String.format(
-            Locale.ROOT,
-            "%s; %.1f times the send",
-            megabytes(copied),
-            medians.getLast() / medians.getFirst()));
-  }
-
-  private static String megabytes(AtomicLong bytes) {
-    return String.format(Locale.ROOT, "%.2f MB", bytes.get() / 1e6);
-  }
-
-  // ---- work
-
-  private interface Work {
-    void run() throws Exception;
-  }
-
-  private static double seconds(Work work) throws Exception {
-    long start = System.nanoTime();
-    work.run();
-    return (System.nanoTime() - start) / 1e9;
   }
 
   private static void fill(Database database, long pins) {
@@ -390,44 +250,6 @@ public final class VolumesBenchmark {
         done++;
       }
       return done * (double) NANOS / (System.nanoTime() - start);
-    }
-  }
-
-  private long drain(ZfsCommand command) throws IOException {
-    Tool.Running running = zfs.tool().start(command);
-    long bytes = 0;
-    try (InputStream in = running.process().getInputStream()) {
-      byte[] buffer = new byte[BUFFER];
-      for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-        bytes += n;
-      }
-    }
-    running.await(Tool.PATIENCE);
-    return bytes;
-  }
-
-  private static long copy(Path from, Path to) throws IOException {
-    deleteTree(to);
-    Files.createDirectories(to);
-    long bytes = 0;
-    try (Stream<Path> files = Files.list(from)) {
-      for (Path file : files.toList()) {
-        try (InputStream in = Files.newInputStream(file);
-            OutputStream out = Files.newOutputStream(to.resolve(file.getFileName().toString()))) {
-          bytes += in.transferTo(out);
-        }
-      }
-    }
-    return bytes;
-  }
-
-  private static void deleteTree(Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      try (Stream<Path> paths = Files.walk(directory)) {
-        for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(path);
-        }
-      }
     }
   }
 }

@@ -49,13 +49,16 @@ public record Plan(
       """
       Usage: ./dev bench-pins [OPTIONS] [PART...]
 
-      Parts: import load cql-load cql-sstables
-             post post-loaded waking verification followers health fleet
-             growth lists export start disk memory backup cluster (needs etcd)
-      shards homes console (needs chromedriver) search feeds sinks caches drivers queries pinning drain (the last six need micromamba)
-      gateway (needs Kubo and nginx) content-backup content-huge (need Kubo, MinIO and 15 GB of disk)
-      upload (needs Kubo, and free disk space of five times the file)
-      ipfs-cluster ipfs-cluster-writes ipfs-cluster-large (need IPFS Cluster and a network namespace).
+      Parts: import load post post-loaded lists memory export start disk backup search feeds health fleet growth shards
+             cql-load cql-sstables
+             cluster                         needs etcd
+             sinks drivers queries           need micromamba
+             pinning drain                   need Kubo
+             gateway                         needs Kubo and nginx
+             content-backup                  needs Kubo and MinIO
+             upload                          needs Kubo, and free disk space of five times the file
+             ipfs-cluster ipfs-cluster-writes ipfs-cluster-large
+                                             need IPFS Cluster and a network namespace
       The default is all parts.
         --pins N       pins in the large data set (10,000,000; with --quick 50,000)
         --small N      pins in the small data set (100,000; with --quick 10,000)
@@ -88,23 +91,16 @@ public record Plan(
     BACKUP,
     CLUSTER,
     SHARDS,
-    HOMES,
-    CONSOLE,
     SEARCH,
     FEEDS,
     SINKS,
-    CACHES,
     DRIVERS,
     QUERIES,
-    WAKING,
-    VERIFICATION,
-    FOLLOWERS,
     HEALTH,
     FLEET,
     DRAIN,
     GATEWAY,
     CONTENT_BACKUP,
-    CONTENT_HUGE,
     UPLOAD,
     GROWTH,
     PINNING,

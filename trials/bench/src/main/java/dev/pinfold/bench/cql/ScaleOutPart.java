@@ -4,20 +4,14 @@ import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.cql.Plan.Part;
 import dev.pinfold.cql.pins.CqlPinStore;
-import dev.pinfold.pins.Command.Observation;
-import dev.pinfold.pins.ForwardingPinStore;
-import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.Submission;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Measures the rate and the cost of pins from their request to `pinned`.
-final class SteadyPart {
-
-  private static final List<Observation> FINAL = List.of(Observation.PINNED);
+final class ScaleOutPart {
 
   private final Plan plan;
   private final BenchRing ring;
@@ -25,7 +19,7 @@ final class SteadyPart {
   private final Costs costs;
   private final int pins;
 
-  SteadyPart(Plan plan, BenchRing ring, Report report) {
+  ScaleOutPart(Plan plan, BenchRing ring, Report report) {
     this.plan = plan;
     this.ring = ring;
     this.report = report;
@@ -38,8 +32,8 @@ final class SteadyPart {
     private final PinningLoad load;
     private Costs.Totals totals = new Costs.Totals();
 
-    Variant(List<? extends PinStore> stores, Registry registry, List<Observation> reports) {
-      this.load = new PinningLoad(stores, registry, reports);
+    Variant(List<? extends PinStore> stores, Registry registry) {
+      this.load = new PinningLoad(stores, registry);
     }
 
     @Override
@@ -63,41 +57,9 @@ final class SteadyPart {
     return BenchRing.store(costs.counting(ring.open(keyspace)), Clock.systemUTC(), "bench");
   }
 
-  /// Compares combined acknowledgements with one write per acknowledgement.
-  void compareReports() throws Exception {
-    try (CqlPinStore store = open("steady")) {
-      Registry registry = store.registry();
-      List<PinStore> separate = List.of(new NotCombining(store));
-      List<Variant> variants =
-          List.of(
-              new Variant(List.of(store), registry, FINAL),
-              new Variant(separate, registry, FINAL),
-              new Variant(separate, registry, List.of(Observation.PINNING, Observation.PINNED)),
-              new Variant(separate, registry, List.of()));
-      List<String> names = List.of("combined", "separate", "separate, with pinning", "omitted");
-      List<Double> rates = measure(variants);
-      for (int i = 0; i < variants.size(); i++) {
-        variants.get(i).print(Part.STEADY, "acknowledgements " + names.get(i), rates.get(i));
-      }
-      report.note("per pin, combined: " + variants.getFirst().totals.byTable(pins * plan.rounds()));
-      for (int i = 1; i < variants.size(); i++) {
-        double cost =
-            variants.get(i).totals.processorMillis() / variants.getFirst().totals.processorMillis();
-        report.figure(
-            Part.STEADY,
-            "combined relative to " + names.get(i),
-            pins,
-            rates.getFirst() / rates.get(i),
-            "x",
-            i == 2 ? Report.Goal.atLeast(2.5) : null,
-            Report.print(cost) + " times the pins per processor time");
-      }
-    }
-  }
-
   /// Compares 1, 2 and 4 servers. The servers of all variants stay open, each variant in its own
   /// keyspace, so that the rounds can alternate.
-  void compareServers() throws Exception {
+  void run() throws Exception {
     List<Integer> sizes = List.of(1, 2, 4);
     List<AutoCloseable> opened = new ArrayList<>();
     try {
@@ -109,7 +71,7 @@ final class SteadyPart {
           stores.add(open("scale_" + servers));
           opened.add(stores.getLast());
         }
-        variants.add(new Variant(stores, stores.getFirst().registry(), FINAL));
+        variants.add(new Variant(stores, stores.getFirst().registry()));
       }
       List<Double> rates = measure(variants);
       for (int i = 0; i < sizes.size(); i++) {
@@ -130,32 +92,5 @@ final class SteadyPart {
         one.close();
       }
     }
-  }
-
-  /// Makes the services apply each agent's acknowledgements immediately.
-  private static final class NotCombining extends ForwardingPinStore {
-    private final PinStore store;
-
-    NotCombining(PinStore store) {
-      this.store = store;
-    }
-
-    @Override
-    protected PinStore delegate() {
-      return store;
-    }
-
-    @Override
-    public boolean combinesAcknowledgements() {
-      return false;
-    }
-
-    @Override
-    public List<Outcome> apply(List<Submission> batch) {
-      return store.apply(batch);
-    }
-
-    @Override
-    public void close() {}
   }
 }
