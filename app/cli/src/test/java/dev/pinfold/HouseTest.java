@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.move.Move;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.state.StateImport;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +98,7 @@ class HouseTest {
         .that()
         .areNotAssignableTo(Registry.class)
         .and()
-        .doNotBelongToAnyOf(RecordKind.class, Move.class, StateImport.class)
+        .doNotBelongToAnyOf(RecordKind.class, RecordTable.class, Move.class, StateImport.class)
         .and()
         .resideOutsideOfPackage("..testkit..")
         .should()
@@ -109,14 +109,6 @@ class HouseTest {
                     access.getTargetOwner().isAssignableTo(Registry.class)
                         && access.getName().matches("get|put|update|remove|list|forEach")))
         .check(PRODUCT);
-  }
-
-  @Test
-  void recordKinds_declaredCodecs_exist() {
-    List<String> classes = PRODUCT.stream().map(JavaClass::getSimpleName).toList();
-    for (RecordKind kind : RecordKind.values()) {
-      assertTrue(!kind.codecs().isEmpty() && classes.containsAll(kind.codecs()), kind.name());
-    }
   }
 
   @Test

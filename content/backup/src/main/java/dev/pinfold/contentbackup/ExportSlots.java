@@ -1,18 +1,17 @@
 package dev.pinfold.contentbackup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.work.BackupTransfers.Export;
 import dev.pinfold.pins.work.BackupTransfers.Report;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -24,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 final class ExportSlots {
-  private static final RecordKind KIND = RecordKind.CONTENT_EXPORTS;
+  private static final RecordTable<Stored> TABLE =
+      RecordTable.of(RecordKind.CONTENT_EXPORTS, Stored.class);
+
   private static final int REASON_CHARS_MAX = 200;
 
   /// @param permanent whether no holder can provide content that the backup accepts
@@ -49,6 +50,22 @@ final class ExportSlots {
     }
   }
 
+  /// The stored form of a [Slot]. `export` is empty if the peer is idle, and `error` is null
+  /// without
+  /// a result.
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  private record Stored(
+      String export,
+      Duration timeoutMs,
+      List<Root> pins,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String error,
+      boolean targetFailed,
+      List<Rejected> rejected) {}
+
+  private record Root(Cid cid, boolean direct) {}
+
+  private record Rejected(Cid cid, String reason, boolean permanent) {}
+
   private final Registry registry;
 
   ExportSlots(Registry registry) {
@@ -57,10 +74,10 @@ final class ExportSlots {
 
   /// See [dev.pinfold.pins.work.BackupTransfers#heartbeat].
   @Nullable Export heartbeat(String peer, @Nullable Report report) {
-    byte[] stored = KIND.get(registry, peer);
+    Stored stored = TABLE.get(registry, peer);
     if (stored == null) {
       if (report != null) {
-        KIND.update(registry, peer, old -> old == null ? encode(Slot.IDLE) : old);
+        TABLE.putIfAbsent(registry, peer, encode(Slot.IDLE));
       }
       return null;
     }
@@ -80,14 +97,14 @@ final class ExportSlots {
 
   /// Returns the export with this id if it is still running, and otherwise null.
   @Nullable Export running(String peer, String id) {
-    byte[] stored = KIND.get(registry, peer);
+    Stored stored = TABLE.get(registry, peer);
     Export export = stored == null ? null : decode(stored).running();
     return export != null && export.id().equals(id) ? export : null;
   }
 
   Map<String, Slot> all() {
     Map<String, Slot> slots = new TreeMap<>();
-    KIND.forEach(registry, (peer, json) -> slots.put(peer, decode(json)));
+    TABLE.forEach(registry, (peer, stored) -> slots.put(peer, decode(stored)));
     return slots;
   }
 
@@ -108,51 +125,36 @@ final class ExportSlots {
   }
 
   void remove(String peer) {
-    KIND.remove(registry, peer);
+    TABLE.remove(registry, peer);
   }
 
   /// Changes a slot that has the export with this id, or no export if the id is empty.
   private void change(String peer, String id, UnaryOperator<Slot> edit) {
-    KIND.update(
+    TABLE.update(
         registry,
         peer,
-        old ->
-            old != null && RecordJson.read(old).path("export").asText().equals(id)
-                ? encode(edit.apply(decode(old)))
-                : old);
+        old -> old != null && old.export.equals(id) ? encode(edit.apply(decode(old))) : old);
   }
 
-  private static byte[] encode(Slot slot) {
-    ObjectNode json = JsonNodeFactory.instance.objectNode();
+  private static Stored encode(Slot slot) {
     Export export = slot.export();
-    if (export != null) {
-      json.put("export", export.id()).put("timeout_ms", slot.timeout().toMillis());
-      ArrayNode pins = json.putArray("pins");
-      export
-          .pins()
-          .forEach(
-              (cid, mode) ->
-                  pins.addObject()
-                      .put("cid", cid.toString())
-                      .put("direct", mode == PinMode.DIRECT));
-    }
     Result result = slot.result();
-    if (result != null) {
-      ArrayNode rejected =
-          json.put("error", printable(result.error()))
-              .put("target_failed", result.targetFailed())
-              .putArray("rejected");
-      result
-          .rejected()
-          .forEach(
-              (cid, why) ->
-                  rejected
-                      .addObject()
-                      .put("cid", cid.toString())
-                      .put("reason", printable(why.reason()))
-                      .put("permanent", why.permanent()));
+    List<Root> pins = new ArrayList<>();
+    List<Rejected> rejected = new ArrayList<>();
+    if (export != null) {
+      export.pins().forEach((cid, mode) -> pins.add(new Root(cid, mode == PinMode.DIRECT)));
     }
-    return RecordJson.write(json);
+    if (result != null) {
+      result.rejected.forEach(
+          (cid, why) -> rejected.add(new Rejected(cid, printable(why.reason), why.permanent)));
+    }
+    return new Stored(
+        export == null ? "" : export.id(),
+        slot.timeout(),
+        pins,
+        result == null ? null : printable(result.error),
+        result != null && result.targetFailed,
+        rejected);
   }
 
   /// Hosts choose these texts, which appear in logs and on terminals.
@@ -162,29 +164,17 @@ final class ExportSlots {
         .replaceAll("[^ -~]", "?");
   }
 
-  private static Slot decode(byte[] stored) {
-    JsonNode json = RecordJson.read(stored);
-    if (!json.has("export")) {
+  private static Slot decode(Stored stored) {
+    if (stored.export.isEmpty()) {
       return Slot.IDLE;
     }
     Map<Cid, PinMode> pins = new LinkedHashMap<>();
-    for (JsonNode pin : json.path("pins")) {
-      pins.put(
-          Cid.parse(pin.path("cid").asText()),
-          pin.path("direct").asBoolean() ? PinMode.DIRECT : PinMode.RECURSIVE);
-    }
+    stored.pins.forEach(pin -> pins.put(pin.cid, pin.direct ? PinMode.DIRECT : PinMode.RECURSIVE));
     Map<Cid, Rejection> rejected = new LinkedHashMap<>();
-    for (JsonNode pin : json.path("rejected")) {
-      rejected.put(
-          Cid.parse(pin.path("cid").asText()),
-          new Rejection(pin.path("reason").asText(), pin.path("permanent").asBoolean()));
-    }
+    stored.rejected.forEach(pin -> rejected.put(pin.cid, new Rejection(pin.reason, pin.permanent)));
     return new Slot(
-        new Export(json.path("export").asText(), pins),
-        Duration.ofMillis(json.path("timeout_ms").asLong()),
-        json.has("error")
-            ? new Result(
-                json.path("error").asText(), json.path("target_failed").asBoolean(), rejected)
-            : null);
+        new Export(stored.export, pins),
+        stored.timeoutMs,
+        stored.error == null ? null : new Result(stored.error, stored.targetFailed, rejected));
   }
 }

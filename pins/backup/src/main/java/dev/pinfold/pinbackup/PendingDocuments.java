@@ -1,11 +1,10 @@
 package dev.pinfold.pinbackup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.AsText;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -15,37 +14,22 @@ import org.jspecify.annotations.Nullable;
 /// @param branch the timeline, which is the id of the lost cluster
 /// @param request the value of `--at` as the operator typed it, or empty
 /// @param created when the pins were restored
-public record PendingDocuments(Instant time, String branch, String request, Instant created) {
+public record PendingDocuments(
+    @AsText Instant time, String branch, String request, @AsText Instant created) {
   private static final String ID = "restore-documents";
+  private static final RecordTable<PendingDocuments> TABLE =
+      RecordTable.of(RecordKind.SERVER, PendingDocuments.class);
 
   public static @Nullable PendingDocuments read(Registry registry) {
-    byte[] stored = RecordKind.SERVER.get(registry, ID);
-    if (stored == null) {
-      return null;
-    }
-    JsonNode json = RecordJson.read(stored);
-    return new PendingDocuments(
-        Instant.parse(json.path("time").asText()),
-        json.path("branch").asText(),
-        json.path("request").asText(),
-        Instant.parse(json.path("created").asText()));
+    return TABLE.get(registry, ID);
   }
 
   public void write(Registry registry) {
-    RecordKind.SERVER.put(
-        registry,
-        ID,
-        RecordJson.write(
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("time", time.toString())
-                .put("branch", branch)
-                .put("request", request)
-                .put("created", created.toString())));
+    TABLE.put(registry, ID, this);
   }
 
   public static void remove(Registry registry) {
-    RecordKind.SERVER.remove(registry, ID);
+    TABLE.remove(registry, ID);
   }
 
   public Moment moment() {

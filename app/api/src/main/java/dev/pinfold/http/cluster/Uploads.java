@@ -5,7 +5,6 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
 import dev.pinfold.http.form.Spool;
-import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
@@ -20,7 +19,7 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.assessment.Assessment;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.reconcile.PendingUploads;
-import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.reconcile.PendingUploads.PendingRoot;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.service.ByteQuotas;
 import dev.pinfold.pins.service.Owner;
@@ -29,7 +28,6 @@ import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -150,10 +148,10 @@ public final class Uploads implements AutoCloseable {
   public Set<Cid> temporaryPins(Predicate<Cid> selected, int max) {
     Set<Cid> found = new LinkedHashSet<>();
     String own = null;
-    SortedMap<String, byte[]> page = RecordKind.SERVER.list(registry, ROOT_KEY, PAGE);
-    for (; !page.isEmpty(); page = RecordKind.SERVER.list(registry, page.lastKey(), PAGE)) {
+    SortedMap<String, PendingRoot> page = page("");
+    for (; !page.isEmpty(); page = page(page.lastKey())) {
       for (String key : page.keySet()) {
-        if (!key.startsWith(ROOT_KEY) || found.size() == max) {
+        if (found.size() == max) {
           return found;
         }
         Cid root = Cid.parse(key.substring(key.lastIndexOf(' ') + 1));
@@ -301,19 +299,15 @@ public final class Uploads implements AutoCloseable {
   }
 
   private void record(String key) {
-    RecordKind.SERVER.put(
-        registry,
-        key,
-        Json.document(
-            json -> json.beginObject().number("at", clock.instant().toEpochMilli()).endObject()));
+    PendingUploads.TABLE.put(registry, key, new PendingRoot(clock.instant()));
   }
 
-  private boolean isRecent(byte[] record) {
-    return !dateOf(record).plus(GRACE_PERIOD).isBefore(clock.instant());
+  private boolean isRecent(PendingRoot record) {
+    return !record.at().plus(GRACE_PERIOD).isBefore(clock.instant());
   }
 
-  private static Instant dateOf(byte[] record) {
-    return PendingUploads.dateOf(record);
+  private SortedMap<String, PendingRoot> page(String after) {
+    return PendingUploads.TABLE.list(registry, ROOT_KEY, after, PAGE);
   }
 
   private List<String> localPeers(String daemonId) {
@@ -351,14 +345,14 @@ public final class Uploads implements AutoCloseable {
 
   /// Processes each record once. A record that fails does not hold up the others.
   void round() {
-    SortedMap<String, byte[]> page = RecordKind.SERVER.list(registry, ROOT_KEY, PAGE);
+    SortedMap<String, PendingRoot> page = page("");
     if (page.isEmpty()) {
       return;
     }
     Round round = new Round(daemon.id());
     while (!page.isEmpty() && closing.getCount() > 0) {
       round.process(page);
-      page = RecordKind.SERVER.list(registry, page.lastKey(), PAGE);
+      page = page(page.lastKey());
     }
     round.finish();
   }
@@ -381,13 +375,13 @@ public final class Uploads implements AutoCloseable {
               .collect(Collectors.toMap(Peer::id, peer -> peer));
     }
 
-    void process(SortedMap<String, byte[]> page) {
+    void process(SortedMap<String, PendingRoot> page) {
       List<Cid> roots = subjects(page, ROOT_KEY).stream().map(Cid::parse).toList();
       List<@Nullable Pin> pins = PinBatches.abridged(store, roots);
       for (int i = 0; i < roots.size(); i++) {
         Cid root = roots.get(i);
         Pin pin = pins.get(i);
-        byte[] record = page.get(key(ROOT_KEY, daemonId, root));
+        PendingRoot record = page.get(key(ROOT_KEY, daemonId, root));
         if (pin != null && !pin.isReleased() && !inFlight.containsKey(root)) {
           decided.add(root);
         }
@@ -396,13 +390,13 @@ public final class Uploads implements AutoCloseable {
               if (mayRelease(root, pin, record)) {
                 release(root);
               } else if (record != null
-                  && dateOf(record).isAfter(clock.instant().plus(GRACE_PERIOD))) {
+                  && record.at().isAfter(clock.instant().plus(GRACE_PERIOD))) {
                 // The clock was set back, so the grace period starts again.
                 record(key(ROOT_KEY, daemonId, root));
               } else if (pin != null && !pin.isReleased() && record != null) {
                 keepAvailable(pin, record);
                 if (pin.status() == PinStatus.PINNED && !isAllocatedHere(pin)) {
-                  service.evidence().forMinimum(pin, dateOf(record));
+                  service.evidence().forMinimum(pin, record.at());
                 } else {
                   service.requestSyncs(pin);
                 }
@@ -411,7 +405,7 @@ public final class Uploads implements AutoCloseable {
       }
     }
 
-    private List<String> subjects(SortedMap<String, byte[]> page, String kind) {
+    private List<String> subjects(SortedMap<String, PendingRoot> page, String kind) {
       String prefix = key(kind, daemonId, "");
       return page.keySet().stream()
           .filter(key -> key.startsWith(prefix))
@@ -419,7 +413,7 @@ public final class Uploads implements AutoCloseable {
           .toList();
     }
 
-    private boolean mayRelease(Cid root, @Nullable Pin pin, byte @Nullable [] record) {
+    private boolean mayRelease(Cid root, @Nullable Pin pin, @Nullable PendingRoot record) {
       if (record == null || inFlight.containsKey(root)) {
         return false;
       }
@@ -431,7 +425,7 @@ public final class Uploads implements AutoCloseable {
           && livePeers(pin, PlacementStatus.QUEUED, PlacementStatus.PINNING).isEmpty()
           && (isAllocatedHere(pin)
               || Assessment.of(pin, peers.confirmations(), clock.instant())
-                  .hasSafeMinimum(dateOf(record)));
+                  .hasSafeMinimum(record.at()));
     }
 
     private List<Peer> livePeers(Pin pin, PlacementStatus... statuses) {
@@ -444,7 +438,7 @@ public final class Uploads implements AutoCloseable {
           .toList();
     }
 
-    private void keepAvailable(Pin pin, byte[] record) {
+    private void keepAvailable(Pin pin, PendingRoot record) {
       if (local.isEmpty()) {
         // Agents connect the peers' daemons to each other, but they do not know this one.
         fetching.addAll(
@@ -464,7 +458,7 @@ public final class Uploads implements AutoCloseable {
       try {
         Pin pin = store.pin(root);
         // The content may have been uploaded again in the meantime.
-        if (!mayRelease(root, pin, RecordKind.SERVER.get(registry, key))) {
+        if (!mayRelease(root, pin, PendingUploads.TABLE.get(registry, key))) {
           return;
         }
         TemporaryPin temporary = temporaryPin(root);
@@ -481,7 +475,7 @@ public final class Uploads implements AutoCloseable {
             service.narrow(root);
           }
         }
-        RecordKind.SERVER.remove(registry, key);
+        PendingUploads.TABLE.remove(registry, key);
         decided.remove(root);
       } finally {
         pinning.writeLock().unlock();

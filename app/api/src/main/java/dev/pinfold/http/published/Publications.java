@@ -3,23 +3,30 @@ package dev.pinfold.http.published;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.http.json.Json;
-import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.AsText;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Stores the definitions of the published pinsets. Thread-safe.
 public record Publications(Registry registry) {
   private static final int COUNT_MAX = 100;
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
+  private record Stored(@AsText @Nullable Integer owner, @Nullable String tag) {}
+
+  private static final RecordTable<Stored> TABLE =
+      RecordTable.of(RecordKind.PUBLICATIONS, Stored.class);
+
   /// Returns all publications, sorted by name.
   public List<Publication> all() {
     List<Publication> all = new ArrayList<>();
-    RecordKind.PUBLICATIONS.forEach(registry, (name, json) -> all.add(decode(name, json)));
+    TABLE.forEach(
+        registry, (name, stored) -> all.add(new Publication(name, stored.owner(), stored.tag())));
     return all;
   }
 
@@ -36,8 +43,8 @@ public record Publications(Registry registry) {
               "a pinset's name must consist of 1 to 64 letters, digits, '.', '_' or '-', and begin"
                   + " with a letter or digit"));
     }
-    if (RecordKind.PUBLICATIONS.get(registry, name) == null
-        && RecordKind.PUBLICATIONS.list(registry, "", COUNT_MAX).size() == COUNT_MAX) {
+    if (TABLE.get(registry, name) == null
+        && TABLE.list(registry, "", COUNT_MAX).size() == COUNT_MAX) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
@@ -45,14 +52,14 @@ public record Publications(Registry registry) {
                   "the maximum number of pinsets are published; remove one first")
               .with("allowed", COUNT_MAX));
     }
-    RecordKind.PUBLICATIONS.put(registry, name, encode(publication));
+    TABLE.put(registry, name, new Stored(publication.owner(), publication.tag()));
   }
 
   /// Removes a publication.
   ///
   /// @throws ProblemException `not_published`
   public void remove(String name) {
-    if (!NAME.matcher(name).matches() || !RecordKind.PUBLICATIONS.remove(registry, name)) {
+    if (!NAME.matcher(name).matches() || !TABLE.remove(registry, name)) {
       throw notPublished();
     }
   }
@@ -63,25 +70,5 @@ public record Publications(Registry registry) {
             Problem.Kind.NOT_FOUND,
             ErrorCodes.NOT_PUBLISHED,
             "no pinset is published under this name"));
-  }
-
-  private static byte[] encode(Publication publication) {
-    Integer owner = publication.owner();
-    return Json.document(
-        json ->
-            json.beginObject()
-                .text("owner", owner == null ? null : owner.toString())
-                .text("tag", publication.tag())
-                .endObject());
-  }
-
-  private static Publication decode(String name, byte[] json) {
-    JsonValue.JsonObject record = Json.parse(json).asObject();
-    JsonValue owner = record.optional("owner");
-    JsonValue tag = record.optional("tag");
-    return new Publication(
-        name,
-        owner == null ? null : Integer.valueOf(owner.asText()),
-        tag == null ? null : tag.asText());
   }
 }

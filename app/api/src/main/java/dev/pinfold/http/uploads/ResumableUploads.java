@@ -6,7 +6,6 @@ import dev.pinfold.http.cluster.UploadHandler;
 import dev.pinfold.http.form.Spool;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.quotas.UploadReservations;
-import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Services;
 import java.time.Duration;
@@ -428,8 +427,7 @@ public final class ResumableUploads implements AutoCloseable {
   /// Deletes the results of uploads and the signed URLs that have expired.
   public void sweepRecords() {
     new UploadUrls(services).sweep();
-    RecordKind.UPLOADS.forEach(
-        registry, (id, json) -> removeIfEnded(UploadRecord.decode(id, json)));
+    UploadRecord.forEach(registry, this::removeIfEnded);
   }
 
   /// Stops all work on uploads. Their files and records stay for the next start.

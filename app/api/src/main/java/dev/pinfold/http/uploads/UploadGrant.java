@@ -1,11 +1,9 @@
 package dev.pinfold.http.uploads;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
-import dev.pinfold.http.json.JsonValue;
-import dev.pinfold.http.json.JsonValue.JsonObject;
-import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import java.util.Objects;
@@ -20,7 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// @param query see [UploadSettings#parse]
 /// @param limits the limits of the creator's token
 record UploadGrant(
-    int owner, String caller, boolean confined, String token, String query, TokenLimits limits) {
+    int owner,
+    String caller,
+    @JsonProperty(required = true) boolean confined,
+    @JsonProperty(required = true) String token,
+    String query,
+    TokenLimits limits) {
 
   static UploadGrant of(Principal creator, Owner owner, String query) {
     String token = Objects.requireNonNullElse(creator.tokenHash(), "");
@@ -52,25 +55,5 @@ record UploadGrant(
       throw UploadErrors.revoked();
     }
     return found;
-  }
-
-  void write(JsonWriter json) {
-    json.number("owner", owner)
-        .text("caller", caller)
-        .bool("confined", confined)
-        .text("token", token)
-        .text("query", query)
-        .text("limits", limits.suffix());
-  }
-
-  static UploadGrant read(JsonObject json) {
-    JsonValue limits = json.optional("limits");
-    return new UploadGrant(
-        (int) json.required("owner").asLong(),
-        json.required("caller").asText(),
-        json.required("confined").asBool(),
-        json.required("token").asText(),
-        json.required("query").asText(),
-        TokenLimits.of(limits == null ? null : limits.asText()));
   }
 }

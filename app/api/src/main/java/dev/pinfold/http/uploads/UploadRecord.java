@@ -1,19 +1,20 @@
 package dev.pinfold.http.uploads;
 
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.pinfold.http.cluster.UploadHandler.Root;
 import dev.pinfold.http.error.Failure;
-import dev.pinfold.http.json.Json;
-import dev.pinfold.http.json.JsonValue;
-import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.http.json.JsonWriter;
-import dev.pinfold.model.Cid;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,25 @@ record UploadRecord(
   /// Only prevents a second use of a signed URL.
   record Ended() implements State {}
 
+  /// The stored form. `since`, `roots` and `error` are the components of the state.
+  private record Stored(
+      @JsonUnwrapped UploadGrant grant,
+      String secret,
+      long length,
+      String metadata,
+      String part,
+      Instant expires,
+      @Nullable Instant missingSince,
+      String state,
+      @Nullable Instant since,
+      @Nullable List<Root> roots,
+      @Nullable StoredFailure error) {}
+
+  private record StoredFailure(
+      int status, String code, String title, Map<String, Object> details) {}
+
+  private static final RecordTable<Stored> TABLE = RecordTable.of(RecordKind.UPLOADS, Stored.class);
+
   /// Returns whether the upload has a file and a reservation.
   boolean isOpen() {
     return state instanceof Receiving || state instanceof Pinning;
@@ -77,14 +97,17 @@ record UploadRecord(
   }
 
   static @Nullable UploadRecord find(Registry registry, String id) {
-    byte[] json = RecordKind.UPLOADS.get(registry, id);
-    return json == null ? null : decode(id, json);
+    Stored stored = TABLE.get(registry, id);
+    return stored == null ? null : of(id, stored);
+  }
+
+  static void forEach(Registry registry, Consumer<UploadRecord> action) {
+    TABLE.forEach(registry, (id, stored) -> action.accept(of(id, stored)));
   }
 
   /// Stores this record, and returns false if the ID already has another one.
   boolean insert(Registry registry) {
-    byte[] json = RecordKind.UPLOADS.update(registry, id, old -> old == null ? encode() : old);
-    return json != null && decode(id, json).secret().equals(secret);
+    return TABLE.putIfAbsent(registry, id, toStored()).secret().equals(secret);
   }
 
   /// Changes a record atomically, if it exists.
@@ -92,50 +115,42 @@ record UploadRecord(
   /// @param change returns null to delete the record; it may run more than once
   static @Nullable UploadRecord update(
       Registry registry, String id, Function<UploadRecord, @Nullable UploadRecord> change) {
-    byte[] json =
-        RecordKind.UPLOADS.update(
+    Stored stored =
+        TABLE.update(
             registry,
             id,
             old -> {
-              UploadRecord changed = old == null ? null : change.apply(decode(id, old));
-              return changed == null ? null : changed.encode();
+              UploadRecord changed = old == null ? null : change.apply(of(id, old));
+              return changed == null ? null : changed.toStored();
             });
-    return json == null ? null : decode(id, json);
+    return stored == null ? null : of(id, stored);
   }
 
-  private byte[] encode() {
-    return Json.document(
-        json -> {
-          grant.write(json.beginObject());
-          json.text("secret", secret)
-              .number("length", length)
-              .text("metadata", metadata)
-              .text("part", part)
-              .number("expires", expires.toEpochMilli());
-          if (missingSince != null) {
-            json.number("missing_since", missingSince.toEpochMilli());
-          }
-          switch (state) {
-            case Receiving _ -> json.text("state", "receiving");
-            case Pinning(Instant since, List<Root> roots) ->
-                write(roots, json.text("state", "pinning").number("since", since.toEpochMilli()));
-            case Complete(List<Root> roots) -> write(roots, json.text("state", "complete"));
-            case Failed(Failure failure) -> write(failure, json.text("state", "failed"));
-            case Ended _ -> json.text("state", "ended");
-          }
-          json.endObject();
-        });
+  private Stored toStored() {
+    return switch (state) {
+      case Receiving _ -> toStored("receiving", null, null, null);
+      case Pinning(Instant since, List<Root> roots) -> toStored("pinning", since, roots, null);
+      case Complete(List<Root> roots) -> toStored("complete", null, roots, null);
+      case Failed(Failure failure) -> {
+        Map<String, Object> details = new LinkedHashMap<>(failure.details());
+        details.replaceAll((_, value) -> String.valueOf(value));
+        yield toStored(
+            "failed",
+            null,
+            null,
+            new StoredFailure(failure.status(), failure.code(), failure.message(), details));
+      }
+      case Ended _ -> toStored("ended", null, null, null);
+    };
   }
 
-  private static void write(List<Root> roots, JsonWriter json) {
-    json.beginArray("roots");
-    roots.forEach(
-        root ->
-            json.beginObject()
-                .text("cid", root.cid().toString())
-                .text("file", root.file())
-                .endObject());
-    json.endArray();
+  private Stored toStored(
+      String name,
+      @Nullable Instant since,
+      @Nullable List<Root> roots,
+      @Nullable StoredFailure error) {
+    return new Stored(
+        grant, secret, length, metadata, part, expires, missingSince, name, since, roots, error);
   }
 
   /// Writes the field `error`.
@@ -149,51 +164,28 @@ record UploadRecord(
     json.endObject().endObject();
   }
 
-  static UploadRecord decode(String id, byte[] record) {
-    JsonObject json = Json.parse(record).asObject();
-    JsonValue missing = json.optional("missing_since");
+  private static UploadRecord of(String id, Stored stored) {
+    State state =
+        switch (stored.state) {
+          case "receiving" -> new Receiving();
+          case "pinning" -> new Pinning(requireNonNull(stored.since), requireNonNull(stored.roots));
+          case "complete" -> new Complete(requireNonNull(stored.roots));
+          case "failed" -> {
+            StoredFailure error = requireNonNull(stored.error);
+            yield new Failed(
+                new Failure(error.status, error.code, error.title, error.details, List.of()));
+          }
+          default -> new Ended();
+        };
     return new UploadRecord(
         id,
-        UploadGrant.read(json),
-        json.required("secret").asText(),
-        json.required("length").asLong(),
-        json.required("metadata").asText(),
-        json.required("part").asText(),
-        time(json.required("expires")),
-        missing == null ? null : time(missing),
-        switch (json.required("state").asText()) {
-          case "receiving" -> new Receiving();
-          case "pinning" -> new Pinning(time(json.required("since")), roots(json));
-          case "complete" -> new Complete(roots(json));
-          case "failed" -> new Failed(failure(json.required("error").asObject()));
-          default -> new Ended();
-        });
-  }
-
-  private static Instant time(JsonValue millis) {
-    return Instant.ofEpochMilli(millis.asLong());
-  }
-
-  private static List<Root> roots(JsonObject json) {
-    return json.required("roots").asElements().stream()
-        .map(JsonValue::asObject)
-        .map(
-            root ->
-                new Root(Cid.parse(root.required("cid").asText()), root.required("file").asText()))
-        .toList();
-  }
-
-  private static Failure failure(JsonObject json) {
-    Map<String, Object> details = new LinkedHashMap<>();
-    json.required("details")
-        .asObject()
-        .members()
-        .forEach((key, value) -> details.put(key, value.asText()));
-    return new Failure(
-        (int) json.required("status").asLong(),
-        json.required("code").asText(),
-        json.required("title").asText(),
-        details,
-        List.of());
+        stored.grant,
+        stored.secret,
+        stored.length,
+        stored.metadata,
+        stored.part,
+        stored.expires,
+        stored.missingSince,
+        state);
   }
 }

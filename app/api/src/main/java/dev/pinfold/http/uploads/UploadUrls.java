@@ -1,14 +1,13 @@
 package dev.pinfold.http.uploads;
 
-import dev.pinfold.http.json.Json;
-import dev.pinfold.http.json.JsonValue.JsonObject;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.service.Services;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,12 +19,15 @@ final class UploadUrls {
 
   static final int PER_OWNER_MAX = 1_000;
 
-  private static final int PAGE = 100;
-
   /// The owner's number, the expiry in seconds, and random digits.
   private static final Pattern SECRET = Pattern.compile("(\\d{1,10})-(\\d{1,12})-[0-9a-f]{32}");
 
   record Url(String id, UploadGrant grant, long bytesMax, Instant expires) {}
+
+  private record Stored(@JsonUnwrapped UploadGrant grant, long bytesMax, Instant expires) {}
+
+  private static final RecordTable<Stored> URLS =
+      RecordTable.of(RecordKind.UPLOAD_URLS, Stored.class);
 
   private final Services services;
   private final Registry registry;
@@ -37,7 +39,8 @@ final class UploadUrls {
 
   /// Stores a URL, and returns its secret.
   String create(UploadGrant grant, long bytesMax, Instant expires) {
-    Map<String, byte[]> existing = ofOwner(grant.owner());
+    Map<String, Stored> existing = new HashMap<>();
+    URLS.forEach(registry, grant.owner() + "-", existing::put);
     if (existing.size() >= PER_OWNER_MAX) {
       existing.entrySet().removeIf(url -> removeIfEnded(url.getKey(), url.getValue()));
     }
@@ -45,31 +48,11 @@ final class UploadUrls {
       throw UploadErrors.tooMany("unused upload URLs", PER_OWNER_MAX);
     }
     String secret = grant.owner() + "-" + expires.getEpochSecond() + "-" + UploadSecrets.random();
-    RecordKind.UPLOAD_URLS.put(
+    URLS.put(
         registry,
         grant.owner() + "-" + UploadSecrets.hash(secret),
-        Json.document(
-            json -> {
-              grant.write(json.beginObject());
-              json.number("bytes_max", bytesMax)
-                  .number("expires", expires.toEpochMilli())
-                  .endObject();
-            }));
+        new Stored(grant, bytesMax, expires));
     return secret;
-  }
-
-  private Map<String, byte[]> ofOwner(int owner) {
-    String prefix = owner + "-";
-    Map<String, byte[]> found = new HashMap<>();
-    for (String after = prefix; ; ) {
-      SortedMap<String, byte[]> page = RecordKind.UPLOAD_URLS.list(registry, after, PAGE);
-      found.putAll(page);
-      if (page.size() < PAGE || !page.lastKey().startsWith(prefix)) {
-        found.keySet().removeIf(id -> !id.startsWith(prefix));
-        return found;
-      }
-      after = page.lastKey();
-    }
   }
 
   /// Returns the URL with this secret.
@@ -81,7 +64,7 @@ final class UploadUrls {
       throw UploadErrors.notFound();
     }
     String id = parts.group(1) + "-" + UploadSecrets.hash(secret);
-    byte[] json = RecordKind.UPLOAD_URLS.get(registry, id);
+    Stored url = URLS.get(registry, id);
     if (RecordKind.UPLOADS.get(registry, id) != null) {
       throw UploadErrors.used();
     }
@@ -89,26 +72,26 @@ final class UploadUrls {
     if (Long.parseLong(parts.group(2)) <= services.clock().instant().getEpochSecond()) {
       throw UploadErrors.expired();
     }
-    if (json == null) {
+    if (url == null) {
       throw UploadErrors.notFound();
     }
-    Url url = decode(id, json);
+
     url.grant().requireOwner(services.owners());
-    return url;
+    return new Url(id, url.grant(), url.bytesMax(), url.expires());
   }
 
   /// Deletes a URL that has been used.
   void remove(String id) {
-    RecordKind.UPLOAD_URLS.remove(registry, id);
+    URLS.remove(registry, id);
   }
 
   /// Deletes the URLs that have expired or lost their token.
   void sweep() {
-    RecordKind.UPLOAD_URLS.forEach(registry, this::removeIfEnded);
+    URLS.forEach(registry, this::removeIfEnded);
   }
 
-  private boolean removeIfEnded(String id, byte[] json) {
-    Url url = decode(id, json);
+  private boolean removeIfEnded(String id, Stored url) {
+
     boolean ended =
         services.confirmedClock().hasPassed(url.expires())
             || url.grant().findOwner(services.owners()) == null;
@@ -116,14 +99,5 @@ final class UploadUrls {
       remove(id);
     }
     return ended;
-  }
-
-  private static Url decode(String id, byte[] record) {
-    JsonObject json = Json.parse(record).asObject();
-    return new Url(
-        id,
-        UploadGrant.read(json),
-        json.required("bytes_max").asLong(),
-        Instant.ofEpochMilli(json.required("expires").asLong()));
   }
 }

@@ -1,15 +1,14 @@
 package dev.pinfold.node.denylist;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /// Keeps the [Baseline] of each denylist file in the store, so that a truncation is also detected
 /// after a restart or failover. Not thread-safe.
@@ -17,31 +16,30 @@ final class StoredBaselines {
 
   private static final String ID = "denylist";
 
+  private record Stored(@JsonValue Map<String, Baseline> files) {}
+
+  private static final RecordTable<Stored> TABLE = RecordTable.of(RecordKind.SERVER, Stored.class);
+
   private final Registry registry;
   private final List<Path> paths;
-  private ObjectNode stored;
+  private Map<String, Baseline> stored;
 
   StoredBaselines(Registry registry, List<Path> paths) {
     this.registry = registry;
     this.paths = paths;
-    this.stored = RecordJson.readOrEmpty(RecordKind.SERVER.get(registry, ID));
+    this.stored = TABLE.getOrDefault(registry, ID).files();
   }
 
   Baseline get(Path path) {
-    JsonNode file = stored.path(key(path));
-    return new Baseline(file.path("rules").asInt(), file.path("last_rule").asInt());
+    return stored.getOrDefault(key(path), Baseline.NONE);
   }
 
   /// Writes the baselines if they have changed.
   void save(Map<Path, Baseline> baselines) {
-    ObjectNode next = JsonNodeFactory.instance.objectNode();
-    baselines.forEach(
-        (path, baseline) ->
-            next.putObject(key(path))
-                .put("rules", baseline.rules())
-                .put("last_rule", baseline.lastRule()));
+    Map<String, Baseline> next = new TreeMap<>();
+    baselines.forEach((path, baseline) -> next.put(key(path), baseline));
     if (!next.equals(stored)) {
-      RecordKind.SERVER.put(registry, ID, RecordJson.write(next));
+      TABLE.put(registry, ID, new Stored(next));
       stored = next;
     }
   }

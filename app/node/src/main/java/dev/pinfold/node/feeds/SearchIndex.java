@@ -1,7 +1,5 @@
 package dev.pinfold.node.feeds;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Seldom;
@@ -18,7 +16,9 @@ import dev.pinfold.node.store.Store;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestIndex;
 import dev.pinfold.pins.move.Serving;
+import dev.pinfold.pins.records.Marker;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +45,8 @@ public final class SearchIndex {
 
   /// A larger index needs so much disk space that the operator must enable it explicitly.
   private static final long UNASKED_MAX = 100_000_000;
+
+  private static final RecordTable<Marker> MARK = RecordTable.of(RecordKind.SERVER, Marker.class);
 
   private static final String IN_USE = "search-index";
   private static final Duration POLL = Duration.ofSeconds(5);
@@ -107,16 +109,16 @@ public final class SearchIndex {
   }
 
   private void recordUse(Registry registry) {
-    boolean recorded = RecordKind.SERVER.get(registry, IN_USE) != null;
+    boolean recorded = MARK.contains(registry, IN_USE);
     if (!recorded && open != null) {
-      RecordKind.SERVER.put(registry, IN_USE, "{}".getBytes(UTF_8));
+      MARK.put(registry, IN_USE, new Marker());
     } else if (recorded && mode == FeedsConfig.Index.NEVER) {
-      RecordKind.SERVER.remove(registry, IN_USE);
+      MARK.remove(registry, IN_USE);
     }
   }
 
   private void openIfInUse(Registry registry) {
-    if (open == null && RecordKind.SERVER.get(registry, IN_USE) != null) {
+    if (open == null && MARK.contains(registry, IN_USE)) {
       open(false);
     }
   }

@@ -7,12 +7,12 @@ import dev.pinfold.model.Multihash;
 import dev.pinfold.model.PeerId;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 
 /// The server's peer ID, which IPFS Cluster clients expect. It is generated once and stored. It has
 /// the form of an Ed25519 key, but no private key exists because the server does not use libp2p.
@@ -25,25 +25,19 @@ public final class Identity {
 
   private static final int KEY_BYTES = 32;
 
+  private record Stored(String id) {}
+
+  private static final RecordTable<Stored> TABLE = RecordTable.of(RecordKind.SERVER, Stored.class);
+
   private Identity() {}
 
   /// Returns the identity of a store, and creates it on the first call.
   public static ServerIdentity of(Registry registry, SecureRandom random) {
-    byte[] kept = RecordKind.SERVER.get(registry, ID);
-    if (kept == null) {
-      kept =
-          RecordKind.SERVER.update(
-              registry,
-              ID,
-              before ->
-                  before == null
-                      ? ("{\"id\":\"" + draw(random) + "\"}").getBytes(StandardCharsets.UTF_8)
-                      : before);
+    Stored stored = TABLE.get(registry, ID);
+    if (stored == null) {
+      stored = TABLE.putIfAbsent(registry, ID, new Stored(draw(random).toString()));
     }
-    String json = new String(Objects.requireNonNull(kept), StandardCharsets.UTF_8);
-    int start = json.indexOf(":\"") + 2;
-    String id = json.substring(start, json.indexOf('"', start));
-    return new ServerIdentity(id, "pinfold", List.of());
+    return new ServerIdentity(stored.id(), "pinfold", List.of());
   }
 
   private static PeerId draw(SecureRandom random) {

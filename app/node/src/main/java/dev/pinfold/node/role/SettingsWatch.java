@@ -1,13 +1,11 @@
 package dev.pinfold.node.role;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.AuditLog;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,7 +20,10 @@ public final class SettingsWatch {
   private static final String CALLER = "configuration";
   private static final String REQUEST = "start";
   private static final String DEFAULT = "default";
-  private static final JsonMapper JSON = new JsonMapper();
+
+  private record Stored(@JsonValue Map<String, String> settings) {}
+
+  private static final RecordTable<Stored> TABLE = RecordTable.of(RecordKind.SERVER, Stored.class);
 
   private SettingsWatch() {}
 
@@ -32,19 +33,12 @@ public final class SettingsWatch {
   static void look(
       Map<String, String> settings, @Nullable String member, Registry registry, AuditLog audit) {
     String id = member == null ? ID : ID + "-" + member;
-    try {
-      byte[] last = RecordKind.SERVER.get(registry, id);
-      byte[] now = JSON.writeValueAsBytes(new TreeMap<>(settings));
-      RecordKind.SERVER.put(registry, id, now);
-      if (last != null) {
-        List<String> changes = changes(JSON.readValue(last, new TypeReference<>() {}), settings);
-        if (!changes.isEmpty()) {
-          audit.add(
-              AuditEvent.Kind.SETTINGS_CHANGED, CALLER, REQUEST, null, String.join(", ", changes));
-        }
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    Stored last = TABLE.get(registry, id);
+    TABLE.put(registry, id, new Stored(new TreeMap<>(settings)));
+    List<String> changes = last == null ? List.of() : changes(last.settings(), settings);
+    if (!changes.isEmpty()) {
+      audit.add(
+          AuditEvent.Kind.SETTINGS_CHANGED, CALLER, REQUEST, null, String.join(", ", changes));
     }
   }
 

@@ -2,7 +2,6 @@ package dev.pinfold.node.webhooks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.pinfold.backup.Seal;
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.ErrorCodes;
@@ -14,8 +13,8 @@ import dev.pinfold.feeds.webhooks.SecretCipher;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +53,11 @@ final class WebhookKeys implements SecretCipher {
   /// @param obstacle why nothing may be encrypted, or null
   private record State(
       Map<String, Seal> keys, @Nullable String current, @Nullable String obstacle) {}
+
+  private record Agreement(String digest) {}
+
+  private static final RecordTable<Agreement> TABLE =
+      RecordTable.of(RecordKind.WEBHOOK_STATE, Agreement.class);
 
   private final NodeConfig config;
   private final Registry registry;
@@ -127,19 +131,14 @@ final class WebhookKeys implements SecretCipher {
             + " as their webhooks.key-file: "
             + String.join(", ", lacking);
       }
-      RecordKind.WEBHOOK_STATE.put(
-          registry,
-          AGREEMENT,
-          RecordJson.write(JsonNodeFactory.instance.objectNode().put("digest", digest)));
+      TABLE.put(registry, AGREEMENT, new Agreement(digest));
     }
     agreed = digest;
     return null;
   }
 
   private String storedAgreement() {
-    return RecordJson.readOrEmpty(RecordKind.WEBHOOK_STATE.get(registry, AGREEMENT))
-        .path("digest")
-        .asText();
+    return TABLE.getOrDefault(registry, AGREEMENT).digest();
   }
 
   @Override

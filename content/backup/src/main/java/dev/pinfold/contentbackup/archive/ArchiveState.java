@@ -1,11 +1,11 @@
 package dev.pinfold.contentbackup.archive;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Clock;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -44,10 +44,11 @@ final class ArchiveState {
   }
 
   /// The progress of the maintenance. A new holder of the lease resumes from it.
+  @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
   static final class Progress {
     /// The location and the restore id for which the index was built.
-    String location;
-    String restore;
+    String location = "";
+    String restore = "";
 
     boolean ready;
     long generation;
@@ -61,32 +62,17 @@ final class ArchiveState {
     @Nullable String reviewed;
 
     /// The last pack that was sampled.
-    String sampled;
-
-    private Progress(JsonNode json) {
-      location = json.path("location").asText();
-      restore = json.path("restore").asText();
-      ready = json.path("ready").asBoolean();
-      generation = json.path("generation").asLong();
-      syncRequested = json.path("sync_requested").asBoolean();
-      reviewRequested = json.path("review_requested").asBoolean();
-      retentionFloor = json.path("retention_floor").asLong();
-      reviewed = json.path("reviewed").textValue();
-      sampled = json.path("sampled").asText();
-    }
-
-    private void write(ObjectNode json) {
-      json.put("location", location)
-          .put("restore", restore)
-          .put("ready", ready)
-          .put("generation", generation)
-          .put("sync_requested", syncRequested)
-          .put("review_requested", reviewRequested)
-          .put("retention_floor", retentionFloor)
-          .put("reviewed", reviewed)
-          .put("sampled", sampled);
-    }
+    String sampled = "";
   }
+
+  private record Items(List<String> items) {}
+
+  private static final RecordTable<Progress> PROGRESS_TABLE =
+      RecordTable.of(RecordKind.CONTENT_ARCHIVE, Progress.class);
+  private static final RecordTable<Totals> TOTALS_TABLE =
+      RecordTable.of(RecordKind.CONTENT_ARCHIVE, Totals.class);
+  private static final RecordTable<Items> LISTS =
+      RecordTable.of(RecordKind.CONTENT_ARCHIVE, Items.class);
 
   private final Registry registry;
   private final Clock clock;
@@ -96,17 +82,21 @@ final class ArchiveState {
     this.clock = clock;
   }
 
+  Registry registry() {
+    return registry;
+  }
+
   Progress progress() {
-    return new Progress(read(PROGRESS));
+    return PROGRESS_TABLE.getOrDefault(registry, PROGRESS);
   }
 
   void changeProgress(Consumer<Progress> change) {
-    edit(
+    PROGRESS_TABLE.edit(
+        registry,
         PROGRESS,
-        json -> {
-          Progress progress = new Progress(json);
+        progress -> {
           change.accept(progress);
-          progress.write(json);
+          return progress;
         });
   }
 
@@ -117,21 +107,15 @@ final class ArchiveState {
   }
 
   Totals totals() {
-    return Totals.read(read(TOTALS));
+    return TOTALS_TABLE.getOrDefault(registry, TOTALS);
   }
 
   void changeTotals(UnaryOperator<Totals> change) {
-    edit(TOTALS, json -> change.apply(Totals.read(json)).write(json));
+    TOTALS_TABLE.edit(registry, TOTALS, change);
   }
 
   SequencedSet<String> items(WorkList list) {
-    return items(read(list.id));
-  }
-
-  private static SequencedSet<String> items(JsonNode json) {
-    SequencedSet<String> items = new LinkedHashSet<>();
-    json.path("items").forEach(item -> items.add(item.asText()));
-    return items;
+    return new LinkedHashSet<>(LISTS.getOrDefault(registry, list.id).items());
   }
 
   /// Adds items. If they do not fit, it requests the full pass that finds them again.
@@ -155,15 +139,17 @@ final class ArchiveState {
   }
 
   private Set<String> change(WorkList list, Consumer<Set<String>> change) {
-    return items(
-        edit(
-            list.id,
-            json -> {
-              Set<String> items = items(json);
-              change.accept(items);
-              ArrayNode stored = json.putArray("items");
-              items.stream().limit(LIST_MAX).forEach(stored::add);
-            }));
+    return Set.copyOf(
+        LISTS
+            .edit(
+                registry,
+                list.id,
+                old -> {
+                  Set<String> items = new LinkedHashSet<>(old.items());
+                  change.accept(items);
+                  return new Items(items.stream().limit(LIST_MAX).toList());
+                })
+            .items());
   }
 
   ObjectNode read(String id) {

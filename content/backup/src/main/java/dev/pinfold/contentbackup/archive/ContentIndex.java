@@ -1,14 +1,13 @@
 package dev.pinfold.contentbackup.archive;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.pinfold.contentbackup.archive.ArchiveState.WorkList;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.service.Services;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,7 +30,16 @@ final class ContentIndex {
   private static final int CACHED_MANIFESTS = 8;
 
   /// @param indexed whether all of the pack's pins have their records, and count in the totals
-  record Pack(String id, Totals totals, boolean indexed) {}
+  record Pack(String id, @JsonUnwrapped Totals totals, boolean indexed) {}
+
+  private record ManifestText(String text) {}
+
+  private static final RecordTable<IndexRecord.Stored> INDEX =
+      RecordTable.of(RecordKind.CONTENT_INDEX, IndexRecord.Stored.class);
+  private static final RecordTable<Pack> PACKS =
+      RecordTable.of(RecordKind.CONTENT_PACKS, Pack.class);
+  private static final RecordTable<ManifestText> MANIFESTS =
+      RecordTable.of(RecordKind.CONTENT_MANIFESTS, ManifestText.class);
 
   private final Services services;
   private final Registry registry;
@@ -51,42 +59,29 @@ final class ContentIndex {
   }
 
   IndexRecord get(Cid cid) {
-    return IndexRecord.decode(
-        RecordKind.CONTENT_INDEX.get(registry, CidVersions.v1(cid).toString()));
+    return IndexRecord.of(INDEX.get(registry, CidVersions.v1(cid).toString()));
   }
 
   IndexRecord change(Cid cid, UnaryOperator<IndexRecord> change) {
-    return IndexRecord.decode(
-        RecordKind.CONTENT_INDEX.update(
+    return IndexRecord.of(
+        INDEX.update(
             registry,
             CidVersions.v1(cid).toString(),
-            stored -> change.apply(IndexRecord.decode(stored)).encode()));
+            stored -> change.apply(IndexRecord.of(stored)).toStored()));
   }
 
   /// Returns packs in the order of their ids.
   List<Pack> packs(String after, int max) {
-    return RecordKind.CONTENT_PACKS.list(registry, after, max).values().stream()
-        .map(RecordJson::read)
-        .map(
-            json ->
-                new Pack(
-                    json.path("id").asText(), Totals.read(json), json.path("indexed").asBoolean()))
-        .toList();
+    return List.copyOf(PACKS.list(registry, after, max).values());
   }
 
   boolean isIndexed(String pack) {
-    return RecordJson.readOrEmpty(RecordKind.CONTENT_PACKS.get(registry, pack))
-        .path("indexed")
-        .asBoolean();
+    return PACKS.getOrDefault(registry, pack).indexed();
   }
 
   /// Returns the manifest of a pack, or null if the pack is not in the index.
   @Nullable Manifest manifest(String pack) {
-    return Manifest.parse(
-        pack,
-        RecordJson.readOrEmpty(RecordKind.CONTENT_MANIFESTS.get(registry, pack))
-            .path("text")
-            .asText());
+    return Manifest.parse(pack, MANIFESTS.getOrDefault(registry, pack).text());
   }
 
   /// Returns the manifest of a pack that may have been removed since, or null.
@@ -111,10 +106,7 @@ final class ContentIndex {
   void add(Manifest manifest) {
     String pack = manifest.pack();
     setIndexed(manifest, false);
-    RecordKind.CONTENT_MANIFESTS.put(
-        registry,
-        pack,
-        RecordJson.write(JsonNodeFactory.instance.objectNode().put("text", manifest.text())));
+    MANIFESTS.put(registry, pack, new ManifestText(manifest.text()));
     Set<String> due = new ConcurrentSkipListSet<>();
     Tasks.forEach(
         executor,
@@ -142,21 +134,19 @@ final class ContentIndex {
 
   void forget(String pack) {
     state.remove(WorkList.DAMAGED, List.of(pack));
-    RecordKind.CONTENT_MANIFESTS.remove(registry, pack);
-    RecordKind.CONTENT_PACKS.remove(registry, pack);
+    MANIFESTS.remove(registry, pack);
+    PACKS.remove(registry, pack);
   }
 
   private void setIndexed(Manifest manifest, boolean indexed) {
     Totals size = Totals.of(manifest);
     AtomicBoolean before = new AtomicBoolean();
-    RecordKind.CONTENT_PACKS.update(
+    PACKS.edit(
         registry,
         manifest.pack(),
-        stored -> {
-          ObjectNode json = RecordJson.readOrEmpty(stored);
-          before.set(json.path("indexed").asBoolean());
-          return RecordJson.write(
-              size.write(json.put("id", manifest.pack()).put("indexed", indexed)));
+        old -> {
+          before.set(old.indexed());
+          return new Pack(manifest.pack(), size, indexed);
         });
     if (before.get() != indexed) {
       state.changeTotals(totals -> indexed ? totals.plus(size) : totals.minus(size));

@@ -1,14 +1,8 @@
 package dev.pinfold.contentbackup.archive;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.model.PinMode;
-import dev.pinfold.pins.records.RecordJson;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -72,49 +66,32 @@ record IndexRecord(
         : new IndexRecord(copies, unpinned, owners == null ? added : owners.with(added));
   }
 
-  static IndexRecord decode(byte @Nullable [] stored) {
-    ObjectNode json = RecordJson.readOrEmpty(stored);
-    List<ArchivedPin> copies = new ArrayList<>();
-    for (JsonNode copy : json.path("copies")) {
-      copies.add(
-          new ArchivedPin(
-              copy.path("pack").asText(),
-              PinMode.of(copy.path("mode").asText()),
-              copy.path("bytes").asLong(),
-              copy.path("segments").asInt(),
-              Instant.ofEpochMilli(copy.path("stored").asLong()),
-              copy.path("damaged").asBoolean()));
-    }
-    return new IndexRecord(
-        copies,
-        json.has("unpinned")
-            ? new Unpinned(json.path("unpinned").asLong(), json.path("event").asLong())
-            : null,
-        json.has("owners") ? ContentOwners.parse(json.path("owners").asText()) : null);
+  /// The stored form.
+  record Stored(
+      List<ArchivedPin> copies,
+      @Nullable Long unpinned,
+      @Nullable Long event,
+      @Nullable String owners) {}
+
+  static IndexRecord of(@Nullable Stored stored) {
+    return stored == null
+        ? new IndexRecord(List.of(), null, null)
+        : new IndexRecord(
+            stored.copies,
+            stored.unpinned == null
+                ? null
+                : new Unpinned(stored.unpinned, Objects.requireNonNullElse(stored.event, 0L)),
+            stored.owners == null ? null : ContentOwners.parse(stored.owners));
   }
 
   /// Returns null for a record without copies, which deletes it.
-  byte @Nullable [] encode() {
-    if (copies.isEmpty()) {
-      return null;
-    }
-    ObjectNode json = JsonNodeFactory.instance.objectNode();
-    ArrayNode list = json.putArray("copies");
-    for (ArchivedPin copy : copies) {
-      list.addObject()
-          .put("pack", copy.pack())
-          .put("mode", copy.mode().word())
-          .put("bytes", copy.bytes())
-          .put("segments", copy.segments())
-          .put("stored", copy.stored().toEpochMilli())
-          .put("damaged", copy.damaged());
-    }
-    if (unpinned != null) {
-      json.put("unpinned", unpinned.since()).put("event", unpinned.event());
-    }
-    if (owners != null) {
-      json.put("owners", owners.text());
-    }
-    return RecordJson.write(json);
+  @Nullable Stored toStored() {
+    return copies.isEmpty()
+        ? null
+        : new Stored(
+            copies,
+            unpinned == null ? null : unpinned.since,
+            unpinned == null ? null : unpinned.event,
+            owners == null ? null : owners.text());
   }
 }

@@ -1,10 +1,11 @@
 package dev.pinfold.contentbackup.archive;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
@@ -18,6 +19,14 @@ final class Orphans {
   private static final String ID = "orphans";
   private static final Duration WAIT_MIN = Duration.ofDays(1);
 
+  /// @param since the retention time at which the pack was first seen with these objects
+  private record Orphan(String pack, int objects, long since) {}
+
+  private record Stored(List<Orphan> packs) {}
+
+  private static final RecordTable<Stored> TABLE =
+      RecordTable.of(RecordKind.CONTENT_ARCHIVE, Stored.class);
+
   private final ArchiveParts parts;
 
   Orphans(ArchiveParts parts) {
@@ -30,20 +39,19 @@ final class Orphans {
   /// @param now the retention time at the start of the listing
   void collect(SortedMap<String, Integer> found, long now) {
     long wait = Math.max(WAIT_MIN.toMillis(), parts.options().keep().toMillis());
-    JsonNode before = parts.state().read(ID).path("packs");
+    List<Orphan> before = TABLE.getOrDefault(parts.state().registry(), ID).packs();
     Map<String, Long> since = new HashMap<>();
-    for (JsonNode orphan : before) {
-      String pack = orphan.path("pack").asText();
-      if (found.getOrDefault(pack, -1) == orphan.path("objects").asInt()) {
-        since.put(pack, orphan.path("since").asLong());
+    for (Orphan orphan : before) {
+      if (found.getOrDefault(orphan.pack, -1) == orphan.objects) {
+        since.put(orphan.pack, orphan.since);
       }
     }
-    ArrayNode waiting = JsonNodeFactory.instance.arrayNode();
+    List<Orphan> waiting = new ArrayList<>();
     found.forEach(
         (pack, objects) -> {
           long start = since.getOrDefault(pack, now);
           if (now - start < wait) {
-            waiting.addObject().put("pack", pack).put("objects", objects).put("since", start);
+            waiting.add(new Orphan(pack, objects, start));
           } else if (parts.store().manifest(pack) == null) {
             parts.ownership().requireDeletion();
             parts.store().delete(pack, objects);
@@ -51,7 +59,7 @@ final class Orphans {
           }
         });
     if (!before.isEmpty() || !waiting.isEmpty()) {
-      parts.state().edit(ID, json -> json.set("packs", waiting));
+      TABLE.edit(parts.state().registry(), ID, _ -> new Stored(waiting));
     }
   }
 }

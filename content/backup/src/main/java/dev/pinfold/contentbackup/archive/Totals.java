@@ -1,8 +1,5 @@
 package dev.pinfold.contentbackup.archive;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
 /// The size of one pack or of many.
 record Totals(long pins, long bytes, long objects) {
 
@@ -10,15 +7,6 @@ record Totals(long pins, long bytes, long objects) {
 
   static Totals of(Manifest manifest) {
     return new Totals(manifest.entries().size(), manifest.bytes(), manifest.objects());
-  }
-
-  static Totals read(JsonNode json) {
-    return new Totals(
-        json.path("pins").asLong(), json.path("bytes").asLong(), json.path("objects").asLong());
-  }
-
-  ObjectNode write(ObjectNode json) {
-    return json.put("pins", pins).put("bytes", bytes).put("objects", objects);
   }
 
   Totals plus(Totals other) {

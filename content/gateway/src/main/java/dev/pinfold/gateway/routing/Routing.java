@@ -12,7 +12,6 @@ import dev.pinfold.gateway.holders.Holders;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PlacementStatus;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Peers;
 import java.net.URI;
@@ -150,7 +149,7 @@ public final class Routing {
         .forEach(provider -> records.add(provider.json()));
     // Hits expire as soon as misses, so that outages and restrictions need no purge.
     return new Reply(
-        200, headers("application/json", "public, max-age=15"), RecordJson.write(json));
+        200, headers("application/json", "public, max-age=15"), json.toString().getBytes(UTF_8));
   }
 
   private static Reply error(int status, String message) {

@@ -2,9 +2,9 @@ package dev.pinfold.feeds.caches;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pinfold.feeds.RowJson;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,29 +21,30 @@ record Roster(String secret, Map<String, Long> servers) {
 
   private static final Duration COUNTS = Duration.ofSeconds(20);
   private static final String ID = "redis";
+  private static final RecordTable<Roster> TABLE = RecordTable.of(RecordKind.ROSTERS, Roster.class);
 
   static Roster in(Registry registry) {
-    return parse(RecordKind.ROSTERS.get(registry, ID));
+    return orNew(TABLE.get(registry, ID));
   }
 
-  private static Roster parse(byte @Nullable [] json) {
-    return json == null
+  private static Roster orNew(@Nullable Roster stored) {
+    return stored == null
         ? new Roster(UUID.randomUUID() + "" + UUID.randomUUID(), Map.of())
-        : RowJson.read(json, Roster.class);
+        : stored;
   }
 
   /// Enters a server or strikes it out, and those whose time is over.
   static Roster sign(Registry registry, String server, boolean stays, long now) {
-    return parse(
-        RecordKind.ROSTERS.update(
+    return orNew(
+        TABLE.update(
             registry,
             ID,
-            json -> {
-              Roster before = parse(json);
+            stored -> {
+              Roster before = orNew(stored);
               Map<String, Long> servers = new TreeMap<>(before.servers());
               servers.put(server, stays ? now + COUNTS.toMillis() : 0);
               servers.values().removeIf(until -> until < now);
-              return RowJson.write(new Roster(before.secret(), servers));
+              return new Roster(before.secret(), servers);
             }));
   }
 

@@ -1,7 +1,8 @@
 package dev.pinfold.feeds.carrier;
 
 import dev.pinfold.base.Backoff;
-import dev.pinfold.feeds.RowJson;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,9 @@ final class DeadLetters {
 
   /// @param unlisted the rejections beyond the limit since the last full scan began
   record Stored(List<Entry> entries, long unlisted) {}
+
+  private static final RecordTable<Stored> TABLE =
+      RecordTable.of(RecordKind.FEED_REFUSALS, Stored.class);
 
   private final Notes notes;
   private final SequencedMap<String, Entry> listed = new LinkedHashMap<>();
@@ -48,7 +52,7 @@ final class DeadLetters {
 
   static Stored stored(Notes notes) {
     byte[] json = notes.get(Notes.Kind.DEAD_LETTERS);
-    return json == null ? new Stored(List.of(), 0) : RowJson.read(json, Stored.class);
+    return json == null ? new Stored(List.of(), 0) : TABLE.decode(json);
   }
 
   /// @param confirmed false if the sink may be at fault, which resets the backoff
@@ -115,7 +119,7 @@ final class DeadLetters {
     if (changed) {
       notes.update(
           Notes.Kind.DEAD_LETTERS,
-          _ -> RowJson.write(new Stored(List.copyOf(listed.values()), unlisted)));
+          json -> TABLE.encode(new Stored(List.copyOf(listed.values()), unlisted), json));
       changed = false;
     }
   }

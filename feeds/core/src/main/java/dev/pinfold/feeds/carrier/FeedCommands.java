@@ -1,6 +1,8 @@
 package dev.pinfold.feeds.carrier;
 
-import dev.pinfold.feeds.RowJson;
+import dev.pinfold.pins.records.CamelCase;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +12,12 @@ import org.jspecify.annotations.Nullable;
 /// @param rebuild the id of the pending rebuild command, or 0
 /// @param mayEmpty whether the next full copy may delete all rows in the sink
 /// @param cancelled whether the last rebuild was cancelled
+@CamelCase
 record FeedCommands(boolean paused, long check, long rebuild, boolean mayEmpty, boolean cancelled) {
   static final FeedCommands NONE = new FeedCommands(false, 0, 0, false, false);
+
+  private static final RecordTable<FeedCommands> TABLE =
+      RecordTable.of(RecordKind.FEED_ORDERS, FeedCommands.class);
 
   static FeedCommands in(Notes notes) {
     return parse(notes.get(Notes.Kind.COMMANDS));
@@ -19,11 +25,11 @@ record FeedCommands(boolean paused, long check, long rebuild, boolean mayEmpty, 
 
   static FeedCommands change(Notes notes, UnaryOperator<FeedCommands> change) {
     return parse(
-        notes.update(Notes.Kind.COMMANDS, json -> RowJson.write(change.apply(parse(json)))));
+        notes.update(Notes.Kind.COMMANDS, json -> TABLE.encode(change.apply(parse(json)), json)));
   }
 
   private static FeedCommands parse(byte @Nullable [] json) {
-    return json == null ? NONE : RowJson.read(json, FeedCommands.class);
+    return json == null ? NONE : TABLE.decode(json);
   }
 
   FeedCommands withPaused(boolean value) {

@@ -3,6 +3,7 @@ package dev.pinfold.feeds.webhooks;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,14 +29,17 @@ final class AnnouncedLosses {
     }
   }
 
-  private final Records<Loss> records;
+  private static final RecordTable<Loss> TABLE =
+      RecordTable.of(RecordKind.WEBHOOK_LOSSES, Loss.class).withDefault(Loss.NONE);
+
+  private final Registry registry;
   private final Map<String, Loss> losses = new HashMap<>();
   private final Map<Integer, Set<String>> byOwner = new HashMap<>();
   private int total;
 
   AnnouncedLosses(Registry registry) {
-    this.records = new Records<>(registry, RecordKind.WEBHOOK_LOSSES, Loss.class, Loss.NONE);
-    records.kind().forEach(registry, (_, json) -> remember(records.decode(json)));
+    this.registry = registry;
+    TABLE.forEach(registry, (_, loss) -> remember(loss));
   }
 
   List<Loss> all() {
@@ -54,7 +58,7 @@ final class AnnouncedLosses {
 
   /// Stores a record, or removes it if it has no CIDs.
   void save(Loss loss) {
-    records.update(loss.id(), _ -> loss.cids().isEmpty() ? Loss.NONE : loss);
+    TABLE.edit(registry, loss.id(), _ -> loss.cids().isEmpty() ? Loss.NONE : loss);
     remember(loss);
   }
 

@@ -1,7 +1,9 @@
 package dev.pinfold.feeds.webhooks;
 
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.CamelCase;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -31,6 +33,7 @@ public final class MessageQueue {
   /// @param dropped the number of pending messages that were dropped because the queue was full
   /// @param announced the value of `dropped` that the receiver was last notified of
   /// @param failingSince the Unix time in milliseconds since which all attempts have failed, or 0
+  @CamelCase
   public record Health(
       long pending, long dropped, long announced, long failingSince, @Nullable String lastError) {
     static final Health NEW = new Health(0, 0, 0, 0, null);
@@ -44,8 +47,12 @@ public final class MessageQueue {
   /// @param next the position of the next page; null on the last page
   public record Page(List<Message> messages, @Nullable Long next) {}
 
+  private static final RecordTable<Head> HEADS =
+      RecordTable.of(RecordKind.WEBHOOK_QUEUES, Head.class)
+          .withDefault(new Head(0, 0, 0, Health.NEW));
+
   private final String webhook;
-  private final Records<Head> heads;
+  private final Registry registry;
   private final Segments segments;
 
   /// The last segment as this instance last saw it.
@@ -53,14 +60,12 @@ public final class MessageQueue {
 
   MessageQueue(Registry registry, String webhook) {
     this.webhook = webhook;
-    this.heads =
-        new Records<>(
-            registry, RecordKind.WEBHOOK_QUEUES, Head.class, new Head(0, 0, 0, Health.NEW));
+    this.registry = registry;
     this.segments = new Segments(registry, webhook);
   }
 
   public Head head() {
-    return heads.get(webhook);
+    return HEADS.getOrDefault(registry, webhook);
   }
 
   Segments segments() {
@@ -109,8 +114,9 @@ public final class MessageQueue {
   }
 
   private long startSegmentAfter(long full) {
-    return heads
-        .update(
+    return HEADS
+        .edit(
+            registry,
             webhook,
             h -> new Head(h.first(), Math.max(h.last(), full + 1), h.replays(), h.health()))
         .last();
@@ -122,7 +128,10 @@ public final class MessageQueue {
     for (long number = head().first(); number < first; number++) {
       segments.remove(number);
     }
-    heads.update(webhook, h -> new Head(Math.max(h.first(), first), h.last(), h.replays(), health));
+    HEADS.edit(
+        registry,
+        webhook,
+        h -> new Head(Math.max(h.first(), first), h.last(), h.replays(), health));
   }
 
   /// Deletes up to `max` segments, and returns whether the whole queue is gone.
@@ -132,7 +141,7 @@ public final class MessageQueue {
     boolean done = head.first() + max > head.last();
     if (done) {
       segments.removeSlots();
-      heads.remove(webhook);
+      HEADS.remove(registry, webhook);
     }
     return done;
   }
@@ -150,7 +159,8 @@ public final class MessageQueue {
         }
       }
     } finally {
-      heads.update(webhook, h -> new Head(h.first(), h.last(), h.replays() + 1, h.health()));
+      HEADS.edit(
+          registry, webhook, h -> new Head(h.first(), h.last(), h.replays() + 1, h.health()));
     }
     return count;
   }

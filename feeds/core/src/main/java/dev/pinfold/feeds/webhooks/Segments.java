@@ -2,6 +2,7 @@ package dev.pinfold.feeds.webhooks;
 
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,9 +44,15 @@ final class Segments {
     }
   }
 
+  private static final RecordTable<Segment> RECORDS =
+      RecordTable.of(RecordKind.WEBHOOK_MESSAGES, Segment.class)
+          .withDefault(new Segment(List.of()));
+  private static final RecordTable<Batch> SLOTS =
+      RecordTable.of(RecordKind.WEBHOOK_MESSAGES, Batch.class)
+          .withDefault(new Batch(-1, 0, List.of()));
+
   private final String webhook;
-  private final Records<Segment> records;
-  private final Records<Batch> slots;
+  private final Registry registry;
 
   /// The batches of this segment before `settledOffset` have no pending message.
   private long settledSegment;
@@ -53,10 +60,8 @@ final class Segments {
   private int settledOffset;
 
   Segments(Registry registry, String webhook) {
-    RecordKind kind = RecordKind.WEBHOOK_MESSAGES;
+    this.registry = registry;
     this.webhook = webhook;
-    this.records = new Records<>(registry, kind, Segment.class, new Segment(List.of()));
-    this.slots = new Records<>(registry, kind, Batch.class, new Batch(-1, 0, List.of()));
   }
 
   private String key(long segment) {
@@ -75,14 +80,14 @@ final class Segments {
   private Contents read(long segment, int firstBatch) {
     List<Batch> batches = new ArrayList<>();
     for (int offset = firstBatch; offset < SIZE; ) {
-      Batch batch = slots.get(slot(offset));
+      Batch batch = SLOTS.getOrDefault(registry, slot(offset));
       if (batch.segment() != segment) {
         break;
       }
       batches.add(batch);
       offset = batch.end();
     }
-    return new Contents(records.get(key(segment)).messages(), batches);
+    return new Contents(RECORDS.getOrDefault(registry, key(segment)).messages(), batches);
   }
 
   /// Returns the pending messages of a segment, oldest first.
@@ -111,13 +116,13 @@ final class Segments {
   /// @param first the oldest segment that has not been deleted
   boolean add(Batch batch, long first) {
     if (batch.offset() == 0) {
-      long previous = slots.get(slot(0)).segment();
+      long previous = SLOTS.getOrDefault(registry, slot(0)).segment();
       if (previous >= first && previous < batch.segment()) {
         merge(previous, UnaryOperator.identity());
       }
     }
-    return slots
-        .update(slot(batch.offset()), old -> old.segment() < batch.segment() ? batch : old)
+    return SLOTS
+        .edit(registry, slot(batch.offset()), old -> old.segment() < batch.segment() ? batch : old)
         .equals(batch);
   }
 
@@ -130,11 +135,12 @@ final class Segments {
             .filter(batch -> batch.messages().stream().anyMatch(results::containsKey))
             .toList();
     if (contents.merged().stream().anyMatch(results::containsKey)) {
-      records.update(
-          key(segment), old -> new Segment(old.messages().stream().map(change).toList()));
+      RECORDS.edit(
+          registry, key(segment), old -> new Segment(old.messages().stream().map(change).toList()));
     }
     for (Batch batch : affected) {
-      slots.update(
+      SLOTS.edit(
+          registry,
           slot(batch.offset()),
           old ->
               new Batch(old.segment(), old.offset(), old.messages().stream().map(change).toList()));
@@ -144,20 +150,21 @@ final class Segments {
   /// Moves the batches of a segment into its record, and changes all its messages atomically.
   synchronized void merge(long segment, UnaryOperator<Message> change) {
     List<Batch> batches = read(segment).batches();
-    records.update(
+    RECORDS.edit(
+        registry,
         key(segment),
         old ->
             new Segment(new Contents(old.messages(), batches).all().stream().map(change).toList()));
   }
 
   void remove(long segment) {
-    records.remove(key(segment));
+    RECORDS.remove(registry, key(segment));
   }
 
   void removeSlots() {
     for (int offset = 0; offset < SIZE; offset++) {
-      if (!slots.get(slot(offset)).equals(slots.absent())) {
-        slots.remove(slot(offset));
+      if (SLOTS.contains(registry, slot(offset))) {
+        SLOTS.remove(registry, slot(offset));
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.webhooks;
 
+import dev.pinfold.pins.records.CamelCase;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param previous the secret before the last rotation, or null
 /// @param previousUntil the Unix time in milliseconds until which `previous` also signs
+@CamelCase
 public record SigningKeys(String secret, @Nullable String previous, long previousUntil) {
 
   private static final String PREFIX = "whsec_";

@@ -2,11 +2,11 @@ package dev.pinfold.feeds.webhooks;
 
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -28,39 +28,33 @@ final class Subscriptions {
   /// @param owners the owners of the most recent signals, oldest first
   record Signals(long count, List<Integer> owners) {}
 
-  private final Records<Owned> owned;
-  private final Records<Signals> signals;
+  private static final RecordTable<Owned> OWNED = RecordTable.of(RecordKind.WEBHOOKS, Owned.class);
+  private static final RecordTable<Signals> SIGNAL_LIST =
+      RecordTable.of(RecordKind.WEBHOOK_STATE, Signals.class);
+
+  private final Registry registry;
 
   Subscriptions(Registry registry) {
-    this.owned = new Records<>(registry, RecordKind.WEBHOOKS, Owned.class, Owned.NONE);
-    this.signals =
-        new Records<>(registry, RecordKind.WEBHOOK_STATE, Signals.class, new Signals(0, List.of()));
+    this.registry = registry;
   }
 
   Owned of(int owner) {
-    return owned.get(Integer.toString(owner));
+    return OWNED.getOrDefault(registry, Integer.toString(owner));
   }
 
   /// Returns the records of up to `max` owners, by their keys in the registry.
   SortedMap<String, Owned> page(String after, int max) {
-    SortedMap<String, Owned> page = new TreeMap<>();
-    owned
-        .kind()
-        .list(owned.registry(), after, max)
-        .forEach((id, json) -> page.put(id, owned.decode(json)));
-    return page;
+    return OWNED.list(registry, after, max);
   }
 
   Map<Integer, Owned> all() {
     Map<Integer, Owned> all = new HashMap<>();
-    owned
-        .kind()
-        .forEach(owned.registry(), (id, json) -> all.put(Integer.valueOf(id), owned.decode(json)));
+    OWNED.forEach(registry, (id, owned) -> all.put(Integer.valueOf(id), owned));
     return all;
   }
 
   Owned update(int owner, UnaryOperator<Owned> change) {
-    Owned changed = owned.update(Integer.toString(owner), change);
+    Owned changed = OWNED.edit(registry, Integer.toString(owner), change);
     signal(owner);
     return changed;
   }
@@ -99,7 +93,8 @@ final class Subscriptions {
 
   /// Notifies the dispatcher that an owner's webhooks or queues have changed.
   void signal(int owner) {
-    signals.update(
+    SIGNAL_LIST.edit(
+        registry,
         SIGNALS,
         old ->
             new Signals(
@@ -110,6 +105,6 @@ final class Subscriptions {
   }
 
   Signals signals() {
-    return signals.get(SIGNALS);
+    return SIGNAL_LIST.getOrDefault(registry, SIGNALS);
   }
 }

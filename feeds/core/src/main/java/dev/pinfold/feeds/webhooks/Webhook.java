@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.webhooks;
 
+import dev.pinfold.pins.records.CamelCase;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param owner the owner's number
 /// @param disabledReason null if the webhook is enabled
 /// @param since the end of the change log when the webhook was last enabled
+@CamelCase
 public record Webhook(
     String id,
     int owner,

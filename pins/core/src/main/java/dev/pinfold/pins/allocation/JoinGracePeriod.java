@@ -1,9 +1,9 @@
 package dev.pinfold.pins.allocation;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +19,10 @@ public final class JoinGracePeriod {
 
   private static final Duration PATIENCE = Duration.ofHours(1);
 
+  private record Start(@JsonValue Instant since) {}
+
+  private static final RecordTable<Start> START = RecordTable.of(RecordKind.SERVER, Start.class);
+
   private final Registry registry;
   private final Clock clock;
 
@@ -33,14 +37,14 @@ public final class JoinGracePeriod {
 
   /// Reads what other servers have recorded.
   public synchronized void refresh() {
-    byte[] record = RecordKind.SERVER.get(registry, ID);
-    since = record == null ? null : Instant.ofEpochMilli(Long.parseLong(new String(record, UTF_8)));
+    Start start = START.get(registry, ID);
+    since = start == null ? null : start.since;
   }
 
   /// Restarts the grace period, because one of the expected peers has joined.
   public synchronized void expect() {
     Instant now = clock.instant();
-    RecordKind.SERVER.put(registry, ID, Long.toString(now.toEpochMilli()).getBytes(UTF_8));
+    START.put(registry, ID, new Start(now));
     since = now;
   }
 
@@ -58,7 +62,7 @@ public final class JoinGracePeriod {
     }
     if (isOver()) {
       sequel.run();
-      RecordKind.SERVER.remove(registry, ID);
+      START.remove(registry, ID);
       since = null;
     }
   }

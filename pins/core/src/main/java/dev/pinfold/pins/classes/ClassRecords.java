@@ -1,17 +1,18 @@
 package dev.pinfold.pins.classes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.pinfold.model.Tier;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.TierPolicy;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -40,15 +41,34 @@ public final class ClassRecords {
   /// @param storageClass the class of the requests that name none; may be empty
   /// @param allowed the other classes that a request may name
   /// @param accounts the account of each class and [tier][#key] that the owner has ever had
-  /// @param revision the number of changes of `policy`
+  /// @param revision the number of changes of the [#policy]
   public record Setting(
-      String storageClass,
+      @JsonProperty("class") String storageClass,
       List<String> allowed,
-      Map<String, Integer> accounts,
-      @Nullable TierPolicy policy,
+      SortedMap<String, Integer> accounts,
+      @Nullable Tier tier,
+      Duration warmAfter,
+      Duration coldAfter,
       int revision) {
-    static final Setting NONE = new Setting("", List.of(), Map.of(), null, 0);
+
+    static final Setting NONE =
+        new Setting(
+            "", List.of(), Collections.emptySortedMap(), null, Duration.ZERO, Duration.ZERO, 0);
+
+    public @Nullable TierPolicy policy() {
+      return TierPolicy.of(tier, warmAfter, coldAfter);
+    }
   }
+
+  /// @param count the number of accounts
+  /// @param classes the classes and tier keys that have an account
+  /// @param rollback the last write by a release without classes that has been handled
+  private record Accounts(int count, Map<String, Boolean> classes, Instant rollback) {}
+
+  private static final RecordTable<Setting> SETTINGS =
+      RecordTable.of(RecordKind.OWNER_CLASSES, Setting.class);
+  private static final RecordTable<Accounts> COUNTER =
+      RecordTable.of(RecordKind.OWNER_CLASSES, Accounts.class);
 
   private final Registry registry;
 
@@ -67,53 +87,38 @@ public final class ClassRecords {
   }
 
   public Setting read(int owner) {
-    return decode(RecordKind.OWNER_CLASSES.get(registry, Integer.toString(owner)));
-  }
-
-  private static Setting decode(byte @Nullable [] json) {
-    if (json == null) {
-      return Setting.NONE;
-    }
-    ObjectNode node = RecordJson.read(json);
-    Map<String, Integer> accounts = new TreeMap<>();
-    node.path("accounts").forEachEntry((name, number) -> accounts.put(name, number.asInt()));
-    return new Setting(
-        node.path("class").asText(),
-        node.path("allowed").valueStream().map(JsonNode::asText).toList(),
-        accounts,
-        TierPolicy.of(
-            Tier.of(node.path("tier").asText()).orElse(null),
-            Duration.ofMillis(node.path("warm_after").asLong()),
-            Duration.ofMillis(node.path("cold_after").asLong())),
-        node.path("revision").asInt());
+    return SETTINGS.getOrDefault(registry, Integer.toString(owner));
   }
 
   void writePolicy(int owner, @Nullable TierPolicy policy) {
-    update(
+    SETTINGS.edit(
+        registry,
         Integer.toString(owner),
-        node -> {
-          node.put("revision", node.path("revision").asInt() + 1)
-              .remove(List.of("tier", "warm_after", "cold_after"));
-          if (policy != null) {
-            node.put("tier", policy.tier().word())
-                .put("warm_after", policy.warmAfter().toMillis())
-                .put("cold_after", policy.coldAfter().toMillis());
-          }
-        });
+        old ->
+            new Setting(
+                old.storageClass,
+                old.allowed,
+                old.accounts,
+                policy == null ? null : policy.tier(),
+                policy == null ? Duration.ZERO : policy.warmAfter(),
+                policy == null ? Duration.ZERO : policy.coldAfter(),
+                old.revision + 1));
   }
 
   /// Changes an owner's classes. A null argument keeps the stored value.
   void write(int owner, @Nullable String storageClass, @Nullable List<String> allowed) {
-    update(
+    SETTINGS.edit(
+        registry,
         Integer.toString(owner),
-        node -> {
-          if (storageClass != null) {
-            node.put("class", storageClass);
-          }
-          if (allowed != null) {
-            new TreeSet<>(allowed).forEach(node.putArray("allowed")::add);
-          }
-        });
+        old ->
+            new Setting(
+                storageClass == null ? old.storageClass : storageClass,
+                allowed == null ? old.allowed : List.copyOf(new TreeSet<>(allowed)),
+                old.accounts,
+                old.tier,
+                old.warmAfter,
+                old.coldAfter,
+                old.revision));
   }
 
   /// Returns the account of an owner and a class, and creates it if necessary.
@@ -122,80 +127,69 @@ public final class ClassRecords {
     if (existing != null) {
       return existing;
     }
-    int next =
-        update(
-                ACCOUNTS,
-                node ->
-                    node.put("count", node.path("count").asInt() + 1)
-                        .withObjectProperty("classes")
-                        .put(storageClass, true))
-            .path("count")
-            .asInt();
-    return update(
+    Accounts counted =
+        COUNTER.edit(
+            registry,
+            ACCOUNTS,
+            old ->
+                new Accounts(old.count + 1, with(old.classes, storageClass, true), old.rollback));
+    Setting changed =
+        SETTINGS.edit(
+            registry,
             Integer.toString(owner),
-            node ->
-                node.withObjectProperty("accounts")
-                    .putIfAbsent(storageClass, node.numberNode(-next)))
-        .path("accounts")
-        .path(storageClass)
-        .asInt();
+            old ->
+                new Setting(
+                    old.storageClass,
+                    old.allowed,
+                    with(old.accounts, storageClass, -counted.count),
+                    old.tier,
+                    old.warmAfter,
+                    old.coldAfter,
+                    old.revision));
+    return Objects.requireNonNull(changed.accounts.get(storageClass));
+  }
+
+  /// Returns a copy that has the key.
+  private static <V> SortedMap<String, V> with(Map<String, V> map, String key, V value) {
+    SortedMap<String, V> copy = new TreeMap<>(map);
+    copy.putIfAbsent(key, value);
+    return copy;
   }
 
   /// Returns the accounts of all owners.
   public IntStream accounts() {
-    return IntStream.range(
-        -parse(RecordKind.OWNER_CLASSES.get(registry, ACCOUNTS)).path("count").asInt(), 0);
+    return IntStream.range(-COUNTER.getOrDefault(registry, ACCOUNTS).count, 0);
   }
 
   /// Returns the classes and tier keys that any owner has ever had.
   List<String> usedClasses() {
-    return parse(RecordKind.OWNER_CLASSES.get(registry, ACCOUNTS))
-        .path("classes")
-        .propertyStream()
-        .map(Map.Entry::getKey)
-        .toList();
+    return List.copyOf(COUNTER.getOrDefault(registry, ACCOUNTS).classes.keySet());
   }
 
   /// Visits the owners that have ever had a class, once for each rollback.
   ///
   /// @param olderWrite the last write of a release without classes
   void forEachOwnerAfter(Instant olderWrite, IntConsumer visitor) {
-    byte[] record = RecordKind.OWNER_CLASSES.get(registry, ACCOUNTS);
-    if (record != null && parse(record).path("rollback").asLong() < olderWrite.toEpochMilli()) {
-      RecordKind.OWNER_CLASSES.forEach(
+    Accounts accounts = COUNTER.get(registry, ACCOUNTS);
+    if (accounts != null && accounts.rollback.toEpochMilli() < olderWrite.toEpochMilli()) {
+      SETTINGS.forEach(
           registry,
           (id, _) -> {
             if (!id.equals(ACCOUNTS)) {
               visitor.accept(Integer.parseInt(id));
             }
           });
-      update(ACCOUNTS, node -> node.put("rollback", olderWrite.toEpochMilli()));
+      COUNTER.edit(registry, ACCOUNTS, old -> new Accounts(old.count, old.classes, olderWrite));
     }
   }
 
   void forEach(Consumer<Setting> visitor) {
-    RecordKind.OWNER_CLASSES.forEach(
+    SETTINGS.forEach(
         registry,
-        (id, json) -> {
+        (id, setting) -> {
           if (!id.equals(ACCOUNTS)) {
-            visitor.accept(decode(json));
+            visitor.accept(setting);
           }
         });
-  }
-
-  private ObjectNode update(String id, Consumer<ObjectNode> change) {
-    return parse(
-        RecordKind.OWNER_CLASSES.update(
-            registry,
-            id,
-            json -> {
-              ObjectNode node = parse(json);
-              change.accept(node);
-              return RecordJson.write(node);
-            }));
-  }
-
-  private static ObjectNode parse(byte @Nullable [] json) {
-    return json == null ? JsonNodeFactory.instance.objectNode() : RecordJson.read(json);
   }
 }

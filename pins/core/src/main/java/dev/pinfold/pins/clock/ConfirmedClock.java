@@ -1,7 +1,5 @@
 package dev.pinfold.pins.clock;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.pinfold.base.DurationText;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
@@ -9,8 +7,8 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.SteadyClock;
 import dev.pinfold.base.SteadyClock.Reading;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.lang.System.Logger;
 import java.time.Clock;
 import java.time.Duration;
@@ -78,24 +76,9 @@ public final class ConfirmedClock {
   }
 
   /// The stored part of the state. The fields of the same names describe it.
-  private record Saved(Instant time, boolean assumed, Duration setback) {
-    byte[] encode() {
-      return RecordJson.write(
-          JsonNodeFactory.instance
-              .objectNode()
-              .put("time", time.toEpochMilli())
-              .put("assumed", assumed)
-              .put("setback", setback.toMillis()));
-    }
+  private record Saved(Instant time, boolean assumed, Duration setback) {}
 
-    static Saved decode(byte[] record) {
-      JsonNode json = RecordJson.read(record);
-      return new Saved(
-          Instant.ofEpochMilli(json.path("time").asLong()),
-          json.path("assumed").asBoolean(),
-          Duration.ofMillis(json.path("setback").asLong()));
-    }
-  }
+  private static final RecordTable<Saved> TABLE = RecordTable.of(RecordKind.SERVER, Saved.class);
 
   private final Registry registry;
   private final SteadyClock clock;
@@ -235,11 +218,8 @@ public final class ConfirmedClock {
     }
     Saved old = time == null ? null : load();
     if (old != null && old.time().equals(time) && old.setback().isZero()) {
-      byte[] next = snapshot(old.time()).encode();
-      RecordKind.SERVER.update(
-          registry,
-          ID,
-          record -> record != null && Saved.decode(record).equals(old) ? next : record);
+      Saved next = snapshot(old.time());
+      TABLE.update(registry, ID, record -> old.equals(record) ? next : record);
     }
   }
 
@@ -323,14 +303,13 @@ public final class ConfirmedClock {
   }
 
   private @Nullable Saved load() {
-    byte[] record = RecordKind.SERVER.get(registry, ID);
-    return record == null ? null : Saved.decode(record);
+    return TABLE.get(registry, ID);
   }
 
   private void save(Saved saved) {
     synchronized (this) {
       stored = saved.time().truncatedTo(ChronoUnit.MILLIS);
     }
-    RecordKind.SERVER.put(registry, ID, saved.encode());
+    TABLE.put(registry, ID, saved);
   }
 }

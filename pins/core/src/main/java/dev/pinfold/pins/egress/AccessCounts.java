@@ -1,9 +1,6 @@
 package dev.pinfold.pins.egress;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -14,12 +11,15 @@ import dev.pinfold.pins.RecentReads;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The number and the last time of each pin's gateway reads. They are in a record of their own, so
@@ -40,6 +40,22 @@ public final class AccessCounts {
   /// @param last null if the pin was never read
   public record Count(long reads, @Nullable Instant last) {}
 
+  /// The stored reads of one pin.
+  ///
+  /// @param since the time of the first read
+  /// @param payers each owner's number followed by the times of its last reads, least recent first
+  /// @param paid the number of reads by owner
+  private record Stored(
+      long count,
+      @Nullable Instant since,
+      @Nullable Instant last,
+      List<List<Long>> payers,
+      Map<Integer, Long> paid,
+      List<BatchMark.Entry> meters) {}
+
+  private static final RecordTable<Stored> COUNTS =
+      RecordTable.of(RecordKind.PIN_ACCESS, Stored.class);
+
   private final PinStore store;
   private final Registry registry;
 
@@ -50,41 +66,35 @@ public final class AccessCounts {
 
   /// Returns the reads that one owner has paid for. They reveal nothing about other owners.
   public Count of(Cid cid, int owner) {
-    ObjectNode record = RecordJson.readOrEmpty(RecordKind.PIN_ACCESS.get(registry, cid.toString()));
+    Stored record = COUNTS.getOrDefault(registry, cid.toString());
     List<Instant> times = payers(record).getOrDefault(owner, RecentReads.NONE).times();
-    long reads = record.path("paid").path(Integer.toString(owner)).asLong();
+    long reads = record.paid.getOrDefault(owner, 0L);
     return new Count(reads, reads == 0 || times.isEmpty() ? null : times.getLast());
   }
 
   /// Returns the reads of all owners.
   public Count of(Cid cid) {
-    ObjectNode record = RecordJson.readOrEmpty(RecordKind.PIN_ACCESS.get(registry, cid.toString()));
-    return new Count(
-        record.path("count").asLong(),
-        record.has("last") ? Instant.ofEpochMilli(record.path("last").asLong()) : null);
+    Stored record = COUNTS.getOrDefault(registry, cid.toString());
+    return new Count(record.count, record.last);
   }
 
   /// Returns the last reads of a pin by the number of the owner who paid for them.
   public Map<Integer, RecentReads> recent(Cid cid) {
-    return payers(RecordJson.readOrEmpty(RecordKind.PIN_ACCESS.get(registry, cid.toString())));
+    return payers(COUNTS.getOrDefault(registry, cid.toString()));
   }
 
-  private static Map<Integer, RecentReads> payers(ObjectNode record) {
+  private static Map<Integer, RecentReads> payers(Stored record) {
     Map<Integer, RecentReads> payers = new LinkedHashMap<>();
-    for (JsonNode entry : record.path("payers")) {
+    for (List<Long> entry : record.payers) {
       payers.put(
-          entry.path(0).asInt(),
-          new RecentReads(
-              entry
-                  .valueStream()
-                  .skip(1)
-                  .map(time -> Instant.ofEpochMilli(time.asLong()))
-                  .toList()));
+          entry.getFirst().intValue(),
+          new RecentReads(entry.stream().skip(1).map(Instant::ofEpochMilli).toList()));
     }
     return payers;
   }
 
-  private static ObjectNode addPayers(ObjectNode record, EgressBatch.Reads reads, Instant now) {
+  private static Stored plus(Stored record, EgressBatch.Reads reads, BatchMark mark) {
+    Instant now = mark.now();
     Instant time = Instant.ofEpochMilli(Math.min(now.toEpochMilli(), reads.lastMillis()));
     Map<Integer, RecentReads> payers = payers(record);
     reads
@@ -94,20 +104,30 @@ public final class AccessCounts {
               RecentReads old = Objects.requireNonNullElse(payers.remove(owner), RecentReads.NONE);
               payers.put(owner, old.asOf(now).plus(count, time));
             });
-    JsonNode before = record.path("paid");
-    ObjectNode paid = record.putObject("paid");
-    ArrayNode entries = record.putArray("payers");
+    Map<Integer, Long> paid = new LinkedHashMap<>();
+    List<List<Long>> entries = new ArrayList<>();
     payers.entrySet().stream()
         .skip(Math.max(0, payers.size() - PAYERS_MAX))
         .forEach(
             payer -> {
-              String owner = payer.getKey().toString();
-              long added = reads.payers().getOrDefault(payer.getKey(), 0L);
-              paid.put(owner, before.path(owner).asLong() + added);
-              ArrayNode entry = entries.addArray().add(payer.getKey());
-              payer.getValue().times().forEach(each -> entry.add(each.toEpochMilli()));
+              int owner = payer.getKey();
+              paid.put(
+                  owner,
+                  record.paid.getOrDefault(owner, 0L) + reads.payers().getOrDefault(owner, 0L));
+              entries.add(
+                  Stream.concat(
+                          Stream.of((long) owner),
+                          payer.getValue().times().stream().map(Instant::toEpochMilli))
+                      .toList());
             });
-    return record;
+    long last = Math.max(record.last == null ? 0 : record.last.toEpochMilli(), reads.lastMillis());
+    return new Stored(
+        record.count + reads.count(),
+        Objects.requireNonNullElse(record.since, now),
+        Instant.ofEpochMilli(Math.min(now.toEpochMilli(), last)),
+        entries,
+        paid,
+        mark.addTo(record.meters));
   }
 
   /// Enables the cleanup, which a store without a gateway does not need.
@@ -118,21 +138,7 @@ public final class AccessCounts {
   }
 
   void add(EgressBatch.Reads reads, BatchMark mark) {
-    long now = mark.now().toEpochMilli();
-    RecordKind.PIN_ACCESS.update(
-        registry,
-        reads.cid(),
-        json ->
-            mark.addOnce(
-                json,
-                record ->
-                    addPayers(record, reads, mark.now())
-                        .put("since", record.path("since").asLong(now))
-                        .put("count", record.path("count").asLong() + reads.count())
-                        .put(
-                            "last",
-                            Math.min(
-                                now, Math.max(record.path("last").asLong(), reads.lastMillis())))));
+    COUNTS.edit(registry, reads.cid(), old -> mark.isIn(old.meters) ? old : plus(old, reads, mark));
     // The cleanup may already have passed the removal of the pin.
     removeIfOrphaned(reads.cid());
   }
@@ -185,10 +191,11 @@ public final class AccessCounts {
 
   private void remove(PinStore.PinChange removal) {
     String cid = removal.cid().toString();
-    byte[] json = RecordKind.PIN_ACCESS.get(registry, cid);
+    Stored record = COUNTS.get(registry, cid);
     // A newer record belongs to a pin that was created again.
-    if (json != null
-        && (RecordJson.read(json).path("since").asLong() <= removal.at().toEpochMilli()
+    if (record != null
+        && (record.since == null
+            || !record.since.isAfter(removal.at())
             || store.pin(removal.cid()) == null)) {
       RecordKind.PIN_ACCESS.remove(registry, cid);
     }

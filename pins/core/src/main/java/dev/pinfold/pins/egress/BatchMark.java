@@ -1,46 +1,44 @@
 package dev.pinfold.pins.egress;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pinfold.pins.records.RecordJson;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Makes an addition to a record idempotent. The record lists the last batch of each recent meter,
-/// oldest first: `"meters": [[meter, sequence, epoch second]]`.
+/// oldest first.
 record BatchMark(String meter, long sequence, Instant now) {
-  private static final String FIELD = "meters";
   private static final int KEPT_MIN = 8;
   private static final int KEPT_MAX = 256;
   private static final Duration KEPT = Duration.ofDays(7);
 
+  @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+  record Entry(String meter, long sequence, long epochSecond) {}
+
   /// Returns the last batch of a meter that a record includes, or 0.
-  static long last(ObjectNode record, String meter) {
-    return record
-        .path(FIELD)
-        .valueStream()
-        .filter(mark -> mark.path(0).asText().equals(meter))
-        .mapToLong(mark -> mark.path(1).asLong())
+  static long last(List<Entry> marks, String meter) {
+    return marks.stream()
+        .filter(mark -> mark.meter.equals(meter))
+        .mapToLong(Entry::sequence)
         .findAny()
         .orElse(0);
   }
 
-  /// Returns the record with the addition and this mark, or unchanged if it includes the batch.
-  byte[] addOnce(byte @Nullable [] json, Consumer<ObjectNode> addition) {
-    ObjectNode record = RecordJson.readOrEmpty(json);
-    if (last(record, meter) < sequence) {
-      addition.accept(record);
-      ArrayNode marks = record.withArrayProperty(FIELD);
-      marks.removeIf(mark -> mark.path(0).asText().equals(meter));
-      marks.addArray().add(meter).add(sequence).add(now.getEpochSecond());
-      long expired = now.minus(KEPT).getEpochSecond();
-      while (marks.size() > KEPT_MAX
-          || (marks.size() > KEPT_MIN && marks.path(0).path(2).asLong() < expired)) {
-        marks.remove(0);
-      }
+  boolean isIn(List<Entry> marks) {
+    return last(marks, meter) >= sequence;
+  }
+
+  /// Returns the marks with this one, and without expired ones.
+  List<Entry> addTo(List<Entry> old) {
+    List<Entry> marks = new ArrayList<>(old);
+    marks.removeIf(mark -> mark.meter.equals(meter));
+    marks.add(new Entry(meter, sequence, now.getEpochSecond()));
+    long expired = now.minus(KEPT).getEpochSecond();
+    while (marks.size() > KEPT_MAX
+        || (marks.size() > KEPT_MIN && marks.getFirst().epochSecond < expired)) {
+      marks.removeFirst();
     }
-    return RecordJson.write(record);
+    return marks;
   }
 }

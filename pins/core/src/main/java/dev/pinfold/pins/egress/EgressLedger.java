@@ -1,11 +1,9 @@
 package dev.pinfold.pins.egress;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.usage.UsageChange;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,18 +21,27 @@ import java.util.function.Consumer;
 ///
 /// An owner's recent days share one record with the [BatchMark]s, so a batch counts once even if
 /// its retry falls on another day. Closed days move to the monthly records of the usage ledger.
-/// Both have the field `"egress": [[day, bytes, requests]]`. The values are totals, and the recent
-/// record takes precedence.
+/// The values are totals, and the recent record takes precedence.
 ///
 /// Thread-safe.
 public final class EgressLedger {
-  private static final String FIELD = "egress";
 
   /// How long a day accepts batches after its end. The usage ledger closes it later than that.
   private static final Duration LATE_MAX = Duration.ofMinutes(5);
 
   /// An owner's bytes in one month, and the last batch of one meter that they include.
   public record Billed(long bytes, long sequence) {}
+
+  @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+  private record Day(LocalDate day, long bytes, long requests) {}
+
+  private record Recent(List<Day> egress, List<BatchMark.Entry> meters) {}
+
+  /// The part of a monthly record that this class owns.
+  private record Month(List<Day> egress) {}
+
+  private static final RecordTable<Recent> RECENT = RecordTable.of(RecordKind.EGRESS, Recent.class);
+  private static final RecordTable<Month> MONTHS = RecordTable.of(RecordKind.USAGE, Month.class);
 
   private final Registry registry;
 
@@ -48,9 +55,9 @@ public final class EgressLedger {
   }
 
   private SortedMap<LocalDate, Egress> days(
-      int owner, LocalDate first, LocalDate last, ObjectNode recent) {
+      int owner, LocalDate first, LocalDate last, Recent recent) {
     SortedMap<LocalDate, Egress> days = new TreeMap<>();
-    if (recent.isEmpty()) {
+    if (recent.egress().isEmpty() && recent.meters().isEmpty()) {
       return days;
     }
     for (YearMonth month = YearMonth.from(first);
@@ -58,7 +65,7 @@ public final class EgressLedger {
         month = month.plusMonths(1)) {
       days.putAll(closed(owner, month));
     }
-    days.putAll(decode(recent));
+    days.putAll(byDay(recent.egress()));
     return days.subMap(first, last.plusDays(1));
   }
 
@@ -70,10 +77,10 @@ public final class EgressLedger {
   /// Returns an owner's bytes in the current month, and how far they include a meter's batches.
   public Billed billed(int owner, Instant now, String meter) {
     YearMonth month = YearMonth.from(UsageChange.dayOf(now));
-    ObjectNode recent = recent(owner);
+    Recent recent = recent(owner);
     return new Billed(
         Egress.sum(days(owner, month.atDay(1), month.atEndOfMonth(), recent).values()).bytes(),
-        BatchMark.last(recent, meter));
+        BatchMark.last(recent.meters(), meter));
   }
 
   /// Adds an owner's charges. A charge for a closed or future day counts on the nearest open day.
@@ -85,25 +92,23 @@ public final class EgressLedger {
     // A reopened day continues from the total with which it was closed.
     Map<LocalDate, Egress> before =
         days(owner, LocalDate.ofEpochDay(first), LocalDate.ofEpochDay(last));
-    RecordKind.EGRESS.update(
+    Consumer<SortedMap<LocalDate, Egress>> addition =
+        days -> {
+          for (EgressBatch.Charge charge : charges) {
+            LocalDate day = LocalDate.ofEpochDay(Math.clamp(charge.epochDay(), first, last));
+            days.put(
+                day,
+                days.getOrDefault(day, before.getOrDefault(day, Egress.NONE))
+                    .plus(charge.egress()));
+          }
+        };
+    RECENT.edit(
         registry,
         Integer.toString(owner),
-        json ->
-            mark.addOnce(
-                json,
-                record ->
-                    edit(
-                        record,
-                        days -> {
-                          for (EgressBatch.Charge charge : charges) {
-                            LocalDate day =
-                                LocalDate.ofEpochDay(Math.clamp(charge.epochDay(), first, last));
-                            days.put(
-                                day,
-                                days.getOrDefault(day, before.getOrDefault(day, Egress.NONE))
-                                    .plus(charge.egress()));
-                          }
-                        })));
+        old ->
+            mark.isIn(old.meters())
+                ? old
+                : new Recent(edit(old.egress(), addition), mark.addTo(old.meters())));
   }
 
   /// Copies the days before `firstOpen` to the monthly records. They leave the recent record at the
@@ -111,60 +116,49 @@ public final class EgressLedger {
   ///
   /// @param wasFirstOpen the first open day before this closing
   public void close(int owner, LocalDate wasFirstOpen, LocalDate firstOpen) {
-    SortedMap<LocalDate, Egress> ended = decode(recent(owner)).headMap(firstOpen);
+    SortedMap<LocalDate, Egress> ended = byDay(recent(owner).egress()).headMap(firstOpen);
     BinaryOperator<Egress> later =
         BinaryOperator.maxBy(
             Comparator.comparingLong(Egress::bytes).thenComparingLong(Egress::requests));
     ended.forEach(
         (day, total) ->
-            update(
-                RecordKind.USAGE,
+            MONTHS.edit(
+                registry,
                 id(owner, YearMonth.from(day)),
-                days -> days.merge(day, total, later)));
+                old -> new Month(edit(old.egress(), days -> days.merge(day, total, later)))));
     if (!ended.isEmpty()) {
-      update(
-          RecordKind.EGRESS,
+      Consumer<SortedMap<LocalDate, Egress>> removal =
+          days -> days.headMap(wasFirstOpen).entrySet().removeAll(ended.entrySet());
+      RECENT.edit(
+          registry,
           Integer.toString(owner),
-          days ->
-              days.headMap(wasFirstOpen)
-                  .entrySet()
-                  .removeIf(day -> day.getValue().equals(ended.get(day.getKey()))));
+          old -> new Recent(edit(old.egress(), removal), old.meters()));
     }
   }
 
-  private ObjectNode recent(int owner) {
-    return RecordJson.readOrEmpty(RecordKind.EGRESS.get(registry, Integer.toString(owner)));
+  private Recent recent(int owner) {
+    return RECENT.getOrDefault(registry, Integer.toString(owner));
   }
 
   private SortedMap<LocalDate, Egress> closed(int owner, YearMonth month) {
-    return decode(RecordJson.readOrEmpty(RecordKind.USAGE.get(registry, id(owner, month))));
+    return byDay(MONTHS.getOrDefault(registry, id(owner, month)).egress());
   }
 
   private static String id(int owner, YearMonth month) {
     return month + "/" + owner;
   }
 
-  private void update(RecordKind kind, String id, Consumer<SortedMap<LocalDate, Egress>> change) {
-    kind.update(registry, id, json -> RecordJson.write(edit(RecordJson.readOrEmpty(json), change)));
-  }
-
-  private static ObjectNode edit(ObjectNode record, Consumer<SortedMap<LocalDate, Egress>> change) {
-    SortedMap<LocalDate, Egress> days = decode(record);
+  private static List<Day> edit(List<Day> old, Consumer<SortedMap<LocalDate, Egress>> change) {
+    SortedMap<LocalDate, Egress> days = byDay(old);
     change.accept(days);
-    ArrayNode rows = record.putArray(FIELD);
-    days.forEach(
-        (day, total) ->
-            rows.addArray().add(day.toString()).add(total.bytes()).add(total.requests()));
-    return record;
+    return days.entrySet().stream()
+        .map(day -> new Day(day.getKey(), day.getValue().bytes(), day.getValue().requests()))
+        .toList();
   }
 
-  private static SortedMap<LocalDate, Egress> decode(ObjectNode record) {
+  private static SortedMap<LocalDate, Egress> byDay(List<Day> stored) {
     SortedMap<LocalDate, Egress> days = new TreeMap<>();
-    for (JsonNode row : record.path(FIELD)) {
-      days.put(
-          LocalDate.parse(row.path(0).asText()),
-          new Egress(row.path(1).asLong(), row.path(2).asLong()));
-    }
+    stored.forEach(day -> days.put(day.day(), new Egress(day.bytes(), day.requests())));
     return days;
   }
 }

@@ -1,20 +1,18 @@
 package dev.pinfold.pins.egress;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -34,7 +32,19 @@ public final class OwnerGateways {
   private static final Duration RESERVED = Duration.ofMinutes(1);
 
   private static final int KEY_BYTES = 32;
-  private static final String KEY = "link_key";
+
+  /// An owner's record.
+  ///
+  /// @param linkKey empty until the key is created
+  public record Stored(@JsonUnwrapped GatewaySettings settings, String linkKey) {}
+
+  /// @param at when the host name was reserved
+  private record Host(int owner, Instant at) {}
+
+  public static final RecordTable<Stored> SETTINGS =
+      RecordTable.of(RecordKind.OWNER_GATEWAYS, Stored.class);
+  private static final RecordTable<Host> HOSTS =
+      RecordTable.of(RecordKind.GATEWAY_HOSTS, Host.class);
 
   private final Registry registry;
 
@@ -43,16 +53,16 @@ public final class OwnerGateways {
   }
 
   public GatewaySettings of(int owner) {
-    return decode(stored(owner));
+    return stored(owner).settings();
   }
 
   /// Returns the numbers of the restricted owners. Reads the settings of all owners.
   public Set<Integer> restricted() {
     Set<Integer> owners = new HashSet<>();
-    RecordKind.OWNER_GATEWAYS.forEach(
+    SETTINGS.forEach(
         registry,
         (owner, record) -> {
-          if (isRestricted(RecordJson.readOrEmpty(record))) {
+          if (record.settings().restricted()) {
             owners.add(Integer.valueOf(owner));
           }
         });
@@ -61,34 +71,21 @@ public final class OwnerGateways {
 
   /// Returns the key that signs an owner's links, or an empty string if it is not created yet.
   public String linkKey(int owner) {
-    return linkKey(stored(owner));
-  }
-
-  /// Returns the link key in an owner's stored record.
-  public static String linkKey(JsonNode record) {
-    return record.path(KEY).asText();
-  }
-
-  /// Returns whether an owner's stored record restricts its access.
-  public static boolean isRestricted(JsonNode record) {
-    return record.path("restricted").asBoolean();
+    return stored(owner).linkKey();
   }
 
   /// Restricts an owner's access, and keeps its other settings.
   public void restrict(int owner, SecureRandom random) {
     update(
         owner,
-        record -> record.put("restricted", true).put(KEY, record.path(KEY).asText(newKey(random))));
+        old ->
+            new GatewaySettings(old.host(), old.site(), true, old.bytesMax(), old.bytesPerSecond()),
+        random);
   }
 
   /// Returns the number of the owner with this lowercase host name, or 0.
   public int ownerOf(String host) {
-    int owner =
-        isHost(host)
-            ? RecordJson.readOrEmpty(RecordKind.GATEWAY_HOSTS.get(registry, host))
-                .path("owner")
-                .asInt()
-            : 0;
+    int owner = isHost(host) ? HOSTS.getOrDefault(registry, host).owner() : 0;
     // An older version leaves the settings of an owner that it removes.
     return owner != 0
             && of(owner).host().equals(host)
@@ -112,20 +109,7 @@ public final class OwnerGateways {
     if (!host.isEmpty() && !host.equals(before.host())) {
       reserve(host, owner, now);
     }
-    GatewaySettings after =
-        decode(
-            update(
-                owner,
-                record -> {
-                  GatewaySettings settings = change.apply(decode(record));
-                  return record
-                      .put("host", settings.host())
-                      .put("site", settings.site())
-                      .put("restricted", settings.restricted())
-                      .put("bytes_max", settings.bytesMax())
-                      .put("bytes_per_second", settings.bytesPerSecond())
-                      .put(KEY, record.has(KEY) ? record.path(KEY).asText() : newKey(random));
-                }));
+    GatewaySettings after = update(owner, change, random);
     if (!after.host().equals(before.host())) {
       release(before.host(), owner);
     }
@@ -134,13 +118,14 @@ public final class OwnerGateways {
 
   /// Replaces the link key, which invalidates all of the owner's signed links.
   public void revokeLinks(int owner, SecureRandom random) {
-    update(owner, record -> record.put(KEY, newKey(random)));
+    SETTINGS.edit(
+        registry, Integer.toString(owner), old -> new Stored(old.settings(), newKey(random)));
   }
 
   /// Deletes the settings of a removed owner.
   public void remove(int owner) {
     release(of(owner).host(), owner);
-    RecordKind.OWNER_GATEWAYS.remove(registry, Integer.toString(owner));
+    SETTINGS.remove(registry, Integer.toString(owner));
   }
 
   private void reserve(String host, int owner, Instant now) {
@@ -152,25 +137,18 @@ public final class OwnerGateways {
                   "a gateway host must be a DNS name such as files.example.org, without a scheme or port")
               .with("host", host));
     }
-    byte[] found = RecordKind.GATEWAY_HOSTS.get(registry, host);
-    ObjectNode entry = RecordJson.readOrEmpty(found);
+    Host found = HOSTS.get(registry, host);
     boolean free =
         found == null
-            || entry.path("owner").asInt() == owner
+            || found.owner() == owner
             || (ownerOf(host) == 0
-                && Math.abs(now.toEpochMilli() - entry.path("at").asLong()) > RESERVED.toMillis());
-    byte[] own =
-        RecordJson.write(
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("owner", owner)
-                .put("at", now.toEpochMilli()));
-    byte[] kept =
+                && Duration.between(found.at(), now).abs().compareTo(RESERVED) > 0);
+    Host kept =
         free
-            ? RecordKind.GATEWAY_HOSTS.update(
-                registry, host, old -> Arrays.equals(old, found) ? own : old)
+            ? HOSTS.update(
+                registry, host, old -> Objects.equals(old, found) ? new Host(owner, now) : old)
             : found;
-    if (RecordJson.readOrEmpty(kept).path("owner").asInt() != owner) {
+    if (kept == null || kept.owner() != owner) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
@@ -182,10 +160,7 @@ public final class OwnerGateways {
 
   private void release(String host, int owner) {
     if (!host.isEmpty()) {
-      RecordKind.GATEWAY_HOSTS.update(
-          registry,
-          host,
-          old -> RecordJson.readOrEmpty(old).path("owner").asInt() == owner ? null : old);
+      HOSTS.update(registry, host, old -> old == null || old.owner() == owner ? null : old);
     }
   }
 
@@ -195,24 +170,20 @@ public final class OwnerGateways {
     return HexFormat.of().formatHex(key);
   }
 
-  private ObjectNode stored(int owner) {
-    return RecordJson.readOrEmpty(RecordKind.OWNER_GATEWAYS.get(registry, Integer.toString(owner)));
+  private Stored stored(int owner) {
+    return SETTINGS.getOrDefault(registry, Integer.toString(owner));
   }
 
-  private ObjectNode update(int owner, UnaryOperator<ObjectNode> change) {
-    return RecordJson.readOrEmpty(
-        RecordKind.OWNER_GATEWAYS.update(
+  private GatewaySettings update(
+      int owner, UnaryOperator<GatewaySettings> change, SecureRandom random) {
+    return SETTINGS
+        .edit(
             registry,
             Integer.toString(owner),
-            old -> RecordJson.write(change.apply(RecordJson.readOrEmpty(old)))));
-  }
-
-  private static GatewaySettings decode(ObjectNode record) {
-    return new GatewaySettings(
-        record.path("host").asText(),
-        record.path("site").asText(),
-        record.path("restricted").asBoolean(),
-        record.path("bytes_max").asLong(),
-        record.path("bytes_per_second").asLong());
+            old ->
+                new Stored(
+                    change.apply(old.settings()),
+                    old.linkKey().isEmpty() ? newKey(random) : old.linkKey()))
+        .settings();
   }
 }

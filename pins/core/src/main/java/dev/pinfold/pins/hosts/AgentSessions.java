@@ -1,20 +1,18 @@
 package dev.pinfold.pins.hosts;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +52,9 @@ public final class AgentSessions {
     }
   }
 
+  private static final RecordTable<State> SESSIONS =
+      RecordTable.of(RecordKind.PEER_SESSIONS, State.class);
+
   private final Registry registry;
   private final Duration silence;
   private final Clock clock;
@@ -76,12 +77,13 @@ public final class AgentSessions {
   /// @throws ProblemException `peer_duplicate`
   public void admit(PeerView peer, HostState host, boolean alive, String session) {
     UnaryOperator<State> change = old -> next(old, peer, host, alive, session);
-    State state = decode(RecordKind.PEER_SESSIONS.get(registry, peer.id()), host.session());
+    RecordTable<State> table =
+        SESSIONS.withDefault(new State(host.session(), List.of(), Instant.EPOCH));
+    State state = table.getOrDefault(registry, peer.id());
     if (!change.apply(state).equals(state)) {
-      byte[] record =
-          RecordKind.PEER_SESSIONS.update(
-              registry, peer.id(), old -> encode(change.apply(decode(old, host.session()))));
-      state = decode(record, host.session());
+      state =
+          Objects.requireNonNull(
+              table.update(registry, peer.id(), old -> change.apply(table.orDefault(old))));
     }
     states.put(peer.id(), state);
     if (!state.current.equals(session)) {
@@ -133,10 +135,10 @@ public final class AgentSessions {
   /// Returns the peers for which a second agent is sending heartbeats.
   public List<String> duplicated() {
     List<String> peers = new ArrayList<>();
-    RecordKind.PEER_SESSIONS.forEach(
+    SESSIONS.forEach(
         registry,
-        (peer, record) -> {
-          if (isDuplicated(decode(record, ""))) {
+        (peer, state) -> {
+          if (isDuplicated(state)) {
             peers.add(peer);
           }
         });
@@ -145,7 +147,7 @@ public final class AgentSessions {
 
   /// Deletes the sessions of a removed peer.
   public void remove(String peer) {
-    RecordKind.PEER_SESSIONS.remove(registry, peer);
+    SESSIONS.remove(registry, peer);
     states.remove(peer);
   }
 
@@ -165,38 +167,5 @@ public final class AgentSessions {
                 "another agent is using this peer ID; give a cloned host a new IPFS identity and"
                     + " peer ID, or stop the other agent and restart this one")
             .with("peer", peer));
-  }
-
-  private static byte[] encode(State state) {
-    ObjectNode json =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("current", state.current)
-            .put("rejected", state.rejected.toEpochMilli());
-    ArrayNode list = json.putArray("displaced");
-    for (Displaced one : state.displaced) {
-      list.addObject()
-          .put("session", one.session)
-          .put("at", one.at.toEpochMilli())
-          .put("older", one.older);
-    }
-    return RecordJson.write(json);
-  }
-
-  /// @param first the current session of a peer without a record
-  private static State decode(byte @Nullable [] record, String first) {
-    ObjectNode json = RecordJson.readOrEmpty(record);
-    return new State(
-        json.path("current").asText(first),
-        json.path("displaced")
-            .valueStream()
-            .map(
-                one ->
-                    new Displaced(
-                        one.path("session").asText(),
-                        Instant.ofEpochMilli(one.path("at").asLong()),
-                        one.path("older").asBoolean()))
-            .toList(),
-        Instant.ofEpochMilli(json.path("rejected").asLong()));
   }
 }

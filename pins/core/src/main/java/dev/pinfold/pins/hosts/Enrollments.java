@@ -1,19 +1,16 @@
 package dev.pinfold.pins.hosts;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +22,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe, also across servers.
 public final class Enrollments {
+
+  /// @param tokens the hashes of the peer's tokens
+  /// @param tags null unless the operator has given the peer tags
+  private record Enrollment(SortedSet<String> tokens, @Nullable Map<String, String> tags) {}
+
+  private static final RecordTable<Enrollment> ENROLLMENTS =
+      RecordTable.of(RecordKind.ENROLLMENTS, Enrollment.class);
 
   private final Registry registry;
   private final int peersMax;
@@ -46,7 +50,7 @@ public final class Enrollments {
     if (RecordKind.PEERS.get(registry, peer) != null) {
       throw taken(peer);
     }
-    if (RecordKind.ENROLLMENTS.list(registry, "", peersMax).size() == peersMax) {
+    if (ENROLLMENTS.list(registry, "", peersMax).size() == peersMax) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
@@ -54,10 +58,10 @@ public final class Enrollments {
                   "the maximum number of peers have tokens; revoke those of unused peers")
               .with("allowed", peersMax));
     }
-    byte[] stored =
-        RecordKind.ENROLLMENTS.update(
-            registry, peer, old -> hashes(old).isEmpty() ? encode(Set.of(hash), tags) : old);
-    if (!hashes(stored).contains(hash)) {
+    Enrollment first = new Enrollment(new TreeSet<>(Set.of(hash)), tags);
+    Enrollment stored =
+        ENROLLMENTS.edit(registry, peer, old -> old.tokens().isEmpty() ? first : old);
+    if (!stored.tokens().contains(hash)) {
       throw taken(peer);
     }
   }
@@ -73,7 +77,7 @@ public final class Enrollments {
   }
 
   public boolean has(String peer, String hash) {
-    return hashes(RecordKind.ENROLLMENTS.get(registry, peer)).contains(hash);
+    return ENROLLMENTS.getOrDefault(registry, peer).tokens().contains(hash);
   }
 
   /// Adds a token to a peer, whether or not it has others.
@@ -87,71 +91,41 @@ public final class Enrollments {
 
   private void change(String peer, Consumer<Set<String>> edit) {
     boolean registered = RecordKind.PEERS.get(registry, peer) != null;
-    RecordKind.ENROLLMENTS.update(
+    ENROLLMENTS.edit(
         registry,
         peer,
         old -> {
-          Set<String> hashes = hashes(old);
+          SortedSet<String> hashes = new TreeSet<>(old.tokens());
           edit.accept(hashes);
-          Map<String, String> tags = tags(old);
-          return hashes.isEmpty() && (tags == null || !registered) ? null : encode(hashes, tags);
+          return new Enrollment(hashes, hashes.isEmpty() && !registered ? null : old.tags());
         });
   }
 
   /// Returns the tags that the operator has given a peer, or null if it has no such record.
   public @Nullable Map<String, String> tagsOf(String peer) {
-    return tags(RecordKind.ENROLLMENTS.get(registry, peer));
+    return ENROLLMENTS.getOrDefault(registry, peer).tags();
   }
 
   /// Returns the result of [#tagsOf] for all peers.
   public Map<String, Map<String, String>> allTags() {
     Map<String, Map<String, String>> all = new HashMap<>();
-    RecordKind.ENROLLMENTS.forEach(
-        registry, (peer, json) -> all.compute(peer, (_, _) -> tags(json)));
+    ENROLLMENTS.forEach(registry, (peer, stored) -> all.compute(peer, (_, _) -> stored.tags()));
     return all;
   }
 
   /// Replaces the tags of a peer that is registered or has a token.
   public void setTags(String peer, Map<String, String> tags) {
-    RecordKind.ENROLLMENTS.update(registry, peer, old -> encode(hashes(old), tags));
+    ENROLLMENTS.edit(registry, peer, old -> new Enrollment(old.tokens(), tags));
   }
 
   /// Records the removal of a peer. If it still has a token, it keeps its tags for its return.
   public void peerRemoved(String peer, Map<String, String> lastTags) {
-    RecordKind.ENROLLMENTS.update(
+    ENROLLMENTS.update(
         registry,
         peer,
         old ->
-            hashes(old).isEmpty()
+            old == null || old.tokens().isEmpty()
                 ? null
-                : encode(hashes(old), Objects.requireNonNullElse(tags(old), lastTags)));
-  }
-
-  private static byte[] encode(Set<String> hashes, @Nullable Map<String, String> tags) {
-    ObjectNode json = JsonNodeFactory.instance.objectNode();
-    hashes.forEach(json.putArray("tokens")::add);
-    if (tags != null) {
-      tags.forEach(json.putObject("tags")::put);
-    }
-    return RecordJson.write(json);
-  }
-
-  private static Set<String> hashes(byte @Nullable [] json) {
-    Set<String> hashes = new TreeSet<>();
-    if (json != null) {
-      RecordJson.read(json).path("tokens").forEach(hash -> hashes.add(hash.asText()));
-    }
-    return hashes;
-  }
-
-  /// Returns the field `tags` of a record, or null if it has none.
-  public static @Nullable Map<String, String> tags(byte @Nullable [] json) {
-    JsonNode field = json == null ? null : RecordJson.read(json).get("tags");
-    if (field == null) {
-      return null;
-    }
-    Map<String, String> tags = new TreeMap<>();
-    field.forEachEntry((name, value) -> tags.put(name, value.asText()));
-    return tags;
+                : new Enrollment(old.tokens(), Objects.requireNonNullElse(old.tags(), lastTags)));
   }
 }

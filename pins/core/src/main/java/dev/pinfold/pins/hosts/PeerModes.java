@@ -1,16 +1,13 @@
 package dev.pinfold.pins.hosts;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// Stores the [PeerMode] of each peer. The records are separate from the peers' own, which every
 /// server overwrites after a heartbeat.
@@ -26,7 +23,11 @@ public final class PeerModes {
   /// @param replicas the number of the peer's replicas at `since`
   /// @param writtenOff the [HostState#since] before an outage that must not suspend reallocation
   public record Setting(
-      PeerMode base, Instant since, Instant until, long replicas, Instant writtenOff) {
+      @JsonProperty("mode") PeerMode base,
+      Instant since,
+      @JsonProperty("maintenance_until") Instant until,
+      long replicas,
+      Instant writtenOff) {
 
     public static final Setting ACTIVE =
         new Setting(PeerMode.ACTIVE, Instant.EPOCH, Instant.EPOCH, 0, Instant.EPOCH);
@@ -51,6 +52,9 @@ public final class PeerModes {
     }
   }
 
+  private static final RecordTable<Setting> SETTINGS =
+      RecordTable.of(RecordKind.PEER_MODES, Setting.class).withDefault(Setting.ACTIVE);
+
   private final Registry registry;
   private volatile Map<String, Setting> settings = Map.of();
 
@@ -62,7 +66,7 @@ public final class PeerModes {
   /// Reads the changes of other servers.
   public synchronized void refresh() {
     Map<String, Setting> stored = new HashMap<>();
-    RecordKind.PEER_MODES.forEach(registry, (peer, json) -> stored.put(peer, decode(json)));
+    SETTINGS.forEach(registry, stored::put);
     settings = stored;
   }
 
@@ -72,33 +76,7 @@ public final class PeerModes {
 
   /// Changes a peer's setting atomically.
   public void update(String peer, UnaryOperator<Setting> change) {
-    RecordKind.PEER_MODES.update(registry, peer, json -> encode(change.apply(decode(json))));
+    SETTINGS.edit(registry, peer, change);
     refresh();
-  }
-
-  private static byte @Nullable [] encode(Setting setting) {
-    return setting.equals(Setting.ACTIVE)
-        ? null
-        : RecordJson.write(
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("mode", setting.base().word())
-                .put("since", setting.since().toEpochMilli())
-                .put("maintenance_until", setting.until().toEpochMilli())
-                .put("replicas", setting.replicas())
-                .put("written_off", setting.writtenOff().toEpochMilli()));
-  }
-
-  private static Setting decode(byte @Nullable [] record) {
-    if (record == null) {
-      return Setting.ACTIVE;
-    }
-    ObjectNode json = RecordJson.read(record);
-    return new Setting(
-        PeerMode.valueOf(json.path("mode").asText().toUpperCase(Locale.ROOT)),
-        Instant.ofEpochMilli(json.path("since").asLong()),
-        Instant.ofEpochMilli(json.path("maintenance_until").asLong()),
-        json.path("replicas").asLong(),
-        Instant.ofEpochMilli(json.path("written_off").asLong()));
   }
 }

@@ -1,7 +1,6 @@
 package dev.pinfold.pins.hosts;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +40,7 @@ public record PoolReport(
     }
 
     /// Returns [#UNKNOWN] for a state of a later version.
+    @JsonCreator
     public static Health parse(String word) {
       return Stream.of(values()).filter(each -> each.word().equals(word)).findAny().orElse(UNKNOWN);
     }
@@ -52,40 +52,5 @@ public record PoolReport(
     return (readErrors > 0 && (before == null || readErrors != before.readErrors))
         || (checksumErrors > 0 && (before == null || checksumErrors != before.checksumErrors))
         || (dataErrors > 0 && (before == null || dataErrors != before.dataErrors));
-  }
-
-  /// Writes the stored form.
-  public void encode(ObjectNode json) {
-    json.put("dataset", dataset)
-        .put("health", health.word())
-        .put("detail", detail)
-        .put("read_errors", readErrors)
-        .put("write_errors", writeErrors)
-        .put("checksum_errors", checksumErrors)
-        .put("data_errors", dataErrors)
-        .put("used_bytes", usedBytes)
-        .put("available_bytes", availableBytes)
-        .put("compression_ratio", compressionRatio)
-        .put("fragmentation_percent", fragmentationPercent)
-        .put("scrub_age_seconds", scrubAgeSeconds);
-  }
-
-  /// Reads the stored form, and returns null if it is missing.
-  public static @Nullable PoolReport decode(JsonNode json) {
-    return json.isEmpty()
-        ? null
-        : new PoolReport(
-            json.path("dataset").asText(),
-            Health.parse(json.path("health").asText()),
-            json.path("detail").asText(),
-            json.path("read_errors").asLong(),
-            json.path("write_errors").asLong(),
-            json.path("checksum_errors").asLong(),
-            json.path("data_errors").asLong(),
-            json.path("used_bytes").asLong(),
-            json.path("available_bytes").asLong(),
-            json.path("compression_ratio").asDouble(),
-            json.path("fragmentation_percent").asLong(),
-            json.path("scrub_age_seconds").asLong());
   }
 }

@@ -19,7 +19,4 @@ public record Backend(String name, MovablePinStore pins, Registry registry) {
           .filter(kind -> kind != RecordKind.PIN_ACCESS)
           .map(RecordKind::storedName)
           .toList();
-
-  /// The kind of records that are only added to, the newest first, so that there can be many.
-  public static final String AUDIT = "audit";
 }

@@ -15,6 +15,7 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.OperationPage;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.service.LedgerRecords;
 import dev.pinfold.pins.usage.UsageChange;
 import java.lang.System.Logger;
@@ -44,6 +45,8 @@ public final class Move implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Move.class.getName());
 
   private static final String ID = "current";
+  private static final RecordTable<MoveState> STATE =
+      RecordTable.of(RecordKind.MOVES, MoveState.class);
 
   /// Pins copied or compared per step.
   private static final int STEP_PINS = 500;
@@ -114,8 +117,7 @@ public final class Move implements AutoCloseable {
 
   /// The recorded state of a move from or to a store, or null.
   static @Nullable MoveState onRecord(Registry registry) {
-    byte[] record = RecordKind.MOVES.get(registry, ID);
-    return record == null ? null : MoveState.decode(record);
+    return STATE.get(registry, ID);
   }
 
   /// The valid one of two records of a move.
@@ -134,8 +136,8 @@ public final class Move implements AutoCloseable {
     checkEmpty(from, to);
     MoveState state =
         MoveState.begin(from.name(), to.name(), from.pins().lastChange(), rate, clock.instant());
-    RecordKind.MOVES.put(from.registry(), ID, state.encode());
-    RecordKind.MOVES.put(to.registry(), ID, state.encode());
+    STATE.put(from.registry(), ID, state);
+    STATE.put(to.registry(), ID, state);
     return start(new Move(from, to, serving, kinds, clock, state));
   }
 
@@ -184,8 +186,8 @@ public final class Move implements AutoCloseable {
   static Move resume(
       Backend from, Backend to, Serving serving, List<String> kinds, Clock clock, MoveState state) {
     // A crash may have come between the two records.
-    RecordKind.MOVES.put(to.registry(), ID, state.encode());
-    RecordKind.MOVES.put(from.registry(), ID, state.encode());
+    STATE.put(to.registry(), ID, state);
+    STATE.put(from.registry(), ID, state);
     serving.serve(state.serving().equals(to.name()) ? to : from);
     return start(new Move(from, to, serving, kinds, clock, state));
   }
@@ -345,7 +347,7 @@ public final class Move implements AutoCloseable {
     boolean decided = false;
     while (!decided) {
       try {
-        RecordKind.MOVES.put(from.registry(), ID, next.encode());
+        STATE.put(from.registry(), ID, next);
         decided = true;
       } catch (ProblemException e) {
         failure = e.problem();
@@ -447,7 +449,7 @@ public final class Move implements AutoCloseable {
       return PAUSE_AFTER_FAILURE;
     }
     if (owed) {
-      RecordKind.MOVES.put(to.registry(), ID, before.encode());
+      STATE.put(to.registry(), ID, before);
       owed = false;
     }
     long end = leaving().lastChange();
@@ -649,14 +651,14 @@ public final class Move implements AutoCloseable {
   // ---- the record
 
   private void save(MoveState next) {
-    RecordKind.MOVES.put(from.registry(), ID, next.encode());
+    STATE.put(from.registry(), ID, next);
     state = next;
   }
 
   /// The record of the store where the move began decides, so it is written first.
   private void saveInBoth(MoveState next) {
     save(next);
-    RecordKind.MOVES.put(to.registry(), ID, next.encode());
+    STATE.put(to.registry(), ID, next);
   }
 
   /// Stops; a later [#resume] goes on.

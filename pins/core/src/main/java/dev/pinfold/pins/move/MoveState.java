@@ -1,13 +1,6 @@
 package dev.pinfold.pins.move;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pinfold.base.ErrorCodes;
-import dev.pinfold.base.Problem;
-import dev.pinfold.base.ProblemException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import dev.pinfold.pins.records.AsText;
 import java.time.Instant;
 
 /// The persistent state of a move, which is enough to resume after a crash at any point.
@@ -34,10 +27,8 @@ public record MoveState(
     long compared,
     long differing,
     int rate,
-    Instant started,
-    Instant operations) {
-
-  private static final JsonMapper JSON = new JsonMapper();
+    @AsText Instant started,
+    @AsText Instant operations) {
 
   static MoveState begin(String from, String to, long number, int rate, Instant now) {
     return new MoveState(
@@ -134,44 +125,5 @@ public record MoveState(
         rate,
         started,
         operations);
-  }
-
-  byte[] encode() {
-    ObjectNode json = JSON.createObjectNode();
-    json.put("from", from).put("to", to).put("phase", phase.word()).put("paused", paused);
-    json.put("epoch", epoch).put("cursor", cursor).put("number", number);
-    json.put("copied", copied).put("compared", compared).put("differing", differing);
-    json.put("rate", rate).put("started", started.toString());
-    json.put("operations", operations.toString());
-    try {
-      return JSON.writeValueAsBytes(json);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  static MoveState decode(byte[] record) {
-    try {
-      JsonNode json = JSON.readTree(record);
-      return new MoveState(
-          json.required("from").asText(),
-          json.required("to").asText(),
-          Phase.of(json.required("phase").asText()),
-          json.required("paused").asBoolean(),
-          json.required("epoch").asLong(),
-          json.required("cursor").asText(),
-          json.required("number").asLong(),
-          json.required("copied").asLong(),
-          json.required("compared").asLong(),
-          json.required("differing").asLong(),
-          json.required("rate").asInt(),
-          Instant.parse(json.required("started").asText()),
-          Instant.parse(json.required("operations").asText()));
-    } catch (IOException | IllegalArgumentException e) {
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.CORRUPT, ErrorCodes.INVALID_RECORD, "the migration state is corrupt"),
-          e);
-    }
   }
 }

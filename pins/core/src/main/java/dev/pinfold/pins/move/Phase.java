@@ -28,11 +28,4 @@ public enum Phase {
   public boolean isOver() {
     return this == FINALISED || this == ABORTED;
   }
-
-  /// Returns the phase with this name.
-  ///
-  /// @throws IllegalArgumentException if the name is unknown
-  static Phase of(String word) {
-    return valueOf(word.toUpperCase(Locale.ROOT));
-  }
 }

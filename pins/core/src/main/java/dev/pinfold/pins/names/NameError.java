@@ -3,13 +3,14 @@ package dev.pinfold.pins.names;
 import dev.pinfold.base.LogText;
 import dev.pinfold.base.Problem;
 import dev.pinfold.model.Cid;
+import dev.pinfold.pins.records.AsText;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /// An error that the owner of a tracked name may see.
 ///
 /// @param cid the affected version; null for a failed resolution
-public record NameError(String code, String message, Instant at, @Nullable Cid cid) {
+public record NameError(String code, String message, @AsText Instant at, @Nullable Cid cid) {
 
   private static final int MESSAGE_CHARS_MAX = 500;
 

@@ -1,5 +1,7 @@
 package dev.pinfold.pins.names;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -56,6 +58,7 @@ public record NamePath(Kind kind, String root, List<String> segments) {
   /// Parses a path that starts with `/ipns/` or `/ipfs/`.
   ///
   /// @throws ProblemException `invalid_content_path`, `invalid_cid`
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static NamePath parse(String text) {
     if (text.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
       throw invalid("a path may have at most " + BYTES_MAX + " bytes");
@@ -98,6 +101,7 @@ public record NamePath(Kind kind, String root, List<String> segments) {
     return parse(value + "/" + String.join("/", segments));
   }
 
+  @JsonValue
   @Override
   public String toString() {
     String start = (kind == Kind.CONTENT ? "/ipfs/" : "/ipns/") + root;

@@ -3,9 +3,8 @@ package dev.pinfold.pins.names;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
-import java.util.Arrays;
+import dev.pinfold.pins.records.RecordTable;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -16,31 +15,33 @@ public record NameRecords(Registry registry) {
 
   private static final String COUNT = "count";
 
-  public @Nullable TrackedName find(String id) {
-    return decode(RecordKind.TRACKED_NAMES.get(registry, id));
+  /// The number of names.
+  ///
+  /// @param revision increases with each change
+  public record Counter(long count, long revision) {
+
+    Counter next(long changed) {
+      return new Counter(Math.max(0, changed), revision + 1);
+    }
   }
 
-  private static @Nullable TrackedName decode(byte @Nullable [] record) {
-    return record == null ? null : NameJson.decode(record);
+  private static final RecordTable<TrackedName> NAMES =
+      RecordTable.of(RecordKind.TRACKED_NAMES, TrackedName.class);
+  private static final RecordTable<Counter> COUNTER =
+      RecordTable.of(RecordKind.TRACKED_NAME_COUNT, Counter.class);
+
+  public @Nullable TrackedName find(String id) {
+    return NAMES.get(registry, id);
   }
 
   /// Returns the names with IDs after `after`, in the order of their IDs.
   public List<TrackedName> page(String after, int max) {
-    return RecordKind.TRACKED_NAMES.list(registry, after, max).values().stream()
-        .map(NameJson::decode)
-        .toList();
+    return List.copyOf(NAMES.list(registry, after, max).values());
   }
 
   /// Returns the names of one owner with IDs after `after`.
   public List<TrackedName> page(int owner, String after, int max) {
-    String prefix = TrackedName.prefixOf(owner);
-    return RecordKind.TRACKED_NAMES
-        .list(registry, after.compareTo(prefix) > 0 ? after : prefix, max)
-        .entrySet()
-        .stream()
-        .filter(entry -> entry.getKey().startsWith(prefix))
-        .map(entry -> NameJson.decode(entry.getValue()))
-        .toList();
+    return List.copyOf(NAMES.list(registry, TrackedName.prefixOf(owner), after, max).values());
   }
 
   /// Stores a new name, for which the caller has [reserved][#reserve] a place.
@@ -48,12 +49,12 @@ public record NameRecords(Registry registry) {
   /// @return false if the name exists
   public boolean insert(TrackedName name) {
     AtomicBoolean absent = new AtomicBoolean();
-    RecordKind.TRACKED_NAMES.update(
+    NAMES.update(
         registry,
         name.id(),
         stored -> {
           absent.set(stored == null);
-          return stored == null ? NameJson.encode(name) : stored;
+          return stored == null ? name : stored;
         });
     if (!absent.get()) {
       addToCount(-1, Long.MAX_VALUE);
@@ -67,19 +68,18 @@ public record NameRecords(Registry registry) {
   public @Nullable TrackedName update(
       String id, Function<TrackedName, @Nullable TrackedName> change) {
     AtomicBoolean existed = new AtomicBoolean();
-    byte[] result =
-        RecordKind.TRACKED_NAMES.update(
+    TrackedName result =
+        NAMES.update(
             registry,
             id,
             stored -> {
               existed.set(stored != null);
-              TrackedName next = stored == null ? null : change.apply(NameJson.decode(stored));
-              return next == null ? null : NameJson.encode(next);
+              return stored == null ? null : change.apply(stored);
             });
     if (existed.get() && result == null) {
       addToCount(-1, Long.MAX_VALUE);
     }
-    return decode(result);
+    return result;
   }
 
   /// Returns whether a tracked name depends on the retention of `root` for `successor`.
@@ -95,39 +95,26 @@ public record NameRecords(Registry registry) {
 
   private boolean addToCount(int delta, long max) {
     AtomicBoolean fits = new AtomicBoolean();
-    RecordKind.TRACKED_NAME_COUNT.update(
+    COUNTER.edit(
         registry,
         COUNT,
-        stored -> {
-          fits.set(countIn(stored) + delta <= max);
-          return fits.get() ? withCount(stored, countIn(stored) + delta) : stored;
+        old -> {
+          fits.set(old.count + delta <= max);
+          return fits.get() ? old.next(old.count + delta) : old;
         });
     return fits.get();
   }
 
   /// Returns the state of the counter, for [#correctCount].
-  public byte @Nullable [] counter() {
-    return RecordKind.TRACKED_NAME_COUNT.get(registry, COUNT);
+  public Counter counter() {
+    return COUNTER.getOrDefault(registry, COUNT);
   }
 
   /// Repairs the counter after a full scan, unless it has changed since the scan began. A crash
   /// can leave it too high, and an import does not include it.
-  public void correctCount(byte @Nullable [] counter, long scanned) {
-    if (countIn(counter) != scanned) {
-      RecordKind.TRACKED_NAME_COUNT.update(
-          registry,
-          COUNT,
-          stored -> Arrays.equals(stored, counter) ? withCount(stored, scanned) : stored);
+  public void correctCount(Counter counter, long scanned) {
+    if (counter.count != scanned) {
+      COUNTER.edit(registry, COUNT, old -> old.equals(counter) ? old.next(scanned) : old);
     }
-  }
-
-  private static long countIn(byte @Nullable [] counter) {
-    return RecordJson.readOrEmpty(counter).path(COUNT).asLong();
-  }
-
-  private static byte[] withCount(byte @Nullable [] counter, long count) {
-    long revision = RecordJson.readOrEmpty(counter).path("revision").asLong();
-    return RecordJson.write(
-        RecordJson.readOrEmpty(null).put(COUNT, Math.max(0, count)).put("revision", revision + 1));
   }
 }

@@ -1,6 +1,9 @@
 package dev.pinfold.pins.names;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.pinfold.model.Cid;
+import dev.pinfold.pins.records.AsText;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 public record Resolution(
     @Nullable Target target,
     List<Mark> marks,
-    @Nullable Instant attempted,
-    @Nullable Instant succeeded,
+    @AsText @Nullable Instant attempted,
+    @AsText @Nullable Instant succeeded,
     @Nullable NameError error) {
 
   public static final Resolution NONE = new Resolution(null, List.of(), null, null, null);
@@ -29,7 +32,20 @@ public record Resolution(
   ///
   /// @param sequence an unsigned number
   /// @param validity the expiry time, which orders records with the same sequence number
-  public record Mark(String name, long sequence, Instant validity) {
+  public record Mark(String name, long sequence, @AsText Instant validity) {
+
+    @JsonCreator
+    static Mark parse(
+        @JsonProperty("name") String name,
+        @JsonProperty("sequence") String sequence,
+        @JsonProperty("validity") Instant validity) {
+      return new Mark(name, Long.parseUnsignedLong(sequence), validity);
+    }
+
+    @JsonProperty("sequence")
+    String sequenceText() {
+      return Long.toUnsignedString(sequence);
+    }
 
     public boolean isOlderThan(Mark other) {
       int order = Long.compareUnsigned(sequence, other.sequence);

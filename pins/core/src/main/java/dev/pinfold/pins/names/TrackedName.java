@@ -1,8 +1,13 @@
 package dev.pinfold.pins.names;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import dev.pinfold.base.Sha256;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.records.AsText;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,18 +22,24 @@ import java.util.HexFormat;
 public record TrackedName(
     int owner,
     NamePath path,
-    Instant created,
-    Settings settings,
+    @AsText Instant created,
+    @JsonUnwrapped Settings settings,
     Removal removal,
     boolean refresh,
-    Resolution resolution,
-    Versions versions) {
+    @JsonUnwrapped Resolution resolution,
+    @JsonUnwrapped Versions versions) {
 
   /// The settings that the owner can change.
   ///
   /// @param keep the number of complete versions to keep, including the current one
   /// @param spec the options of each new version's request
-  public record Settings(Duration interval, int keep, PinSpec spec) {}
+  public record Settings(
+      @JsonProperty("interval_millis") Duration interval,
+      int keep,
+      @JsonProperty("pin")
+          @JsonSerialize(converter = PinOptions.FromSpec.class)
+          @JsonDeserialize(converter = PinOptions.ToSpec.class)
+          PinSpec spec) {}
 
   /// The owner's decision to stop tracking. The names are stored.
   public enum Removal {

@@ -1,7 +1,9 @@
 package dev.pinfold.pins.names;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.records.AsText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -30,12 +32,12 @@ public record Versions(
   /// @param request the version's own request or, if it is retained, the one that replaced it
   /// @param retained whether a retention keeps the version pinned
   /// @param since the time at which the version was first requested
-  public record Version(Cid cid, RequestId request, boolean retained, Instant since) {}
+  public record Version(Cid cid, RequestId request, boolean retained, @AsText Instant since) {}
 
   /// The intention to create a version's request.
   ///
   /// @param replaced the request that the new one replaces, or null
-  public record Creation(Version version, @Nullable RequestId replaced) {}
+  public record Creation(@JsonUnwrapped Version version, @Nullable RequestId replaced) {}
 
   public Versions {
     complete = List.copyOf(complete);

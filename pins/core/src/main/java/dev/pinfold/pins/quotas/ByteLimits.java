@@ -1,14 +1,13 @@
 package dev.pinfold.pins.quotas;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.github.benmanes.caffeine.cache.Cache;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordCache;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Clock;
 import java.util.Arrays;
 import java.util.Collection;
@@ -20,14 +19,14 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Stores and caches the owners' limits on stored bytes.
 ///
 /// Thread-safe.
 public final class ByteLimits {
 
-  public static final String KIND = "byte-quotas";
+  private static final RecordTable<Limit> LIMITS =
+      RecordTable.of(RecordKind.BYTE_QUOTAS, Limit.class);
 
   /// The remaining quota of an owner without a limit.
   public static final long UNLIMITED = Long.MAX_VALUE;
@@ -41,7 +40,7 @@ public final class ByteLimits {
   /// @param bytes 0 for no limit
   /// @param sinceMillis when the limit was introduced or last lowered. Content that a peer
   ///     had pinned by then is exempt, even if it is measured later
-  public record Limit(long bytes, long sinceMillis) {
+  public record Limit(long bytes, @JsonProperty("since") long sinceMillis) {
     static final Limit NONE = new Limit(0, 0);
   }
 
@@ -65,38 +64,25 @@ public final class ByteLimits {
 
   /// Sets an owner's limit in bytes; 0 removes it.
   public void set(int owner, long bytes) {
-    RecordKind.BYTE_QUOTAS.update(
+    LIMITS.edit(
         registry,
         Integer.toString(owner),
-        json -> {
-          Limit old = decode(json);
+        old -> {
           long since = old.bytes() > 0 && bytes >= old.bytes() ? old.sinceMillis() : clock.millis();
-          return bytes == 0
-              ? null
-              : RecordJson.write(
-                  JsonNodeFactory.instance.objectNode().put("bytes", bytes).put("since", since));
+          return bytes == 0 ? Limit.NONE : new Limit(bytes, since);
         });
     limits.invalidate(owner);
     inUse.invalidateAll();
   }
 
-  private static Limit decode(byte @Nullable [] json) {
-    if (json == null) {
-      return Limit.NONE;
-    }
-    ObjectNode node = RecordJson.read(json);
-    return new Limit(node.path("bytes").asLong(), node.path("since").asLong());
-  }
-
   /// Returns whether any owner has a limit.
   boolean areInUse() {
-    return inUse.get("", _ -> !RecordKind.BYTE_QUOTAS.list(registry, "", 1).isEmpty());
+    return inUse.get("", _ -> !LIMITS.list(registry, "", 1).isEmpty());
   }
 
   public Limit limit(int owner) {
     return areInUse()
-        ? limits.get(
-            owner, _ -> decode(RecordKind.BYTE_QUOTAS.get(registry, Integer.toString(owner))))
+        ? limits.get(owner, _ -> LIMITS.getOrDefault(registry, Integer.toString(owner)))
         : Limit.NONE;
   }
 

@@ -1,14 +1,14 @@
 package dev.pinfold.pins.quotas;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command.Acknowledge;
-import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.rules.SizeRules;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,23 +58,25 @@ final class SizeDispute {
     }
   }
 
+  /// The stored form of a dispute. The id is the CID.
+  record Stored(PinMode mode, Instant opened, List<PeerVote> votes) {}
+
+  private record PeerVote(String peer, @JsonUnwrapped Vote vote) {}
+
+  static final RecordTable<Stored> TABLE = RecordTable.of(RecordKind.SIZE_DISPUTES, Stored.class);
+
   private final Pin pin;
   private final Instant now;
   private final Instant opened;
   private final SortedMap<String, Vote> votes = new TreeMap<>();
 
   /// Reads a stored dispute, and updates it with the pin's current peers and a new report.
-  SizeDispute(byte @Nullable [] stored, Pin pin, @Nullable Acknowledge report, Instant now) {
+  SizeDispute(@Nullable Stored stored, Pin pin, @Nullable Acknowledge report, Instant now) {
     this.pin = pin;
     this.now = now;
-    JsonNode json = stored == null ? null : RecordJson.read(stored);
-    if (json != null && json.path("mode").asText().equals(pin.mode().word())) {
-      opened = Instant.ofEpochMilli(json.path("opened").asLong());
-      for (JsonNode vote : json.path("votes")) {
-        votes.put(
-            vote.path("peer").asText(),
-            new Vote(vote.path("basis").asText(), vote.path("bytes").asLong()));
-      }
+    if (stored != null && stored.mode() == pin.mode()) {
+      opened = stored.opened();
+      stored.votes().forEach(each -> votes.put(each.peer(), each.vote()));
     } else {
       opened = now;
     }
@@ -170,16 +172,12 @@ final class SizeDispute {
             && pin.placements().values().stream().allMatch(placement -> placement.due() == null);
   }
 
-  byte[] encode() {
-    ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.put("mode", pin.mode().word()).put("opened", opened.toEpochMilli());
-    votes.forEach(
-        (peer, vote) ->
-            json.withArrayProperty("votes")
-                .addObject()
-                .put("peer", peer)
-                .put("basis", vote.basis())
-                .put("bytes", vote.bytes()));
-    return RecordJson.write(json);
+  Stored toStored() {
+    return new Stored(
+        pin.mode(),
+        opened,
+        votes.entrySet().stream()
+            .map(each -> new PeerVote(each.getKey(), each.getValue()))
+            .toList());
   }
 }

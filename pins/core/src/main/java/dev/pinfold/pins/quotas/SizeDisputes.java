@@ -8,7 +8,6 @@ import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command.Acknowledge;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.work.PinWriter;
@@ -16,7 +15,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -154,9 +152,11 @@ public final class SizeDisputes {
 
   private SizeDispute record(Pin pin, Acknowledge report) {
     Instant now = clock.instant();
-    byte[] stored =
-        RecordKind.SIZE_DISPUTES.update(
-            registry, pin.cid().toString(), old -> new SizeDispute(old, pin, report, now).encode());
+    SizeDispute.Stored stored =
+        SizeDispute.TABLE.update(
+            registry,
+            pin.cid().toString(),
+            old -> new SizeDispute(old, pin, report, now).toStored());
     SizeDispute dispute = new SizeDispute(stored, pin, null, now);
     remember(pin.cid(), dispute);
     return dispute;
@@ -170,7 +170,7 @@ public final class SizeDisputes {
       dropped = known.size() > RECORDS_MAX ? known.pollFirstEntry().getKey() : null;
     }
     if (dropped != null) {
-      RecordKind.SIZE_DISPUTES.remove(registry, dropped.toString());
+      SizeDispute.TABLE.remove(registry, dropped.toString());
     }
   }
 
@@ -229,7 +229,8 @@ public final class SizeDisputes {
       cached = List.copyOf(known.keySet());
     }
     String after = cursor;
-    SortedMap<String, byte[]> page = RecordKind.SIZE_DISPUTES.list(registry, after, REVIEW_PAGE);
+    SortedMap<String, SizeDispute.Stored> page =
+        SizeDispute.TABLE.list(registry, after, REVIEW_PAGE);
     cursor = page.size() < REVIEW_PAGE ? "" : page.lastKey();
     for (Cid cid : cached) {
       String id = cid.toString();
@@ -247,15 +248,14 @@ public final class SizeDisputes {
     return now.isBefore(since) || !now.isBefore(since.plus(interval));
   }
 
-  private void review(Cid cid, byte[] listed, Instant now) {
+  private void review(Cid cid, SizeDispute.Stored listed, Instant now) {
     Pin pin = store.pin(cid);
     // The record is read after the pin, so a verdict never rests on votes that are older than the
     // pin.
-    byte[] stored = RecordKind.SIZE_DISPUTES.get(registry, cid.toString());
+    SizeDispute.Stored stored = SizeDispute.TABLE.get(registry, cid.toString());
     SizeDispute dispute = pin == null ? null : new SizeDispute(stored, pin, null, now);
     if (pin == null || dispute == null || pin.isReleased() || dispute.isResolved()) {
-      if (RecordKind.SIZE_DISPUTES.update(
-              registry, cid.toString(), old -> Arrays.equals(old, listed) ? null : old)
+      if (SizeDispute.TABLE.update(registry, cid.toString(), old -> listed.equals(old) ? null : old)
           == null) {
         forget(cid);
       }

@@ -1,22 +1,20 @@
 package dev.pinfold.pins.quotas;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.github.benmanes.caffeine.cache.Cache;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordCache;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Stores the quota that unfinished resumable uploads have reserved: their bytes, and one pin each.
 /// An owner has one record, so concurrent reservations are decided atomically on every store.
@@ -25,7 +23,21 @@ import org.jspecify.annotations.Nullable;
 public final class UploadReservations {
 
   /// The reservation of one upload.
-  public record Entry(long bytes, long createdMillis) {}
+  public record Entry(long bytes, @JsonProperty("created") long createdMillis) {}
+
+  private record Upload(String id, @JsonUnwrapped Entry entry) {}
+
+  private record Reservations(List<Upload> uploads) {
+
+    Map<String, Entry> byId() {
+      Map<String, Entry> entries = new TreeMap<>();
+      uploads.forEach(upload -> entries.put(upload.id, upload.entry));
+      return entries;
+    }
+  }
+
+  private static final RecordTable<Reservations> TABLE =
+      RecordTable.of(RecordKind.UPLOAD_RESERVATIONS, Reservations.class);
 
   private final Registry registry;
   private final Cache<Integer, Map<String, Entry>> cache = RecordCache.create();
@@ -57,15 +69,19 @@ public final class UploadReservations {
 
   private Map<String, Entry> update(int owner, Consumer<Map<String, Entry>> change) {
     try {
-      return decode(
-          RecordKind.UPLOAD_RESERVATIONS.update(
+      return TABLE
+          .edit(
               registry,
               Integer.toString(owner),
-              json -> {
-                Map<String, Entry> entries = decode(json);
+              old -> {
+                Map<String, Entry> entries = old.byId();
                 change.accept(entries);
-                return entries.isEmpty() ? null : encode(entries);
-              }));
+                return new Reservations(
+                    entries.entrySet().stream()
+                        .map(each -> new Upload(each.getKey(), each.getValue()))
+                        .toList());
+              })
+          .byId();
     } finally {
       cache.invalidate(owner);
     }
@@ -73,7 +89,7 @@ public final class UploadReservations {
 
   /// Passes the reservations of all owners, with the IDs of their uploads.
   public void forEach(BiConsumer<String, Entry> each) {
-    RecordKind.UPLOAD_RESERVATIONS.forEach(registry, (_, json) -> decode(json).forEach(each));
+    TABLE.forEach(registry, (_, stored) -> stored.byId().forEach(each));
   }
 
   /// Runs an action whose quota checks, on this thread, may use the reservation of an upload.
@@ -94,35 +110,10 @@ public final class UploadReservations {
   private Stream<Entry> unavailable(int owner) {
     String own = inUse.orElse("");
     return cache
-        .get(
-            owner,
-            _ -> decode(RecordKind.UPLOAD_RESERVATIONS.get(registry, Integer.toString(owner))))
+        .get(owner, _ -> TABLE.getOrDefault(registry, Integer.toString(owner)).byId())
         .entrySet()
         .stream()
         .filter(entry -> !entry.getKey().equals(own))
         .map(Map.Entry::getValue);
-  }
-
-  private static byte[] encode(Map<String, Entry> entries) {
-    ObjectNode json = JsonNodeFactory.instance.objectNode();
-    ArrayNode uploads = json.putArray("uploads");
-    entries.forEach(
-        (id, entry) ->
-            uploads
-                .addObject()
-                .put("id", id)
-                .put("bytes", entry.bytes())
-                .put("created", entry.createdMillis()));
-    return RecordJson.write(json);
-  }
-
-  private static Map<String, Entry> decode(byte @Nullable [] json) {
-    Map<String, Entry> entries = new TreeMap<>();
-    for (JsonNode upload : RecordJson.readOrEmpty(json).path("uploads")) {
-      entries.put(
-          upload.path("id").asText(),
-          new Entry(upload.path("bytes").asLong(), upload.path("created").asLong()));
-    }
-    return entries;
   }
 }

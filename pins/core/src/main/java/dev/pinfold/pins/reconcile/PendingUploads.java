@@ -1,13 +1,14 @@
 package dev.pinfold.pins.reconcile;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.assessment.Assessment;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.rules.OverQuota;
 import java.time.Instant;
 import java.util.List;
@@ -25,16 +26,15 @@ public record PendingUploads(PinStore store, Registry registry) {
 
   private static final int PAGE = 500;
 
+  /// The time of an upload whose root has a temporary pin.
+  public record PendingRoot(@JsonProperty(required = true) Instant at) {}
+
+  public static final RecordTable<PendingRoot> TABLE =
+      RecordTable.of(RecordKind.SERVER, PendingRoot.class);
+
   /// Returns whether the daemon with this ID may have the temporary pin of an upload.
   public boolean existOn(String daemonId) {
-    String prefix = ROOT_KEY + daemonId + " ";
-    return RecordKind.SERVER.list(registry, prefix, 1).keySet().stream()
-        .anyMatch(key -> key.startsWith(prefix));
-  }
-
-  /// Returns the time of the upload that wrote a record.
-  public static Instant dateOf(byte[] record) {
-    return Instant.ofEpochMilli(RecordJson.read(record).required("at").asLong());
+    return !TABLE.list(registry, ROOT_KEY + daemonId + " ", "", 1).isEmpty();
   }
 
   /// Returns the first page of uploads that lack their minimum of safe replicas, or null if there
@@ -63,9 +63,9 @@ public record PendingUploads(PinStore store, Registry registry) {
       return List.of();
     }
     String prefix = ROOT_KEY + member.host().daemon().id() + " ";
-    for (String after = prefix; ; ) {
-      Map<String, byte[]> page = RecordKind.SERVER.list(registry, after, PAGE);
-      List<String> keys = page.keySet().stream().filter(key -> key.startsWith(prefix)).toList();
+    for (String after = ""; ; ) {
+      Map<String, PendingRoot> page = TABLE.list(registry, prefix, after, PAGE);
+      List<String> keys = List.copyOf(page.keySet());
       if (keys.isEmpty()) {
         return List.of();
       }
@@ -77,7 +77,7 @@ public record PendingUploads(PinStore store, Registry registry) {
               .filter(
                   pin ->
                       condition.test(
-                          pin, dateOf(Objects.requireNonNull(page.get(prefix + pin.cid())))))
+                          pin, Objects.requireNonNull(page.get(prefix + pin.cid())).at()))
               .toList();
       if (!pending.isEmpty()) {
         return pending.stream().map(Pin::cid).toList();

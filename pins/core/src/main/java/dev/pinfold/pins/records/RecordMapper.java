@@ -24,12 +24,14 @@ import com.fasterxml.jackson.databind.introspect.DefaultAccessorNamingStrategy;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.RequestId;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.Function;
@@ -69,6 +71,18 @@ final class RecordMapper {
         RequestId.class,
         RequestId::toString,
         json -> RequestId.parse(json.getText()).orElseThrow(),
+        null);
+    add(
+        module,
+        TokenLimits.class,
+        TokenLimits::suffix,
+        json -> TokenLimits.of(json.getText()),
+        TokenLimits.of(null));
+    add(
+        module,
+        LocalDate.class,
+        LocalDate::toString,
+        json -> LocalDate.parse(json.getText()),
         null);
     return module;
   }
@@ -153,6 +167,7 @@ final class RecordMapper {
           type == String.class
               || type == Instant.class
               || type == Duration.class
+              || type == TokenLimits.class
               || Collection.class.isAssignableFrom(type)
               || Map.class.isAssignableFrom(type);
       return JsonSetter.Value.forValueNulls(hasEmptyValue ? Nulls.AS_EMPTY : Nulls.FAIL);

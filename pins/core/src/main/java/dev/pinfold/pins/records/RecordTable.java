@@ -3,11 +3,14 @@ package dev.pinfold.pins.records;
 import static dev.pinfold.pins.records.RecordMapper.JSON;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Registry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -19,25 +22,30 @@ import org.jspecify.annotations.Nullable;
 /// Reads and writes the records of one [RecordKind] as Java records. Thread-safe.
 ///
 /// Each component is a JSON field in snake case, so renaming a component changes the stored format.
-/// Times and durations are milliseconds, enums are in lower case, and nulls are omitted. Jackson's
-/// annotations override these rules.
+/// Times and durations are milliseconds, enums are in lower case, and nulls are omitted. [AsText],
+/// [CamelCase] and Jackson's annotations override these rules.
 ///
 /// An absent field is read as null if the component is [Nullable]. Otherwise it is read as zero,
 /// false, the epoch, or an empty string or collection. Other components are required.
-public final class RecordTable<T extends Record> {
+public final class RecordTable<T> {
 
   private final RecordKind kind;
   private final Class<T> type;
-  private final ObjectReader reader;
+  private final @Nullable T absent;
 
-  private RecordTable(RecordKind kind, Class<T> type) {
+  private RecordTable(RecordKind kind, Class<T> type, @Nullable T absent) {
     this.kind = kind;
     this.type = type;
-    this.reader = JSON.readerFor(type);
+    this.absent = absent;
   }
 
-  public static <T extends Record> RecordTable<T> of(RecordKind kind, Class<T> type) {
-    return new RecordTable<>(kind, type);
+  public static <T> RecordTable<T> of(RecordKind kind, Class<T> type) {
+    return new RecordTable<>(kind, type, null);
+  }
+
+  /// Returns a table with this default record, instead of the one that has only absent fields.
+  public RecordTable<T> withDefault(T record) {
+    return new RecordTable<>(kind, type, record);
   }
 
   public RecordKind kind() {
@@ -51,6 +59,25 @@ public final class RecordTable<T extends Record> {
   public @Nullable T get(Registry registry, String id) {
     byte[] json = registry.get(kind.storedName(), id);
     return json == null ? null : decode(json);
+  }
+
+  /// Returns a record, or the [default][#withDefault] if it does not exist.
+  public T getOrDefault(Registry registry, String id) {
+    return orDefault(get(registry, id));
+  }
+
+  /// Replaces null with the [default][#withDefault].
+  public T orDefault(@Nullable T record) {
+    return record != null ? record : absent != null ? absent : decode(new byte[] {'{', '}'});
+  }
+
+  public boolean contains(Registry registry, String id) {
+    return registry.get(kind.storedName(), id) != null;
+  }
+
+  /// Stores a record unless the id has one, and returns the stored one.
+  public T putIfAbsent(Registry registry, String id, T record) {
+    return orDefault(update(registry, id, old -> old == null ? record : old));
   }
 
   /// Stores a record. An existing one is replaced, including its unknown fields.
@@ -71,11 +98,26 @@ public final class RecordTable<T extends Record> {
         kind.storedName(),
         id,
         stored -> {
-          T after = change.apply(stored == null ? null : decode(stored));
+          T before = stored == null ? null : decode(stored);
+          // Most records have no unknown field, and need no merge.
+          boolean known = before == null || Arrays.equals(encode(before), stored);
+          T after = change.apply(before);
           result.record = after;
-          return after == null ? null : stored == null ? encode(after) : encode(after, stored);
+          return after == null ? null : encode(after, known ? null : stored);
         });
     return result.record;
+  }
+
+  /// Changes a record like [#update], with the [default][#withDefault] in place of null.
+  public T edit(Registry registry, String id, UnaryOperator<T> change) {
+    return orDefault(
+        update(
+            registry,
+            id,
+            old -> {
+              T changed = change.apply(orDefault(old));
+              return changed.equals(orDefault(null)) ? null : changed;
+            }));
   }
 
   /// Removes a record, and returns whether it existed.
@@ -116,9 +158,13 @@ public final class RecordTable<T extends Record> {
 
   public T decode(byte[] json) {
     try {
-      return reader.readValue(json);
+      return JSON.readValue(json, type);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read a record of " + kind.storedName(), e);
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.CORRUPT, ErrorCodes.INVALID_RECORD, "a registry record is corrupt")
+              .with("kind", kind.storedName()),
+          e);
     }
   }
 
@@ -131,7 +177,10 @@ public final class RecordTable<T extends Record> {
   }
 
   /// Encodes a record together with the unknown fields of the stored record that it replaces.
-  public byte[] encode(T record, byte[] stored) {
+  public byte[] encode(T record, byte @Nullable [] stored) {
+    if (stored == null) {
+      return encode(record);
+    }
     try {
       JsonNode changed = JSON.valueToTree(record);
       keepUnknown(JSON.readTree(stored), JSON.valueToTree(decode(stored)), changed);

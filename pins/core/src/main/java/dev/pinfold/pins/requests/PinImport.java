@@ -1,14 +1,13 @@
 package dev.pinfold.pins.requests;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.EventDetails;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.rules.ActorRules;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,6 +38,11 @@ public final class PinImport {
   private static final int STRIPES = 1 << 16;
   private static final ScopedValue<PinImport> CURRENT = ScopedValue.newInstance();
 
+  private record Imports(long count) {}
+
+  private static final RecordTable<Imports> IMPORTS =
+      RecordTable.of(RecordKind.SERVER, Imports.class);
+
   private final long number;
   private final Actor actor;
 
@@ -56,18 +60,8 @@ public final class PinImport {
 
   /// Starts an import with the next number.
   public static PinImport begin(Registry registry, RandomGenerator random) {
-    byte[] record =
-        RecordKind.SERVER.update(
-            registry,
-            RECORD,
-            old ->
-                RecordJson.write(
-                    JsonNodeFactory.instance.objectNode().put("count", count(old) + 1)));
-    return new PinImport((count(record) - 1) % NUMBER_MAX + 1, random.nextLong(COUNTERS));
-  }
-
-  private static long count(byte @Nullable [] record) {
-    return record == null ? 0 : RecordJson.read(record).path("count").asLong();
+    long count = IMPORTS.edit(registry, RECORD, old -> new Imports(old.count + 1)).count;
+    return new PinImport((count - 1) % NUMBER_MAX + 1, random.nextLong(COUNTERS));
   }
 
   /// Returns the actor name that identifies this import in pin events and in the audit log.
@@ -110,7 +104,7 @@ public final class PinImport {
             .filter(id -> numberIn(id) > 0 && numberIn(id) <= NUMBER_MAX && !id.isRetention())
             .distinct()
             .toList();
-    long count = candidates.isEmpty() ? 0 : count(RecordKind.SERVER.get(registry, RECORD));
+    long count = candidates.isEmpty() ? 0 : IMPORTS.getOrDefault(registry, RECORD).count;
     List<PinEvent> all = new ArrayList<>(stored);
     for (RequestId id : candidates) {
       // The random tie of an earlier release can look like that of an import.

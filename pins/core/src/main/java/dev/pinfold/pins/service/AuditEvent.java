@@ -1,5 +1,7 @@
 package dev.pinfold.pins.service;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.pinfold.pins.records.AsText;
 import java.time.Instant;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// @param owner the affected owner, or null
 /// @param details a description of the change; may be empty
 public record AuditEvent(
-    Instant at,
+    @AsText Instant at,
     String kind,
     String caller,
-    String requestId,
+    @JsonProperty("request") String requestId,
     @Nullable String owner,
     String details) {
 

@@ -1,12 +1,9 @@
 package dev.pinfold.pins.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import dev.pinfold.pins.records.RecordTable;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -14,7 +11,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 public final class AuditLog {
-
-  /// The registry kind of the entries. Ids sort newest first and are repeated in the field `id`.
-  public static final String KIND = "audit";
 
   /// The most events that are kept.
   public static final int EVENTS_MAX = 100_000;
@@ -35,7 +28,10 @@ public final class AuditLog {
   /// Microseconds up to the year 10,000; ids are what is missing to that.
   private static final long MICROS_MAX = 253_402_300_800_000_000L;
 
-  private static final JsonMapper JSON = new JsonMapper();
+  /// @param id repeats the id of the record. Ids sort newest first
+  private record Entry(String id, @JsonUnwrapped AuditEvent event) {}
+
+  private static final RecordTable<Entry> ENTRIES = RecordTable.of(RecordKind.AUDIT, Entry.class);
 
   private final Registry registry;
   private final Duration kept;
@@ -69,22 +65,8 @@ public final class AuditLog {
     Instant now = clock.instant().truncatedTo(ChronoUnit.MICROS);
     // Several may be of one microsecond.
     String id = id(now) + String.format("%08x", random.nextInt());
-    ObjectNode json =
-        JSON.createObjectNode()
-            .put("id", id)
-            .put("at", now.toString())
-            .put("kind", kind)
-            .put("caller", caller)
-            .put("request", requestId)
-            .put("details", details);
-    if (owner != null) {
-      json.put("owner", owner);
-    }
-    try {
-      RecordKind.AUDIT.put(registry, id, JSON.writeValueAsBytes(json));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    ENTRIES.put(
+        registry, id, new Entry(id, new AuditEvent(now, kind, caller, requestId, owner, details)));
   }
 
   /// The least id of a time: 16 digits that get less as time goes by.
@@ -138,11 +120,11 @@ public final class AuditLog {
     String behind = token != null ? token : before == null ? "" : id(before);
     List<AuditEvent> events = new ArrayList<>();
     String last = behind;
-    SortedMap<String, byte[]> records;
+    SortedMap<String, Entry> records;
     do {
-      records = RecordKind.AUDIT.list(registry, last, PAGE);
-      for (Map.Entry<String, byte[]> entry : records.entrySet()) {
-        AuditEvent event = decode(entry.getValue());
+      records = ENTRIES.list(registry, last, PAGE);
+      for (Entry entry : records.values()) {
+        AuditEvent event = entry.event();
         if (!event.at().isAfter(end)) {
           return new Page(events, null);
         }
@@ -152,25 +134,10 @@ public final class AuditLog {
           }
           events.add(event);
         }
-        last = entry.getKey();
+        last = entry.id();
       }
     } while (records.size() == PAGE);
     return new Page(events, null);
-  }
-
-  private static AuditEvent decode(byte[] record) {
-    try {
-      JsonNode json = JSON.readTree(record);
-      return new AuditEvent(
-          Instant.parse(json.path("at").asText()),
-          json.path("kind").asText(),
-          json.path("caller").asText(),
-          json.path("request").asText(),
-          json.path("owner").textValue(),
-          json.path("details").asText());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   // ---- forgetting

@@ -1,15 +1,8 @@
 package dev.pinfold.pins.service;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.Arrays;
+import dev.pinfold.pins.records.RecordTable;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -22,8 +15,10 @@ public final class DaemonMesh {
   /// Each daemon connects to this many others, so clusters up to that size form a full mesh.
   public static final int NEIGHBORS_MAX = 128;
 
-  private static final String CONNECTED = "connected";
-  private static final JsonMapper JSON = new JsonMapper();
+  private record Links(List<String> connected) {}
+
+  private static final RecordTable<Links> LINKS =
+      RecordTable.of(RecordKind.DAEMON_LINKS, Links.class);
 
   private final Peers peers;
   private final Registry registry;
@@ -48,25 +43,14 @@ public final class DaemonMesh {
 
   /// Stores the IPFS peer ids of the neighbors that a peer's daemon is connected to.
   public void report(String peer, List<String> connected) {
-    ObjectNode json = JSON.createObjectNode();
-    connected.stream().sorted().forEach(json.putArray(CONNECTED)::add);
-    byte[] record = json.toString().getBytes(UTF_8);
-    if (!Arrays.equals(record, RecordKind.DAEMON_LINKS.get(registry, peer))) {
-      RecordKind.DAEMON_LINKS.put(registry, peer, record);
+    Links links = new Links(connected.stream().sorted().toList());
+    if (!links.equals(LINKS.get(registry, peer))) {
+      LINKS.put(registry, peer, links);
     }
   }
 
   /// Returns the IPFS peer ids that a peer last reported as connected.
   public List<String> connected(String peer) {
-    byte[] record = RecordKind.DAEMON_LINKS.get(registry, peer);
-    List<String> connected = new ArrayList<>();
-    if (record != null) {
-      try {
-        JSON.readTree(record).path(CONNECTED).forEach(id -> connected.add(id.asText()));
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-    return connected;
+    return LINKS.getOrDefault(registry, peer).connected();
   }
 }

@@ -1,18 +1,13 @@
 package dev.pinfold.pins.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.space.CollectionGate;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,8 +15,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.Condition;
@@ -55,9 +50,16 @@ public final class GarbageCollections {
 
   private static final String ASKED = "gc ";
   private static final String FREED = "gc-freed ";
-  private static final int PAGE = 500;
 
-  private static final JsonMapper JSON = new JsonMapper();
+  /// The stored form of a request. `removed` and `error` are null until there is a result.
+  private record Stored(Instant at, @Nullable Long removed, @Nullable String error) {}
+
+  private record Freed(List<String> cids) {}
+
+  private static final RecordTable<Stored> REQUESTS =
+      RecordTable.of(RecordKind.SERVER, Stored.class);
+  private static final RecordTable<Freed> FREED_BLOCKS =
+      RecordTable.of(RecordKind.SERVER, Freed.class);
 
   /// The result of a collection.
   ///
@@ -193,7 +195,10 @@ public final class GarbageCollections {
     Outcome outcome = asked.outcome();
     return outcome == null
         ? null
-        : new Outcome(outcome.removed(), freed(asked.key()), outcome.error());
+        : new Outcome(
+            outcome.removed(),
+            FREED_BLOCKS.getOrDefault(registry, FREED + asked.key()).cids(),
+            outcome.error());
   }
 
   /// Returns whether a collection is pending on one of the selected peers.
@@ -266,7 +271,7 @@ public final class GarbageCollections {
     if (asked != null || told.outcome() != null) {
       return asked;
     }
-    byte[] record = RecordKind.SERVER.get(registry, ASKED + key);
+    Stored record = REQUESTS.get(registry, ASKED + key);
     return record == null ? null : decode(key, record);
   }
 
@@ -274,9 +279,7 @@ public final class GarbageCollections {
     lock.lock();
     try {
       if (!outcome.freed().isEmpty()) {
-        ObjectNode freed = JSON.createObjectNode();
-        outcome.freed().forEach(freed.putArray("cids")::add);
-        RecordKind.SERVER.put(registry, FREED + asked.key(), bytes(freed));
+        FREED_BLOCKS.put(registry, FREED + asked.key(), new Freed(outcome.freed()));
       }
       keep(new Asked(asked.peer(), asked.id(), clock.instant(), outcome));
       ends++;
@@ -295,12 +298,13 @@ public final class GarbageCollections {
   }
 
   private void keep(Asked asked) {
-    ObjectNode json = JSON.createObjectNode().put("at", asked.at().toEpochMilli());
     Outcome outcome = asked.outcome();
-    if (outcome != null) {
-      json.put("removed", outcome.removed()).put("error", outcome.error());
-    }
-    RecordKind.SERVER.put(registry, ASKED + asked.key(), bytes(json));
+    REQUESTS.put(
+        registry,
+        ASKED + asked.key(),
+        outcome == null
+            ? new Stored(asked.at(), null, null)
+            : new Stored(asked.at(), outcome.removed(), outcome.error()));
     known.put(asked.key(), asked);
   }
 
@@ -314,63 +318,36 @@ public final class GarbageCollections {
       looked = now;
       Set<String> found = new HashSet<>();
       List<String> over = new ArrayList<>();
-      String after = ASKED;
-      while (after != null) {
-        SortedMap<String, byte[]> page = RecordKind.SERVER.list(registry, after, PAGE);
-        for (Map.Entry<String, byte[]> record : page.entrySet()) {
-          if (record.getKey().startsWith(ASKED)) {
-            Asked asked = decode(record.getKey().substring(ASKED.length()), record.getValue());
+      REQUESTS.forEach(
+          registry,
+          ASKED,
+          (id, record) -> {
+            Asked asked = decode(id.substring(ASKED.length()), record);
             if (asked.isOver(now)) {
               over.add(asked.key());
             } else {
               found.add(asked.key());
               known.put(asked.key(), asked);
             }
-          }
-        }
-        boolean more = page.size() == PAGE && page.lastKey().startsWith(ASKED);
-        after = more ? page.lastKey() : null;
-      }
+          });
       known.keySet().retainAll(found);
       for (String key : over) {
-        RecordKind.SERVER.remove(registry, FREED + key);
-        RecordKind.SERVER.remove(registry, ASKED + key);
+        FREED_BLOCKS.remove(registry, FREED + key);
+        REQUESTS.remove(registry, ASKED + key);
       }
     } finally {
       lock.unlock();
     }
   }
 
-  private static Asked decode(String key, byte[] record) {
-    JsonNode json = read(record);
+  private static Asked decode(String key, Stored record) {
     int space = key.indexOf(' ');
     return new Asked(
         key.substring(0, space),
         key.substring(space + 1),
-        Instant.ofEpochMilli(json.path("at").asLong()),
-        json.has("error")
-            ? new Outcome(json.path("removed").asLong(), List.of(), json.path("error").asText())
-            : null);
-  }
-
-  private List<String> freed(String key) {
-    byte[] record = RecordKind.SERVER.get(registry, FREED + key);
-    List<String> freed = new ArrayList<>();
-    if (record != null) {
-      read(record).path("cids").forEach(cid -> freed.add(cid.asText()));
-    }
-    return freed;
-  }
-
-  private static JsonNode read(byte[] record) {
-    try {
-      return JSON.readTree(record);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static byte[] bytes(ObjectNode json) {
-    return json.toString().getBytes(StandardCharsets.UTF_8);
+        record.at,
+        record.error == null
+            ? null
+            : new Outcome(Objects.requireNonNullElse(record.removed, 0L), List.of(), record.error));
   }
 }

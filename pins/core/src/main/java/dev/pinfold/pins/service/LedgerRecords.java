@@ -1,13 +1,13 @@
 package dev.pinfold.pins.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.classes.ClassRecords;
-import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.AsText;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.usage.LedgerClock;
 import dev.pinfold.pins.usage.Usage;
 import dev.pinfold.pins.usage.UsageChange;
@@ -18,6 +18,7 @@ import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,9 +36,6 @@ import org.jspecify.annotations.Nullable;
 /// ignored while they are open, and are replaced when they close again. No other entry ever
 /// changes.
 public final class LedgerRecords {
-
-  /// The registry kind of the monthly records.
-  public static final String KIND = "usage";
 
   private static final String PROGRESS = "usage-ledger";
 
@@ -67,6 +65,55 @@ public final class LedgerRecords {
     }
   }
 
+  /// The stored form of a [State].
+  private record Stored(
+      @JsonUnwrapped Progress progress,
+      int generation,
+      @AsText @Nullable Instant seen,
+      List<Gap> gaps,
+      @Nullable LocalDate aheadThrough,
+      @AsText @Nullable Instant reopened) {
+
+    static Stored of(State state) {
+      LedgerClock clock = state.clock;
+      return new Stored(
+          state.progress,
+          state.generation,
+          clock.seen(),
+          clock.gaps().stream().map(gap -> new Gap(gap.from(), gap.earliest(), gap.to())).toList(),
+          clock.aheadThrough(),
+          state.reopened);
+    }
+
+    State state() {
+      Instant time =
+          seen == null ? progress.firstOpen.atStartOfDay().toInstant(ZoneOffset.UTC) : seen;
+      return new State(
+          progress,
+          new LedgerClock(
+              time,
+              gaps.stream()
+                  .map(gap -> new LedgerClock.Gap(gap.from, gap.earliest, gap.to))
+                  .toList(),
+              aheadThrough),
+          generation,
+          reopened);
+    }
+  }
+
+  @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+  private record Gap(@AsText Instant from, @AsText Instant earliest, @AsText Instant to) {}
+
+  @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+  private record Day(
+      long pins, long bytes, long pinSeconds, @AsText BigInteger byteSeconds, int generation) {}
+
+  /// The part of a monthly record that this class owns.
+  private record Month(Map<String, Day> days) {}
+
+  private static final RecordTable<Stored> STATE = RecordTable.of(RecordKind.SERVER, Stored.class);
+  private static final RecordTable<Month> MONTHS = RecordTable.of(RecordKind.USAGE, Month.class);
+
   /// Receives an owner's change on an open day.
   @FunctionalInterface
   public interface OpenChange {
@@ -86,60 +133,8 @@ public final class LedgerRecords {
   }
 
   @Nullable State state() {
-    byte[] json = RecordKind.SERVER.get(registry, PROGRESS);
-    return json == null ? null : decode(json);
-  }
-
-  private static State decode(byte[] json) {
-    ObjectNode node = RecordJson.read(json);
-    LocalDate firstOpen = LocalDate.parse(node.path("first_open").asText());
-    return new State(
-        new Progress(LocalDate.parse(node.path("since").asText()), firstOpen),
-        new LedgerClock(
-            node.has("seen")
-                ? time(node.path("seen"))
-                : firstOpen.atStartOfDay().toInstant(ZoneOffset.UTC),
-            node.path("gaps")
-                .valueStream()
-                .map(
-                    gap ->
-                        new LedgerClock.Gap(
-                            time(gap.path(0)), time(gap.path(1)), time(gap.path(2))))
-                .toList(),
-            node.has("ahead_through")
-                ? LocalDate.parse(node.path("ahead_through").asText())
-                : null),
-        node.path("generation").asInt(),
-        node.has("reopened") ? time(node.path("reopened")) : null);
-  }
-
-  private static Instant time(JsonNode text) {
-    return Instant.parse(text.asText());
-  }
-
-  private static byte[] encode(State state) {
-    LedgerClock clock = state.clock();
-    ObjectNode node =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("since", state.progress().since().toString())
-            .put("first_open", state.progress().firstOpen().toString())
-            .put("generation", state.generation())
-            .put("seen", clock.seen().toString());
-    for (LedgerClock.Gap gap : clock.gaps()) {
-      node.withArrayProperty("gaps")
-          .addArray()
-          .add(gap.from().toString())
-          .add(gap.earliest().toString())
-          .add(gap.to().toString());
-    }
-    if (clock.aheadThrough() != null) {
-      node.put("ahead_through", clock.aheadThrough().toString());
-    }
-    if (state.reopened() != null) {
-      node.put("reopened", state.reopened().toString());
-    }
-    return RecordJson.write(node);
+    Stored stored = STATE.get(registry, PROGRESS);
+    return stored == null ? null : stored.state();
   }
 
   /// Returns the state, and first starts the ledger at this time if necessary.
@@ -149,21 +144,18 @@ public final class LedgerRecords {
       return stored;
     }
     LocalDate today = UsageChange.dayOf(now);
-    byte[] first =
-        encode(new State(new Progress(today, today), LedgerClock.startingAt(now), 0, null));
-    return decode(
-        Objects.requireNonNull(
-            RecordKind.SERVER.update(registry, PROGRESS, json -> json == null ? first : json)));
+    State first = new State(new Progress(today, today), LedgerClock.startingAt(now), 0, null);
+    return STATE.putIfAbsent(registry, PROGRESS, Stored.of(first)).state();
   }
 
   /// Changes the state of a started ledger atomically, and returns the result.
   State update(UnaryOperator<State> change) {
-    return decode(
-        Objects.requireNonNull(
-            RecordKind.SERVER.update(
+    return Objects.requireNonNull(
+            STATE.update(
                 registry,
                 PROGRESS,
-                json -> encode(change.apply(decode(Objects.requireNonNull(json)))))));
+                old -> Stored.of(change.apply(Objects.requireNonNull(old).state()))))
+        .state();
   }
 
   /// Moves the first open day forward, unless days were reopened since this generation.
@@ -235,19 +227,18 @@ public final class LedgerRecords {
 
   /// Returns an owner's recorded days of a month.
   List<UsageDay> days(int owner, YearMonth month) {
-    byte[] json = RecordKind.USAGE.get(registry, id(owner, month));
     List<UsageDay> days = new ArrayList<>();
-    if (json != null) {
-      for (Map.Entry<String, JsonNode> day : RecordJson.read(json).path("days").properties()) {
-        JsonNode values = day.getValue();
-        days.add(
-            new UsageDay(
-                LocalDate.parse(day.getKey()),
-                new Usage(values.path(0).asLong(), values.path(1).asLong()),
-                values.path(2).asLong(),
-                new BigInteger(values.path(3).asText())));
-      }
-    }
+    MONTHS
+        .getOrDefault(registry, id(owner, month))
+        .days
+        .forEach(
+            (date, day) ->
+                days.add(
+                    new UsageDay(
+                        LocalDate.parse(date),
+                        new Usage(day.pins, day.bytes),
+                        day.pinSeconds,
+                        day.byteSeconds)));
     return days;
   }
 
@@ -261,31 +252,28 @@ public final class LedgerRecords {
                 .allMatch(day -> day.day().isBefore(state.progress().firstOpen())))) {
       return;
     }
-    RecordKind.USAGE.update(
+    MONTHS.update(
         registry,
         id(owner, month),
-        json -> {
-          ObjectNode record =
-              json == null ? JsonNodeFactory.instance.objectNode() : RecordJson.read(json);
-          ObjectNode recorded = record.withObjectProperty("days");
+        old -> {
+          Map<String, Day> recorded = new LinkedHashMap<>(MONTHS.orDefault(old).days);
           recorded
-              .properties()
+              .entrySet()
               .removeIf(
                   day ->
-                      day.getValue().path(4).asInt() < state.generation()
+                      day.getValue().generation < state.generation()
                           && !LocalDate.parse(day.getKey()).isBefore(state.progress().firstOpen()));
           for (UsageDay day : days) {
-            if (!recorded.has(day.day().toString())) {
-              recorded
-                  .putArray(day.day().toString())
-                  .add(day.end().pins())
-                  .add(day.end().bytes())
-                  .add(day.pinSeconds())
-                  .add(day.byteSeconds().toString())
-                  .add(state.generation());
-            }
+            recorded.putIfAbsent(
+                day.day().toString(),
+                new Day(
+                    day.end().pins(),
+                    day.end().bytes(),
+                    day.pinSeconds(),
+                    day.byteSeconds(),
+                    state.generation()));
           }
-          return RecordJson.write(record);
+          return new Month(recorded);
         });
   }
 }

@@ -1,19 +1,15 @@
 package dev.pinfold.pins.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +19,25 @@ import org.jspecify.annotations.Nullable;
 /// records that a server created later.
 public final class OwnerNumbers {
 
-  private static final int PAGE = 1_000;
+  private static final String NEXT = "next";
 
   /// After a restore, at least this many numbers are skipped, and a random amount below it in
   /// addition.
   private static final int SKIP = 1_000_000;
 
   private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
+
+  /// The next number.
+  ///
+  /// @param restore the id of the last restore after which numbers were skipped
+  private record Counter(int number, @Nullable String restore, List<Range> skipped) {}
+
+  @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+  private record Range(int first, int end) {}
+
+  private static final RecordTable<Counter> COUNTER =
+      RecordTable.of(RecordKind.OWNER_NUMBERS, Counter.class)
+          .withDefault(new Counter(1, null, List.of()));
 
   private final Registry registry;
   private final boolean repair;
@@ -48,22 +56,20 @@ public final class OwnerNumbers {
     this.findings = findings;
   }
 
-  private static ObjectNode counter(byte @Nullable [] json) {
-    return json == null
-        ? JsonNodeFactory.instance.objectNode().put("number", 1)
-        : RecordJson.read(json);
+  static int next(Registry registry) {
+    return COUNTER.getOrDefault(registry, NEXT).number();
   }
 
   /// Returns all numbers that were assigned, in ascending order.
   static IntStream assigned(Registry registry) {
-    ObjectNode counter = counter(RecordKind.OWNER_NUMBERS.get(registry, Owners.NEXT));
+    Counter counter = COUNTER.getOrDefault(registry, NEXT);
     List<IntStream> ranges = new ArrayList<>();
     int first = 1;
-    for (JsonNode skipped : counter.path("skipped")) {
-      ranges.add(IntStream.range(first, skipped.path(0).asInt()));
-      first = skipped.path(1).asInt();
+    for (Range skipped : counter.skipped()) {
+      ranges.add(IntStream.range(first, skipped.first()));
+      first = skipped.end();
     }
-    ranges.add(IntStream.range(first, counter.path("number").asInt()));
+    ranges.add(IntStream.range(first, counter.number()));
     return ranges.stream().flatMapToInt(range -> range);
   }
 
@@ -72,62 +78,42 @@ public final class OwnerNumbers {
   /// each other.
   static int assign(Registry registry, Instant now, RandomGenerator random) {
     String restore = RestoreMark.idIfCurrent(registry);
-    byte[] advanced =
-        RecordKind.OWNER_NUMBERS.update(
-            registry,
-            Owners.NEXT,
-            json -> {
-              ObjectNode counter = counter(json);
-              int number = counter.path("number").asInt();
-              if (restore != null && !restore.equals(counter.path("restore").asText())) {
-                // The limits keep a wrong clock and frequent restores from exhausting the numbers.
-                int base =
-                    Math.max(
-                        number,
-                        Math.clamp(
-                            Duration.between(EPOCH, now).toSeconds(), 0, Integer.MAX_VALUE / 2));
-                int skip = Math.clamp((Integer.MAX_VALUE - base) / 1_000, 1, SKIP);
-                int first = base + skip + random.nextInt(skip);
-                counter
-                    .put("restore", restore)
-                    .withArrayProperty("skipped")
-                    .addArray()
-                    .add(number)
-                    .add(first);
-                number = first;
-              }
-              return RecordJson.write(counter.put("number", Math.incrementExact(number)));
-            });
-    return number(Objects.requireNonNull(advanced)) - 1;
+    UnaryOperator<Counter> advance =
+        old -> {
+          int number = old.number();
+          if (restore == null || restore.equals(old.restore())) {
+            return new Counter(Math.incrementExact(number), old.restore(), old.skipped());
+          }
+          // The limits keep a wrong clock and frequent restores from exhausting the numbers.
+          int base =
+              Math.max(
+                  number,
+                  Math.clamp(Duration.between(EPOCH, now).toSeconds(), 0, Integer.MAX_VALUE / 2));
+          int skip = Math.clamp((Integer.MAX_VALUE - base) / 1_000, 1, SKIP);
+          int first = base + skip + random.nextInt(skip);
+          List<Range> skipped = new ArrayList<>(old.skipped());
+          skipped.add(new Range(number, first));
+          return new Counter(Math.incrementExact(first), restore, skipped);
+        };
+    return COUNTER.edit(registry, NEXT, advance).number() - 1;
   }
 
   /// Goes through all owners.
   public void check() {
-    int last = 0;
-    String after = "";
-    while (true) {
-      SortedMap<String, byte[]> some = RecordKind.OWNERS.list(registry, after, PAGE);
-      for (Map.Entry<String, byte[]> owner : some.entrySet()) {
-        int number = number(owner.getValue());
-        last = Math.max(last, number);
-        check(owner.getKey(), number);
-      }
-      if (some.size() < PAGE) {
-        break;
-      }
-      after = some.lastKey();
-    }
-    next(last + 1);
-  }
-
-  private static int number(byte[] json) {
-    return RecordJson.read(json).path("number").asInt();
+    int[] last = {0};
+    Owners.OWNERS.forEach(
+        registry,
+        (name, owner) -> {
+          last[0] = Math.max(last[0], owner.number());
+          check(name, owner.number());
+        });
+    next(last[0] + 1);
   }
 
   private void check(String name, int number) {
     String id = Integer.toString(number);
-    byte[] named = RecordKind.OWNER_NUMBERS.get(registry, id);
-    String other = named == null ? null : RecordJson.read(named).path("name").asText();
+    Owners.Name named = Owners.NAMES.get(registry, id);
+    String other = named == null ? null : named.name();
     if (name.equals(other)) {
       return;
     }
@@ -141,7 +127,7 @@ public final class OwnerNumbers {
       return;
     }
     if (repair) {
-      RecordKind.OWNER_NUMBERS.put(registry, id, Owners.numbered(name));
+      Owners.NAMES.put(registry, id, new Owners.Name(name));
     }
     findings.accept(
         new Finding(
@@ -151,25 +137,21 @@ public final class OwnerNumbers {
   }
 
   private boolean has(String name, int number) {
-    byte @Nullable [] json = RecordKind.OWNERS.get(registry, name);
-    return json != null && number(json) == number;
+    Owners.Stored owner = Owners.OWNERS.get(registry, name);
+    return owner != null && owner.number() == number;
   }
 
   /// Checks that the next owner gets a number that nobody has.
   private void next(int free) {
-    byte[] json = RecordKind.OWNER_NUMBERS.get(registry, Owners.NEXT);
-    int next = json == null ? 1 : number(json);
+    int next = next(registry);
     if (next >= free) {
       return;
     }
     if (repair) {
-      RecordKind.OWNER_NUMBERS.update(
+      COUNTER.edit(
           registry,
-          Owners.NEXT,
-          found ->
-              found != null && number(found) >= free
-                  ? found
-                  : RecordJson.write(counter(found).put("number", free)));
+          NEXT,
+          old -> new Counter(Math.max(old.number(), free), old.restore(), old.skipped()));
     }
     findings.accept(
         new Finding(

@@ -1,8 +1,5 @@
 package dev.pinfold.pins.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
@@ -12,14 +9,12 @@ import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.egress.OwnerGateways;
 import dev.pinfold.pins.records.RecordCache;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -31,11 +26,40 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class Owners {
 
-  static final String NEXT = "next";
-
   static final Pattern NAME = Pattern.compile("[A-Za-z0-9._@-]{1,64}");
 
-  private static final JsonMapper JSON = new JsonMapper();
+  /// The stored form of an [Owner]. The id is the name.
+  public record Stored(
+      int number,
+      long pinsMax,
+      int requestsPerSecond,
+      boolean suspended,
+      boolean leaving,
+      Instant created) {
+
+    static Stored of(Owner owner) {
+      return new Stored(
+          owner.number(),
+          owner.quota().pinsMax(),
+          owner.quota().requestsPerSecond(),
+          owner.suspended(),
+          owner.leaving(),
+          owner.created());
+    }
+
+    Owner named(String name) {
+      return new Owner(
+          number, name, new Quota(pinsMax, requestsPerSecond), suspended, leaving, created);
+    }
+  }
+
+  /// The name of the owner whose number is the id.
+  record Name(String name) {}
+
+  public static final RecordTable<Stored> OWNERS = RecordTable.of(RecordKind.OWNERS, Stored.class);
+  static final RecordTable<Name> NAMES = RecordTable.of(RecordKind.OWNER_NUMBERS, Name.class);
+  private static final RecordTable<Name> FORMER_NAMES =
+      RecordTable.of(RecordKind.FORMER_OWNERS, Name.class);
 
   private final Registry registry;
   private final Clock clock;
@@ -64,7 +88,7 @@ public final class Owners {
   /// The owner of that name, or null.
   public @Nullable Owner find(String name) {
     return NAME.matcher(name).matches()
-        ? cache.get(subject(name), Owner.class, _ -> subject(name), () -> stored(name))
+        ? cache.get(subject(name), Owner.class, _ -> subject(name), () -> stored(registry, name))
         : null;
   }
 
@@ -74,15 +98,13 @@ public final class Owners {
 
   /// Reads the owner with this number, bypassing the cache. Returns null if there is none.
   static @Nullable Owner stored(Registry registry, int number) {
-    byte[] numbered = RecordKind.OWNER_NUMBERS.get(registry, Integer.toString(number));
-    String name = numbered == null ? null : RecordJson.read(numbered).path("name").asText();
-    byte[] json = name == null ? null : RecordKind.OWNERS.get(registry, name);
-    return name == null || json == null ? null : decode(name, json);
+    String name = nameIn(NAMES, registry, number);
+    return name == null ? null : stored(registry, name);
   }
 
-  private @Nullable Owner stored(String name) {
-    byte[] json = RecordKind.OWNERS.get(registry, name);
-    return json == null ? null : decode(name, json);
+  private static @Nullable Owner stored(Registry registry, String name) {
+    Stored stored = OWNERS.get(registry, name);
+    return stored == null ? null : stored.named(name);
   }
 
   /// The owner of that name.
@@ -120,19 +142,18 @@ public final class Owners {
     if (number == RequestId.RETENTION_OWNER) {
       return "(retention)";
     }
-    String name = names.get(number, this::storedName);
+    String name = names.get(number, _ -> nameIn(NAMES, registry, number));
     return name == null ? "owner " + number : name;
   }
 
   /// Returns the name that a removed owner had, or null if no owner with this number was removed.
   public @Nullable String formerName(int number) {
-    byte[] json = RecordKind.FORMER_OWNERS.get(registry, Integer.toString(number));
-    return json == null ? null : RecordJson.read(json).path("name").asText();
+    return nameIn(FORMER_NAMES, registry, number);
   }
 
-  private @Nullable String storedName(int number) {
-    byte[] json = RecordKind.OWNER_NUMBERS.get(registry, Integer.toString(number));
-    return json == null ? null : RecordJson.read(json).path("name").asText();
+  private static @Nullable String nameIn(RecordTable<Name> table, Registry registry, int number) {
+    Name stored = table.get(registry, Integer.toString(number));
+    return stored == null ? null : stored.name();
   }
 
   /// Returns the numbers of all present and removed owners, in ascending order. A restore leaves a
@@ -143,9 +164,7 @@ public final class Owners {
 
   /// The greatest number that an owner has had; 0 if there was none.
   public int lastNumber() {
-
-    byte[] json = RecordKind.OWNER_NUMBERS.get(registry, NEXT);
-    return json == null ? 0 : RecordJson.read(json).path("number").asInt() - 1;
+    return OwnerNumbers.next(registry) - 1;
   }
 
   /// Creates an owner.
@@ -167,11 +186,9 @@ public final class Owners {
     Owner owner =
         new Owner(
             number, name, quota, false, false, clock.instant().truncatedTo(ChronoUnit.MILLIS));
-    RecordKind.OWNER_NUMBERS.put(registry, Integer.toString(owner.number()), numbered(name));
-    byte[] record = encode(owner);
-    byte[] kept = RecordKind.OWNERS.update(registry, name, json -> json == null ? record : json);
-    if (!Arrays.equals(record, kept)) {
-      RecordKind.OWNER_NUMBERS.remove(registry, Integer.toString(owner.number()));
+    NAMES.put(registry, Integer.toString(number), new Name(name));
+    if (!OWNERS.putIfAbsent(registry, name, Stored.of(owner)).equals(Stored.of(owner))) {
+      NAMES.remove(registry, Integer.toString(owner.number()));
       throw exists(name);
     }
     return owner;
@@ -209,7 +226,7 @@ public final class Owners {
   }
 
   private Owner put(Owner changed) {
-    RecordKind.OWNERS.put(registry, changed.name(), encode(changed));
+    OWNERS.update(registry, changed.name(), _ -> Stored.of(changed));
     cache.changed(List.of(subject(changed.name())));
     return changed;
   }
@@ -224,58 +241,19 @@ public final class Owners {
   synchronized void remove(String name) {
     Owner owner = require(name);
     tokens.removeAll(name);
-    RecordKind.FORMER_OWNERS.put(registry, Integer.toString(owner.number()), numbered(name));
+    FORMER_NAMES.put(registry, Integer.toString(owner.number()), new Name(name));
     new OwnerGateways(registry).remove(owner.number());
     RecordKind.BYTE_QUOTAS.remove(registry, Integer.toString(owner.number()));
-    RecordKind.OWNER_NUMBERS.remove(registry, Integer.toString(owner.number()));
+    NAMES.remove(registry, Integer.toString(owner.number()));
     names.invalidate(owner.number());
-    RecordKind.OWNERS.remove(registry, name);
+    OWNERS.remove(registry, name);
     cache.changed(List.of(subject(name)));
-  }
-
-  /// Returns whether an owner's stored record marks it as being removed.
-  public static boolean isLeaving(JsonNode record) {
-    return record.path("leaving").asBoolean();
-  }
-
-  private static byte[] encode(Owner owner) {
-    ObjectNode json =
-        JSON.createObjectNode()
-            .put("number", owner.number())
-            .put("pins_max", owner.quota().pinsMax())
-            .put("requests_per_second", owner.quota().requestsPerSecond())
-            .put("suspended", owner.suspended())
-            .put("created", owner.created().toEpochMilli());
-    if (owner.leaving()) {
-      json.put("leaving", true);
-    }
-    return RecordJson.write(json);
   }
 
   /// Owners after `after`, by name.
   public List<Owner> list(String after, int max) {
-    List<Owner> owners = new ArrayList<>();
-    RecordKind.OWNERS
-        .list(registry, after, max)
-        .forEach((name, json) -> owners.add(decode(name, json)));
-    return owners;
-  }
-
-  private static Owner decode(String name, byte[] json) {
-    ObjectNode node = RecordJson.read(json);
-    return new Owner(
-        node.path("number").asInt(),
-        name,
-        new Quota(node.path("pins_max").asLong(), node.path("requests_per_second").asInt()),
-        node.path("suspended").asBoolean(),
-        isLeaving(node),
-        Instant.ofEpochMilli(node.path("created").asLong()));
-  }
-
-  // ---- records
-
-  /// The record of a number.
-  static byte[] numbered(String name) {
-    return RecordJson.write(JSON.createObjectNode().put("name", name));
+    return OWNERS.list(registry, after, max).entrySet().stream()
+        .map(entry -> entry.getValue().named(entry.getKey()))
+        .toList();
   }
 }

@@ -1,7 +1,5 @@
 package dev.pinfold.pins.service;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
@@ -31,11 +29,10 @@ import dev.pinfold.pins.hosts.PeerView;
 import dev.pinfold.pins.hosts.PoolReport;
 import dev.pinfold.pins.reconcile.FleetState;
 import dev.pinfold.pins.reconcile.RepairLimits;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.requests.StoreFailures;
 import dev.pinfold.pins.space.FleetSpace;
-import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,7 +66,14 @@ public final class Peers {
   /// The most peers.
   public static final int PEERS_MAX = 10_000;
 
-  private static final JsonMapper JSON = new JsonMapper();
+  /// A removed peer.
+  ///
+  /// @param session the agent's session, whose heartbeats are rejected
+  /// @param daemon the ID of the peer's daemon
+  private record Removed(String session, String daemon, @Nullable Instant joined) {}
+
+  private static final RecordTable<Removed> REMOVED =
+      RecordTable.of(RecordKind.REMOVED_PEERS, Removed.class);
 
   private final Registry registry;
   private final ServiceSettings settings;
@@ -132,22 +136,22 @@ public final class Peers {
     this.sessions = new AgentSessions(registry, silence(), clock);
     this.horizon = new LivenessHorizon(settings.heartbeat());
     this.started = clock.instant();
-    RecordKind.PEERS
+    PeerRecord.TABLE
         .list(registry, "", PEERS_MAX)
-        .forEach((id, json) -> load(PeerRecord.decode(id, json), json));
+        .forEach((id, record) -> load(record.peer(id), record));
     expect();
   }
 
-  private void load(Peer peer, byte[] record) {
+  private void load(Peer peer, PeerRecord record) {
     if (peer.error().isEmpty()) {
       downSince.remove(peer.id());
     } else {
-      downSince.put(peer.id(), PeerRecord.downSince(record));
+      downSince.put(peer.id(), record.downSince());
     }
-    hosts.put(peer, PeerRecord.host(peer, record));
-    reportSpace(peer, PeerRecord.disk(record));
-    space(peer.id()).reportPool(PeerRecord.pool(record));
-    if (PeerRecord.predatesByteCounters(record) && peer.seen().isAfter(uncounted)) {
+    hosts.put(peer, record.hostState());
+    reportSpace(peer, record.reportedDisk());
+    space(peer.id()).reportPool(record.pool());
+    if (record.disk() == null && peer.seen().isAfter(uncounted)) {
       uncounted = peer.seen();
     }
     peers.put(peer.id(), tagged(peer));
@@ -224,22 +228,22 @@ public final class Peers {
 
   /// Withdraws the confirmations in a restored store. The peers may have unpinned since the backup.
   static void withdrawConfirmations(Registry registry, Instant restored) {
-    RecordKind.PEERS
+    PeerRecord.TABLE
         .list(registry, "", PEERS_MAX)
         .forEach(
             (id, record) -> {
-              Peer peer = PeerRecord.decode(id, record);
-              HostState host = PeerRecord.host(peer, record);
+              Peer peer = record.peer(id);
+              HostState host = record.hostState();
               if (host.generation() != HostState.NO_GENERATION) {
-                RecordKind.PEERS.put(
+                PeerRecord.TABLE.put(
                     registry,
                     id,
-                    PeerRecord.encode(
+                    PeerRecord.of(
                         peer,
                         host.unconfirmed(restored),
-                        PeerRecord.downSince(record),
-                        PeerRecord.disk(record),
-                        PeerRecord.pool(record)));
+                        record.downSince(),
+                        record.reportedDisk(),
+                        record.pool()));
               }
             });
   }
@@ -255,10 +259,10 @@ public final class Peers {
       if (peer.seen().isAfter(now)) {
         Peer heard = peer.seen(now);
         peers.put(peer.id(), heard);
-        RecordKind.PEERS.put(
+        PeerRecord.TABLE.put(
             registry,
             peer.id(),
-            PeerRecord.encode(
+            PeerRecord.of(
                 heard,
                 hosts.of(heard),
                 downSince(heard),
@@ -285,7 +289,7 @@ public final class Peers {
 
   /// Reads the heartbeats that other servers received.
   public void refresh() {
-    SortedMap<String, byte[]> records = RecordKind.PEERS.list(registry, "", PEERS_MAX);
+    SortedMap<String, PeerRecord> records = PeerRecord.TABLE.list(registry, "", PEERS_MAX);
     gracePeriod.refresh();
     modes.refresh();
     tags.refresh();
@@ -294,7 +298,7 @@ public final class Peers {
       peers.replaceAll((_, peer) -> tagged(peer));
       for (String id : List.copyOf(peers.keySet())) {
         // A peer that came meanwhile is not in the list, and is not gone.
-        if (!records.containsKey(id) && RecordKind.PEERS.get(registry, id) == null) {
+        if (!records.containsKey(id) && PeerRecord.TABLE.get(registry, id) == null) {
           forget(id);
         }
       }
@@ -303,8 +307,8 @@ public final class Peers {
   }
 
   @GuardedBy("this")
-  private void learn(String id, byte[] record) {
-    Peer told = PeerRecord.decode(id, record);
+  private void learn(String id, PeerRecord record) {
+    Peer told = record.peer(id);
     Peer known = peers.get(id);
     if (known == null || told.seen().isAfter(known.seen()) || isCorrected(known, told)) {
       if (known != null && !isAlive(known, now())) {
@@ -372,12 +376,11 @@ public final class Peers {
     Transition next = transition(told.seen(now), report);
     if (!next.state().isEquivalent(hosts.of(told))) {
       // Another server may have recorded this change, and started a confirmation for it.
-      byte[] record = RecordKind.PEERS.get(registry, told.id());
+      PeerRecord record = PeerRecord.TABLE.get(registry, told.id());
       if (record != null) {
         learn(told.id(), record);
         next = transition(told.seen(now), report);
-      } else if (peers.containsKey(told.id())
-          && RecordKind.REMOVED_PEERS.get(registry, told.id()) != null) {
+      } else if (peers.containsKey(told.id()) && REMOVED.get(registry, told.id()) != null) {
         // Another server has removed the peer since the last refresh, so it joins again.
         forget(told.id());
         changes++;
@@ -426,10 +429,10 @@ public final class Peers {
     if (!same || last == null || Duration.between(last, now).abs().compareTo(keepEvery()) > 0) {
       // If the write fails, the next heartbeat repeats it.
       kept.remove(peer.id());
-      RecordKind.PEERS.put(
+      PeerRecord.TABLE.put(
           registry,
           peer.id(),
-          PeerRecord.encode(peer, state, downSince(peer), report.disk(), report.pool()));
+          PeerRecord.of(peer, state, downSince(peer), report.disk(), report.pool()));
       rejectIfRemoved(peer.id(), report.session());
       kept.put(peer.id(), now);
     }
@@ -444,12 +447,11 @@ public final class Peers {
     }
     Stream.Builder<Instant> times = Stream.<Instant>builder().add(joined);
     peersOf(daemon).map(Peer::joined).forEach(times);
-    RecordKind.REMOVED_PEERS.forEach(
+    REMOVED.forEach(
         registry,
-        (_, record) -> {
-          ObjectNode json = RecordJson.read(record);
-          if (json.path("daemon").asText().equals(daemon)) {
-            times.add(PeerRecord.time(json, "joined", joined));
+        (_, removed) -> {
+          if (removed.daemon.equals(daemon) && removed.joined != null) {
+            times.add(removed.joined);
           }
         });
     return times.build().min(Instant::compareTo).orElseThrow();
@@ -582,26 +584,26 @@ public final class Peers {
   ///
   /// @return the time of the first heartbeat, which may have preceded a removal
   private Instant comeBack(String id, String session, Instant now) {
-    byte[] removed = RecordKind.REMOVED_PEERS.get(registry, id);
+    Removed removed = REMOVED.get(registry, id);
     if (removed == null) {
       return now;
     }
-    if (PeerRecord.session(removed).equals(session)) {
+    if (removed.session.equals(session)) {
       throw removedError(id);
     }
-    RecordKind.REMOVED_PEERS.remove(registry, id);
-    return PeerRecord.time(RecordJson.read(removed), "joined", now);
+    REMOVED.remove(registry, id);
+    return Objects.requireNonNullElse(removed.joined, now);
   }
 
   /// Undoes the write of a peer's record if another server has removed the peer. That server
   /// records the removal before it deletes the record, so one of the two deletions follows the
   /// write.
   private synchronized void rejectIfRemoved(String id, String session) {
-    byte[] removed = RecordKind.REMOVED_PEERS.get(registry, id);
-    if (removed != null && PeerRecord.session(removed).equals(session)) {
+    Removed removed = REMOVED.get(registry, id);
+    if (removed != null && removed.session.equals(session)) {
       forget(id);
       changes++;
-      RecordKind.PEERS.remove(registry, id);
+      PeerRecord.TABLE.remove(registry, id);
       throw removedError(id);
     }
   }
@@ -622,13 +624,8 @@ public final class Peers {
     Peer removed = peers.get(id);
     if (removed != null) {
       String session = hosts.of(removed).session();
-      ObjectNode json =
-          JSON.createObjectNode()
-              .put(PeerRecord.SESSION, session)
-              .put("daemon", removed.ipfsId())
-              .put("joined", removed.joined().toEpochMilli());
-      RecordKind.REMOVED_PEERS.put(registry, id, json.toString().getBytes(StandardCharsets.UTF_8));
-      RecordKind.PEERS.remove(registry, id);
+      REMOVED.put(registry, id, new Removed(session, removed.ipfsId(), removed.joined()));
+      PeerRecord.TABLE.remove(registry, id);
       RecordKind.PEER_SCRUBS.remove(registry, id);
       RecordKind.PEER_GATEWAYS.remove(registry, id);
       RecordKind.PEER_COLLECTIONS.remove(registry, id);

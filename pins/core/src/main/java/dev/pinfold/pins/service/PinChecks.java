@@ -1,10 +1,5 @@
 package dev.pinfold.pins.service;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.model.Cid;
@@ -13,8 +8,7 @@ import dev.pinfold.model.PinMode;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.assessment.ReplicaCheck;
 import dev.pinfold.pins.records.RecordKind;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,7 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Requests to agents to ask their daemons whether pins are still there.
@@ -40,16 +34,35 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class PinChecks {
 
-  private static final String ALL = "all";
-  private static final String CIDS = "cids";
-  private static final String HASHED = "hashed";
-
   /// More pending checks than this are replaced by a full verification.
   private static final int CIDS_MAX = 1_000;
 
   private static final Duration RETRY = Duration.ofSeconds(15);
   private static final int REMEMBERED_MAX = 100_000;
-  private static final JsonMapper JSON = new JsonMapper();
+
+  /// The stored form of [Pending].
+  ///
+  /// @param cids the name of each CID's [PinMode]
+  private record Stored(boolean all, Map<String, String> cids, Map<String, Boolean> hashed) {
+
+    static Stored of(Pending pending) {
+      Stored stored = new Stored(pending.all, new LinkedHashMap<>(), new LinkedHashMap<>());
+      pending.cids.forEach((cid, mode) -> stored.cids.put(cid.toString(), mode.name()));
+      pending.hashed.forEach(cid -> stored.hashed.put(cid.toString(), true));
+      return stored;
+    }
+
+    Pending pending() {
+      Pending pending = new Pending(all, new LinkedHashMap<>(), new LinkedHashSet<>());
+      cids.forEach(
+          (cid, mode) ->
+              pending.add(Cid.parse(cid), PinMode.valueOf(mode), !hashed.containsKey(cid)));
+      return pending;
+    }
+  }
+
+  private static final RecordTable<Stored> CHECKS =
+      RecordTable.of(RecordKind.PEER_CHECKS, Stored.class);
 
   /// The checks that one peer has to run.
   ///
@@ -99,11 +112,9 @@ public final class PinChecks {
   void request(String peer, Cid cid, PinMode mode) {
     update(
         peer,
-        json -> {
-          add(json, cid, mode, true);
-          if (json.path(CIDS).size() > CIDS_MAX) {
-            json.put(ALL, true).remove(List.of(CIDS, HASHED));
-          }
+        pending -> {
+          pending.add(cid, mode, true);
+          return pending.cids.size() > CIDS_MAX ? new Pending(true, Map.of()) : pending;
         });
   }
 
@@ -123,22 +134,14 @@ public final class PinChecks {
     if (!due.isEmpty()) {
       update(
           peer,
-          json ->
-              due.stream()
-                  .limit(Math.max(0, CIDS_MAX - json.path(CIDS).size()))
-                  .forEach(pin -> add(json, pin.cid(), pin.mode(), check.deep())));
+          pending -> {
+            due.stream()
+                .limit(Math.max(0, CIDS_MAX - pending.cids.size()))
+                .forEach(pin -> pending.add(pin.cid(), pin.mode(), check.deep()));
+            return pending;
+          });
       due.forEach(pin -> requested.put(new Check(peer, pin.cid()), now));
     }
-  }
-
-  private static void add(ObjectNode json, Cid cid, PinMode mode, boolean deep) {
-    String key = cid.toString();
-    if (deep && json.get(HASHED) instanceof ObjectNode hashed) {
-      hashed.remove(key);
-    } else if (!deep && !json.path(CIDS).has(key)) {
-      json.withObjectProperty(HASHED).put(key, true);
-    }
-    json.withObjectProperty(CIDS).put(key, mode.name());
   }
 
   /// Returns false if the peer has sent no heartbeat to this server, or has too many checks.
@@ -162,18 +165,11 @@ public final class PinChecks {
 
   /// Requests a verification of all pins.
   void requestAll(String peer) {
-    update(peer, json -> json.put(ALL, true));
+    update(peer, pending -> new Pending(true, pending.cids, pending.hashed));
   }
 
-  private void update(String peer, Consumer<ObjectNode> change) {
-    RecordKind.PEER_CHECKS.update(
-        registry,
-        peer,
-        old -> {
-          ObjectNode json = old == null ? JSON.createObjectNode() : (ObjectNode) read(old);
-          change.accept(json);
-          return json.toString().getBytes(UTF_8);
-        });
+  private void update(String peer, UnaryOperator<Pending> change) {
+    CHECKS.edit(registry, peer, old -> Stored.of(change.apply(old.pending())));
   }
 
   /// Removes and returns the pending checks of a peer, or returns null if it has none.
@@ -192,36 +188,19 @@ public final class PinChecks {
   }
 
   private @Nullable Pending takeStored(String peer) {
-    byte[] stored = RecordKind.PEER_CHECKS.get(registry, peer);
+    Stored stored = CHECKS.get(registry, peer);
     if (stored == null) {
       return null;
     }
-    byte[][] taken = {stored};
-    RecordKind.PEER_CHECKS.update(
+    Stored[] taken = {stored};
+    CHECKS.update(
         registry,
         peer,
         latest -> {
           taken[0] = latest == null ? stored : latest;
           return null;
         });
-    JsonNode json = read(taken[0]);
-    Pending pending =
-        new Pending(json.path(ALL).asBoolean(), new LinkedHashMap<>(), new LinkedHashSet<>());
-    for (Map.Entry<String, JsonNode> one : json.path(CIDS).properties()) {
-      pending.add(
-          Cid.parse(one.getKey()),
-          PinMode.valueOf(one.getValue().asText()),
-          !json.path(HASHED).has(one.getKey()));
-    }
-    return pending;
-  }
-
-  private static JsonNode read(byte[] json) {
-    try {
-      return JSON.readTree(json);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return taken[0].pending();
   }
 
   /// Runs `request`, then waits until all of `peers` have reported on the CID, or until the

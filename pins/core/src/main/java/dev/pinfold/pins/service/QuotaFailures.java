@@ -1,14 +1,13 @@
 package dev.pinfold.pins.service;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +26,11 @@ public final class QuotaFailures {
   /// @param request the removed request, with only its name and the status `failed`
   public record Failed(PinRequest request, String reason) {}
 
+  private record Stored(Cid cid, String name, String reason, Instant at) {}
+
+  private static final RecordTable<Stored> FAILURES =
+      RecordTable.of(RecordKind.QUOTA_FAILURES, Stored.class);
+
   private final Registry registry;
   private final Clock clock;
 
@@ -37,44 +41,39 @@ public final class QuotaFailures {
 
   /// Returns the failure of an owner's request, or null if there is none.
   public @Nullable Failed find(Owner owner, RequestId id) {
-    byte[] json =
-        id.owner() == owner.number()
-            ? RecordKind.QUOTA_FAILURES.get(registry, id.toString())
-            : null;
-    if (json == null) {
+    Stored stored = id.owner() == owner.number() ? FAILURES.get(registry, id.toString()) : null;
+    if (stored == null) {
       return null;
     }
-    ObjectNode node = RecordJson.read(json);
     return new Failed(
         new PinRequest(
             id,
-            Cid.parse(node.path("cid").asText()),
+            stored.cid(),
             false,
-            new PinSpec.Builder().name(node.path("name").asText()).build(),
+            new PinSpec.Builder().name(stored.name()).build(),
             Instant.ofEpochMilli(id.millis()),
             PinStatus.FAILED,
             0),
-        node.path("reason").asText());
+        stored.reason());
   }
 
   /// Deletes the failure of an owner's request, and returns whether there was one.
   public boolean remove(Owner owner, RequestId id) {
-    return id.owner() == owner.number()
-        && RecordKind.QUOTA_FAILURES.remove(registry, id.toString());
+    return id.owner() == owner.number() && FAILURES.remove(registry, id.toString());
   }
 
   void removeAll(Owner owner) {
-    RecordKind.QUOTA_FAILURES.forEach(
+    FAILURES.forEach(
         registry, (id, _) -> RequestId.parse(id).ifPresent(request -> remove(owner, request)));
   }
 
   void forgetExpired() {
     long oldest = clock.millis() - KEPT.toMillis();
-    RecordKind.QUOTA_FAILURES.forEach(
+    FAILURES.forEach(
         registry,
-        (id, json) -> {
-          if (RecordJson.read(json).path("at").asLong() < oldest) {
-            RecordKind.QUOTA_FAILURES.remove(registry, id);
+        (id, stored) -> {
+          if (stored.at().toEpochMilli() < oldest) {
+            FAILURES.remove(registry, id);
           }
         });
   }

@@ -1,18 +1,17 @@
 package dev.pinfold.pins.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.reconcile.SweepTriggers;
-import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.AsText;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +27,6 @@ public final class RestoreMark {
 
   /// The ID of the mark in [RecordKind#SERVER].
   public static final String ID = "restored";
-
-  private static final JsonMapper JSON = new JsonMapper();
 
   /// A restore.
   ///
@@ -51,6 +48,18 @@ public final class RestoreMark {
       return name().toLowerCase(Locale.ROOT);
     }
   }
+
+  /// The stored mark.
+  ///
+  /// @param role null if a release before 1.0.0 has set the mark
+  public record Stored(String id, @AsText Instant moment, boolean held, @Nullable Role role) {
+
+    public Restore restore() {
+      return new Restore(id, moment, held);
+    }
+  }
+
+  public static final RecordTable<Stored> TABLE = RecordTable.of(RecordKind.SERVER, Stored.class);
 
   private final Registry registry;
   private volatile @Nullable Restore last;
@@ -74,23 +83,14 @@ public final class RestoreMark {
     }
     Peers.withdrawConfirmations(registry, moment);
     SweepTriggers.requireDirectSweep(registry);
-    RecordKind.SERVER.put(
-        registry,
-        ID,
-        RecordJson.write(
-            JSON.createObjectNode()
-                .put("id", UUID.randomUUID().toString())
-                .put("moment", moment.toString())
-                .put("held", true)
-                .put("role", role.word())));
+    TABLE.put(registry, ID, new Stored(UUID.randomUUID().toString(), moment, true, role));
   }
 
   /// Returns the id of the last restore, or null if there was none or an earlier release made it.
   /// Servers of that release may still share the store.
   static @Nullable String idIfCurrent(Registry registry) {
-    byte[] stored = RecordKind.SERVER.get(registry, ID);
-    JsonNode mark = stored == null ? JSON.missingNode() : RecordJson.read(stored);
-    return mark.has("role") ? mark.path("id").asText() : null;
+    Stored mark = TABLE.getOrDefault(registry, ID);
+    return mark.role == null ? null : mark.id;
   }
 
   public Role role() {
@@ -116,7 +116,7 @@ public final class RestoreMark {
     }
     boolean wasCopy = isCopy();
     if (wasCopy) {
-      change(mark -> mark.put("role", Role.REPLACEMENT.word()));
+      change(mark -> new Stored(mark.id, mark.moment, mark.held, Role.REPLACEMENT));
     }
     return wasCopy;
   }
@@ -139,7 +139,7 @@ public final class RestoreMark {
     if (now == null || !now.holdsUnpins) {
       return false;
     }
-    change(mark -> mark.put("held", false));
+    change(mark -> new Stored(mark.id, mark.moment, false, mark.role));
     return true;
   }
 
@@ -151,30 +151,17 @@ public final class RestoreMark {
     return false;
   }
 
-  private void change(UnaryOperator<ObjectNode> edit) {
-    RecordKind.SERVER.update(
-        registry,
-        ID,
-        json -> json == null ? null : RecordJson.write(edit.apply(RecordJson.read(json))));
+  private void change(UnaryOperator<Stored> edit) {
+    TABLE.update(registry, ID, mark -> mark == null ? null : edit.apply(mark));
     reload();
-  }
-
-  /// Returns the restore that a stored mark describes.
-  public static Restore decode(JsonNode mark) {
-    return new Restore(
-        mark.path("id").asText(),
-        Instant.parse(mark.path("moment").asText()),
-        mark.path("held").asBoolean());
   }
 
   /// Reads the mark from the store.
   public synchronized void reload() {
-    byte[] stored = RecordKind.SERVER.get(registry, ID);
-    if (stored != null) {
-      JsonNode json = RecordJson.read(stored);
-      last = decode(json);
-      role =
-          Role.valueOf(json.path("role").asText(Role.REPLACEMENT.word()).toUpperCase(Locale.ROOT));
+    Stored mark = TABLE.get(registry, ID);
+    if (mark != null) {
+      last = mark.restore();
+      role = Objects.requireNonNullElse(mark.role, Role.REPLACEMENT);
     }
   }
 }

@@ -1,23 +1,23 @@
 package dev.pinfold.pins.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.AsText;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Stores how far each peer has checked the blocks of its replicas.
@@ -32,8 +32,6 @@ public final class Scrubs {
   private static final int WANTED_MAX = 200;
   private static final Duration BACKOFF_MIN = Duration.ofSeconds(30);
   private static final Duration BACKOFF_MAX = Duration.ofDays(1);
-  private static final String ERRORS_PENDING = "errors_pending";
-  private static final String BACKOFF = "backoff_seconds";
 
   /// What an agent reports. The counts are totals over all passes.
   ///
@@ -61,6 +59,34 @@ public final class Scrubs {
       @Nullable Instant finished,
       Report report) {}
 
+  /// The stored form of a [State].
+  ///
+  /// @param errorsPending true if disk errors make a pass due after the pause, and otherwise null
+  /// @param backoffSeconds the length of that pause
+  private record Stored(
+      boolean requested,
+      @Nullable Boolean errorsPending,
+      long backoffSeconds,
+      @AsText @Nullable Instant started,
+      @AsText @Nullable Instant verified,
+      @AsText @Nullable Instant finished,
+      @JsonUnwrapped Progress progress) {
+
+    Stored with(boolean isRequested, @Nullable Boolean hasErrors, long backoff) {
+      return new Stored(isRequested, hasErrors, backoff, started, verified, finished, progress);
+    }
+  }
+
+  private record Progress(
+      @Nullable String cursor, long pins, long bytes, long repaired, List<String> damaged) {}
+
+  private record CorruptBlocks(List<String> blocks) {}
+
+  private static final RecordTable<Stored> SCRUBS =
+      RecordTable.of(RecordKind.PEER_SCRUBS, Stored.class);
+  private static final RecordTable<CorruptBlocks> CORRUPT =
+      RecordTable.of(RecordKind.PEER_CORRUPT_BLOCKS, CorruptBlocks.class);
+
   private final Registry registry;
   private final Clock clock;
 
@@ -71,7 +97,7 @@ public final class Scrubs {
 
   /// Returns a peer's record, which is empty if it has never reported.
   public State of(String peer) {
-    return decode(RecordKind.PEER_SCRUBS.get(registry, peer));
+    return state(SCRUBS.getOrDefault(registry, peer));
   }
 
   /// Returns a time at or after which all blocks of a peer's placement were found intact, or null
@@ -87,15 +113,13 @@ public final class Scrubs {
   /// Returns the records of the first `max` peers that have one.
   public SortedMap<String, State> list(int max) {
     SortedMap<String, State> states = new TreeMap<>();
-    RecordKind.PEER_SCRUBS
-        .list(registry, "", max)
-        .forEach((peer, json) -> states.put(peer, decode(json)));
+    SCRUBS.list(registry, "", max).forEach((peer, stored) -> states.put(peer, state(stored)));
     return states;
   }
 
   /// Asks a peer for a pass. If one is running, another follows it.
   public State request(String peer) {
-    return change(peer, json -> json.put("requested", true));
+    return change(peer, old -> old.with(true, old.errorsPending, old.backoffSeconds));
   }
 
   /// Asks a peer for a pass because reads from its disk have failed. Every pass fails again on an
@@ -105,11 +129,10 @@ public final class Scrubs {
   void requestAfterErrors(String peer, boolean newDamage) {
     change(
         peer,
-        json -> {
-          if (newDamage || (!json.has(ERRORS_PENDING) && !json.has("started") && hasPaused(json))) {
-            json.remove(BACKOFF);
-          }
-          json.put(ERRORS_PENDING, true);
+        old -> {
+          boolean reset =
+              newDamage || (old.errorsPending == null && old.started == null && hasPaused(old));
+          return old.with(old.requested, true, reset ? 0 : old.backoffSeconds);
         });
   }
 
@@ -117,61 +140,54 @@ public final class Scrubs {
   /// system
   /// caches an intact copy of the block.
   void repeatAfterPause(String peer) {
-    if (!read(RecordKind.PEER_SCRUBS.get(registry, peer)).has(ERRORS_PENDING)) {
-      change(peer, json -> json.put(ERRORS_PENDING, true));
+    if (SCRUBS.getOrDefault(registry, peer).errorsPending == null) {
+      change(peer, old -> old.with(old.requested, true, old.backoffSeconds));
     }
   }
 
-  private boolean hasPaused(JsonNode json) {
-    Instant finished = time(json, "finished");
-    return finished == null
-        || Duration.between(finished, clock.instant()).abs().toSeconds()
-            >= json.path(BACKOFF).asLong();
+  private boolean hasPaused(Stored stored) {
+    return stored.finished == null
+        || Duration.between(stored.finished, clock.instant()).abs().toSeconds()
+            >= stored.backoffSeconds;
   }
 
   /// Records an agent's progress. Repeating a report has no effect.
   public State report(String peer, Report report) {
-    String now = clock.instant().toString();
+    Instant now = clock.instant();
+    Progress progress =
+        new Progress(report.cursor, report.pins, report.bytes, report.repaired, report.damaged);
     return change(
         peer,
-        json -> {
-          if (report.running() && !json.has("started")) {
-            json.put("started", now).remove("requested");
-            if (json.remove(ERRORS_PENDING) != null) {
-              json.put(
-                  BACKOFF,
-                  Math.clamp(
-                      2 * json.path(BACKOFF).asLong(),
-                      BACKOFF_MIN.toSeconds(),
-                      BACKOFF_MAX.toSeconds()));
-            }
-          } else if (!report.running() && json.has("started")) {
-            json.put("finished", now).set("verified", json.remove("started"));
+        old -> {
+          if (report.running && old.started == null) {
+            long backoff =
+                old.errorsPending == null
+                    ? old.backoffSeconds
+                    : Math.clamp(
+                        2 * old.backoffSeconds, BACKOFF_MIN.toSeconds(), BACKOFF_MAX.toSeconds());
+            return new Stored(false, null, backoff, now, old.verified, old.finished, progress);
           }
-          json.put("cursor", report.cursor())
-              .put("pins", report.pins())
-              .put("bytes", report.bytes())
-              .put("repaired", report.repaired());
-          report.damaged().forEach(json.putArray("damaged")::add);
+          boolean ends = !report.running && old.started != null;
+          return new Stored(
+              old.requested,
+              old.errorsPending,
+              old.backoffSeconds,
+              ends ? null : old.started,
+              ends ? old.started : old.verified,
+              ends ? now : old.finished,
+              progress);
         });
   }
 
   /// Returns the blocks that a peer's daemon has and cannot return intact.
   public List<String> corruptBlocks(String peer) {
-    return blocks(RecordKind.PEER_CORRUPT_BLOCKS.get(registry, peer));
+    return CORRUPT.getOrDefault(registry, peer).blocks();
   }
 
   /// Replaces the list of a peer's corrupt blocks.
   public void reportCorruptBlocks(String peer, List<String> blocks) {
-    if (blocks.equals(corruptBlocks(peer))) {
-      return;
-    }
-    if (blocks.isEmpty()) {
-      RecordKind.PEER_CORRUPT_BLOCKS.remove(registry, peer);
-    } else {
-      ObjectNode json = JsonNodeFactory.instance.objectNode();
-      blocks.forEach(json.putArray("blocks")::add);
-      RecordKind.PEER_CORRUPT_BLOCKS.put(registry, peer, RecordJson.write(json));
+    if (!blocks.equals(corruptBlocks(peer))) {
+      CORRUPT.edit(registry, peer, _ -> new CorruptBlocks(blocks));
     }
   }
 
@@ -179,55 +195,37 @@ public final class Scrubs {
   /// there are many, the result is a sample that changes over time.
   public List<String> wantedBlocks(String peer) {
     List<String> wanted = new ArrayList<>();
-    RecordKind.PEER_CORRUPT_BLOCKS
+    CORRUPT
         .list(registry, "", WANTING_PEERS_MAX)
         .forEach(
-            (other, json) -> {
+            (other, corrupt) -> {
               if (!other.equals(peer)) {
-                wanted.addAll(blocks(json));
+                wanted.addAll(corrupt.blocks());
               }
             });
     Collections.shuffle(wanted, new SplittableRandom(clock.millis()));
     return wanted.stream().distinct().limit(WANTED_MAX).toList();
   }
 
-  private static List<String> blocks(byte @Nullable [] stored) {
-    return read(stored).path("blocks").valueStream().map(JsonNode::asText).toList();
+  private State change(String peer, UnaryOperator<Stored> edit) {
+    return state(
+        Objects.requireNonNull(
+            SCRUBS.update(registry, peer, old -> edit.apply(SCRUBS.orDefault(old)))));
   }
 
-  private State change(String peer, Consumer<ObjectNode> edit) {
-    return decode(
-        RecordKind.PEER_SCRUBS.update(
-            registry,
-            peer,
-            old -> {
-              ObjectNode json = read(old);
-              edit.accept(json);
-              return RecordJson.write(json);
-            }));
-  }
-
-  private static ObjectNode read(byte @Nullable [] stored) {
-    return stored == null ? JsonNodeFactory.instance.objectNode() : RecordJson.read(stored);
-  }
-
-  private State decode(byte @Nullable [] stored) {
-    JsonNode json = read(stored);
+  private State state(Stored stored) {
+    Progress progress = stored.progress;
     return new State(
-        json.path("requested").asBoolean() || (json.has(ERRORS_PENDING) && hasPaused(json)),
-        time(json, "started"),
-        time(json, "verified"),
-        time(json, "finished"),
+        stored.requested || (stored.errorsPending != null && hasPaused(stored)),
+        stored.started,
+        stored.verified,
+        stored.finished,
         new Report(
-            json.has("started"),
-            json.path("cursor").textValue(),
-            json.path("pins").asLong(),
-            json.path("bytes").asLong(),
-            json.path("repaired").asLong(),
-            json.path("damaged").valueStream().map(JsonNode::asText).toList()));
-  }
-
-  private static @Nullable Instant time(JsonNode json, String field) {
-    return json.has(field) ? Instant.parse(json.path(field).asText()) : null;
+            stored.started != null,
+            progress.cursor,
+            progress.pins,
+            progress.bytes,
+            progress.repaired,
+            progress.damaged));
   }
 }

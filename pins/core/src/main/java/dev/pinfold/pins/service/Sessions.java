@@ -1,11 +1,8 @@
 package dev.pinfold.pins.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -35,11 +32,20 @@ public final class Sessions {
   /// Of one token; one more ends the oldest.
   static final int SESSIONS_MAX = 50;
 
-  private static final String LIST_FIELD = "sessions";
   private static final Pattern SECRET =
       Pattern.compile("([0-9a-f]{12}|configured)\\.[0-9a-f]{128}");
   private static final Duration FORGET_EVERY = Duration.ofHours(1);
   private static final HexFormat HEX = HexFormat.of();
+
+  /// @param hash the hash of the secret
+  /// @param token the masked hash of the token
+  private record Session(String hash, String token, Instant ends) {}
+
+  /// @param sessions the sessions of one token, newest first
+  private record Stored(List<Session> sessions) {}
+
+  private static final RecordTable<Stored> TABLE =
+      RecordTable.of(RecordKind.SESSIONS, Stored.class);
 
   private final Registry registry;
   private final Tokens tokens;
@@ -65,12 +71,9 @@ public final class Sessions {
     byte[] chance = new byte[64];
     random.nextBytes(chance);
     String secret = id + "." + HEX.formatHex(chance);
-    JsonNode session =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("hash", Tokens.hash(secret))
-            .put("token", HEX.formatHex(mask(token, secret)))
-            .put("ends", clock.instant().plus(LENGTH).toEpochMilli());
+    Session session =
+        new Session(
+            Tokens.hash(secret), HEX.formatHex(mask(token, secret)), clock.instant().plus(LENGTH));
     update(id, others -> Stream.concat(Stream.of(session), others).limit(SESSIONS_MAX));
     return secret;
   }
@@ -78,9 +81,9 @@ public final class Sessions {
   /// The SHA-256 of the token of a session; null if there is no such session.
   public byte @Nullable [] token(String secret) {
     Matcher parts = SECRET.matcher(secret);
-    return open(parts.matches() ? RecordKind.SESSIONS.get(registry, parts.group(1)) : null)
+    return open(parts.matches() ? TABLE.get(registry, parts.group(1)) : null)
         .filter(with(secret))
-        .map(session -> mask(HEX.parseHex(session.path("token").asText()), secret))
+        .map(session -> mask(HEX.parseHex(session.token), secret))
         .findAny()
         .orElse(null);
   }
@@ -97,7 +100,7 @@ public final class Sessions {
   public boolean forget() {
     if (Duration.between(forgotten, clock.instant()).abs().compareTo(FORGET_EVERY) >= 0) {
       forgotten = clock.instant();
-      RecordKind.SESSIONS.forEach(
+      TABLE.forEach(
           registry,
           (id, record) -> {
             if (open(record).findAny().isEmpty()) {
@@ -108,30 +111,19 @@ public final class Sessions {
     return false;
   }
 
-  private static Predicate<JsonNode> with(String secret) {
+  private static Predicate<Session> with(String secret) {
     String hash = Tokens.hash(secret);
-    return session -> session.path("hash").asText().equals(hash);
+    return session -> session.hash.equals(hash);
   }
 
-  private Stream<JsonNode> open(byte @Nullable [] record) {
+  private Stream<Session> open(@Nullable Stored record) {
     return record == null
         ? Stream.empty()
-        : RecordJson.read(record)
-            .path(LIST_FIELD)
-            .valueStream()
-            .filter(session -> session.path("ends").asLong() > clock.millis());
+        : record.sessions.stream().filter(session -> session.ends.isAfter(clock.instant()));
   }
 
-  private void update(String id, UnaryOperator<Stream<JsonNode>> change) {
-    RecordKind.SESSIONS.update(
-        registry,
-        id,
-        record -> {
-          List<JsonNode> left = change.apply(open(record)).toList();
-          ObjectNode json = JsonNodeFactory.instance.objectNode();
-          json.putArray(LIST_FIELD).addAll(left);
-          return left.isEmpty() ? null : RecordJson.write(json);
-        });
+  private void update(String id, UnaryOperator<Stream<Session>> change) {
+    TABLE.edit(registry, id, old -> new Stored(change.apply(open(old)).toList()));
   }
 
   /// Masks a hash, or unmasks it.

@@ -1,7 +1,6 @@
 package dev.pinfold.pins.service;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -10,8 +9,8 @@ import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.hosts.Enrollments;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -21,9 +20,6 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +38,6 @@ public final class Tokens {
 
   private static final String JOIN = "join";
   private static final String DECLARED_JOIN_KEY = "join-token ";
-  private static final int PAGE = 100_000;
   private static final int LABEL_MAX = 255;
   private static final int SECRET_BYTES = 32;
   private static final Pattern SECRET = Pattern.compile(PREFIX + "[A-Za-z0-9_-]{43}");
@@ -52,6 +47,34 @@ public final class Tokens {
 
   /// More tokens than are likely to share [#ID_MIN] digits.
   private static final int SAME_PREFIX_MAX = 64;
+
+  /// The stored form of a [Token]. The id is the hash.
+  ///
+  /// @param tags the tags that a join token gives to peers
+  private record Stored(
+      @Nullable String owner,
+      String label,
+      Instant created,
+      @Nullable String right,
+      @Nullable Instant expires,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> tags) {
+
+    static Stored of(Token token, Map<String, String> tags) {
+      return new Stored(
+          token.owner(), token.label(), token.created(), token.right(), token.expires(), tags);
+    }
+
+    Token token(String hash) {
+      return new Token(hash, owner, label, right, created, expiry(right, created, expires));
+    }
+  }
+
+  /// The lifetime of a join token in the configuration.
+  private record Declared(Instant expires) {}
+
+  private static final RecordTable<Stored> TOKENS = RecordTable.of(RecordKind.TOKENS, Stored.class);
+  private static final RecordTable<Declared> DECLARED =
+      RecordTable.of(RecordKind.SERVER, Declared.class);
 
   private final Owners owners;
   private final Registry registry;
@@ -118,11 +141,7 @@ public final class Tokens {
     String text = newSecret(random);
     Instant now = clock.instant();
     Token token = new Token(hash(text), null, name, right, now, expiry(right, now, expires));
-    ObjectNode json = RecordJson.read(encode(token));
-    if (!tags.isEmpty()) {
-      tags.forEach(json.putObject("tags")::put);
-    }
-    RecordKind.TOKENS.put(registry, token.hash(), RecordJson.write(json));
+    TOKENS.put(registry, token.hash(), Stored.of(token, tags));
     return new Issued(text, token);
   }
 
@@ -138,24 +157,21 @@ public final class Tokens {
   /// so. The record is never removed, so that a restart cannot renew the token.
   public void declareJoinToken(String text) {
     String key = DECLARED_JOIN_KEY + hash(text);
-    if (RecordKind.SERVER.get(registry, key) == null) {
-      long expires = clock.instant().plus(JOIN_LIFETIME).toEpochMilli();
-      byte[] json = RecordJson.write(JsonNodeFactory.instance.objectNode().put("expires", expires));
-      RecordKind.SERVER.update(registry, key, old -> old == null ? json : old);
+    if (!DECLARED.contains(registry, key)) {
+      DECLARED.putIfAbsent(registry, key, new Declared(clock.instant().plus(JOIN_LIFETIME)));
     }
   }
 
   /// Returns whether the token with this hash is stored, or is declared and has not expired.
   public boolean isStoredOrDeclared(String hash) {
-    byte[] json = RecordKind.SERVER.get(registry, DECLARED_JOIN_KEY + hash);
-    return (json != null && RecordJson.read(json).path("expires").asLong() > clock.millis())
+    Declared declared = DECLARED.get(registry, DECLARED_JOIN_KEY + hash);
+    return (declared != null && declared.expires().isAfter(clock.instant()))
         || stored(hash) != null;
   }
 
   /// Returns the tags that the join token with this hash gives to peers.
   public Map<String, String> joinTags(String hash) {
-    return Objects.requireNonNullElse(
-        Enrollments.tags(RecordKind.TOKENS.get(registry, hash)), Map.of());
+    return TOKENS.getOrDefault(registry, hash).tags();
   }
 
   /// Issues a token that can do only one peer's work. The peer need not exist yet, and may have
@@ -199,7 +215,7 @@ public final class Tokens {
     }
     enrollments.claim(peer, hash, tags);
     Token token = new Token(hash, null, peer, Token.PEER, clock.instant(), null);
-    RecordKind.TOKENS.update(registry, hash, old -> old == null ? encode(token) : old);
+    TOKENS.putIfAbsent(registry, hash, Stored.of(token, Map.of()));
     // A revocation removes the claim first, so a concurrent call cannot restore a revoked token.
     if (!enrollments.has(peer, hash)) {
       remove(token);
@@ -228,7 +244,7 @@ public final class Tokens {
       @Nullable String right,
       @Nullable Instant expires) {
     Token token = new Token(hash(text), owner, label, right, clock.instant(), expires);
-    RecordKind.TOKENS.put(registry, token.hash(), encode(token));
+    TOKENS.put(registry, token.hash(), Stored.of(token, Map.of()));
     return token;
   }
 
@@ -265,8 +281,8 @@ public final class Tokens {
   }
 
   private @Nullable Token stored(String hash) {
-    byte[] json = RecordKind.TOKENS.get(registry, hash);
-    return json == null ? null : decode(hash, json);
+    Stored stored = TOKENS.get(registry, hash);
+    return stored == null ? null : stored.token(hash);
   }
 
   /// Tokens of an owner.
@@ -282,20 +298,14 @@ public final class Tokens {
   /// Returns the matching tokens, including expired ones.
   public List<Token> all(Predicate<Token> wanted) {
     List<Token> all = new ArrayList<>();
-    SortedMap<String, byte[]> page = RecordKind.TOKENS.list(registry, "", PAGE);
-    while (!page.isEmpty()) {
-      page.forEach(
-          (hash, json) -> {
-            Token token = decode(hash, json);
-            if (wanted.test(token)) {
-              all.add(token);
-            }
-          });
-      page =
-          page.size() < PAGE
-              ? new TreeMap<>()
-              : RecordKind.TOKENS.list(registry, page.lastKey(), PAGE);
-    }
+    TOKENS.forEach(
+        registry,
+        (hash, stored) -> {
+          Token token = stored.token(hash);
+          if (wanted.test(token)) {
+            all.add(token);
+          }
+        });
     return all;
   }
 
@@ -347,9 +357,8 @@ public final class Tokens {
     if (exact != null) {
       return List.of(exact);
     }
-    return RecordKind.TOKENS.list(registry, prefix, SAME_PREFIX_MAX).entrySet().stream()
-        .filter(record -> record.getKey().startsWith(prefix))
-        .map(record -> decode(record.getKey(), record.getValue()))
+    return TOKENS.list(registry, prefix, "", SAME_PREFIX_MAX).entrySet().stream()
+        .map(entry -> entry.getValue().token(entry.getKey()))
         .toList();
   }
 
@@ -364,42 +373,8 @@ public final class Tokens {
     if (peer != null) {
       enrollments.remove(peer, token.hash());
     }
-    RecordKind.TOKENS.remove(registry, token.hash());
+    TOKENS.remove(registry, token.hash());
     cache.changed(List.of(subject(token.hash())));
-  }
-
-  // ---- records
-
-  private static byte[] encode(Token token) {
-    ObjectNode json = JsonNodeFactory.instance.objectNode();
-    // A server from before there were tokens of its own API takes one without owner for nobody's.
-    if (token.owner() != null) {
-      json.put("owner", token.owner());
-    }
-    json.put("label", token.label()).put("created", token.created().toEpochMilli());
-    if (token.right() != null) {
-      json.put("right", token.right());
-    }
-    Instant expires = token.expires();
-    if (expires != null) {
-      json.put("expires", expires.toEpochMilli());
-    }
-    return RecordJson.write(json);
-  }
-
-  private static Token decode(String hash, byte[] json) {
-    ObjectNode node = RecordJson.read(json);
-    String right = node.path("right").textValue();
-    Instant created = Instant.ofEpochMilli(node.path("created").asLong());
-    Instant expires =
-        node.has("expires") ? Instant.ofEpochMilli(node.path("expires").asLong()) : null;
-    return new Token(
-        hash,
-        node.path("owner").textValue(),
-        node.path("label").asText(),
-        right,
-        created,
-        expiry(right, created, expires));
   }
 
   static String hash(String text) {

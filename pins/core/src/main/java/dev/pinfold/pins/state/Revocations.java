@@ -1,10 +1,8 @@
 package dev.pinfold.pins.state;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.egress.OwnerGateways;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.RestoreMark;
@@ -45,17 +43,20 @@ public final class Revocations {
       this.time = time;
     }
 
-    /// @param value a JSON null if the record was removed
-    void put(String kind, String id, JsonNode value) {
+    /// @param json null if the record was removed
+    void put(String kind, String id, byte @Nullable [] json) {
       if (kind.equals(RecordKind.TOKENS.storedName())) {
-        set(tokens, id, !value.isNull());
+        set(tokens, id, json != null);
       } else if (kind.equals(RecordKind.OWNERS.storedName())) {
-        set(leavingOwners, id, Owners.isLeaving(value));
+        set(leavingOwners, id, json != null && Owners.OWNERS.decode(json).leaving());
       } else if (kind.equals(RecordKind.OWNER_GATEWAYS.storedName())) {
-        linkKeys.put(id, OwnerGateways.linkKey(value));
-        set(restricted, id, OwnerGateways.isRestricted(value));
-      } else if (kind.equals(RecordKind.SERVER.storedName()) && id.equals(RestoreMark.ID)) {
-        restore = RestoreMark.decode(value);
+        OwnerGateways.Stored gateway = json == null ? null : OwnerGateways.SETTINGS.decode(json);
+        linkKeys.put(id, gateway == null ? "" : gateway.linkKey());
+        set(restricted, id, gateway != null && gateway.settings().restricted());
+      } else if (kind.equals(RecordKind.SERVER.storedName())
+          && id.equals(RestoreMark.ID)
+          && json != null) {
+        restore = RestoreMark.TABLE.decode(json).restore();
       }
     }
 
@@ -85,7 +86,7 @@ public final class Revocations {
     Later later = new Later(time);
     for (RecordKind kind :
         List.of(RecordKind.TOKENS, RecordKind.OWNERS, RecordKind.OWNER_GATEWAYS)) {
-      kind.forEach(registry, (id, json) -> later.put(kind.storedName(), id, RecordJson.read(json)));
+      kind.forEach(registry, (id, json) -> later.put(kind.storedName(), id, json));
     }
     later.restore = new RestoreMark(registry).last();
     states.add(later);
@@ -101,7 +102,10 @@ public final class Revocations {
       while (read.hasNextValue()) {
         StateLine.Small record = read.nextValue().record();
         if (record != null) {
-          later.put(record.kind(), record.id(), record.value());
+          later.put(
+              record.kind(),
+              record.id(),
+              record.value().isNull() ? null : StateJson.MAPPER.writeValueAsBytes(record.value()));
         }
       }
     }
@@ -126,10 +130,10 @@ public final class Revocations {
       String holder = token.owner() == null ? token.label() : token.owner();
       warnings.accept("the token %.12s of %s stays revoked".formatted(token.hash(), holder));
     }
-    RecordKind.OWNER_GATEWAYS.forEach(
+    OwnerGateways.SETTINGS.forEach(
         restored,
-        (id, json) -> {
-          String key = OwnerGateways.linkKey(RecordJson.read(json));
+        (id, gateway) -> {
+          String key = gateway.linkKey();
           if (states.stream()
               .anyMatch(later -> !later.linkKeys.getOrDefault(id, key).equals(key))) {
             int owner = Integer.parseInt(id);

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.state;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
@@ -14,6 +15,7 @@ import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.state.StateLine.Begin;
 import dev.pinfold.pins.state.StateLine.End;
@@ -22,12 +24,10 @@ import dev.pinfold.pins.usage.UsageChange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +44,12 @@ public final class StateImport {
 
   private static final int BATCH = 500;
   private static final String MARK = "restoring";
+
+  /// The mark of an unfinished import: the time of the export.
+  private record Importing(@JsonValue String state) {}
+
+  private static final RecordTable<Importing> MARKS =
+      RecordTable.of(RecordKind.SERVER, Importing.class);
 
   private final Backend into;
   private final Map<Cid, PinImage> pins = new LinkedHashMap<>();
@@ -99,7 +105,7 @@ public final class StateImport {
   ///
   /// @throws ProblemException `target_not_empty`
   public static void begin(Backend into) {
-    if (RecordKind.SERVER.get(into.registry(), MARK) == null) {
+    if (MARKS.get(into.registry(), MARK) == null) {
       new StateImport(into).mark("not started");
     }
   }
@@ -108,7 +114,7 @@ public final class StateImport {
   ///
   /// @throws ProblemException `store_incomplete`
   public static void requireWhole(Backend store) {
-    if (RecordKind.SERVER.get(store.registry(), MARK) != null) {
+    if (MARKS.get(store.registry(), MARK) != null) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
@@ -172,7 +178,7 @@ public final class StateImport {
       usage.install(into.pins());
       check.run();
       RestoreMark.set(into.registry(), begin.at(), role);
-      RecordKind.SERVER.remove(into.registry(), MARK);
+      MARKS.remove(into.registry(), MARK);
       return new Restored(begin.at(), found);
     } catch (JsonProcessingException e) {
       throw unreadable(e.getOriginalMessage(), e);
@@ -205,9 +211,8 @@ public final class StateImport {
 
   /// Refuses a store with pins, unless they are of an earlier try with the same state.
   private void mark(String state) {
-    byte[] mark = RecordKind.SERVER.get(into.registry(), MARK);
-    byte[] ours = ("\"" + state + "\"").getBytes(StandardCharsets.UTF_8);
-    boolean isAgain = mark != null && Arrays.equals(mark, ours);
+    Importing ours = new Importing(state);
+    boolean isAgain = ours.equals(MARKS.get(into.registry(), MARK));
     long there = into.pins().pinCount();
     if (!isAgain && (there > 0 || !RecordKind.OWNERS.list(into.registry(), "", 1).isEmpty())) {
       throw new ProblemException(
@@ -217,7 +222,7 @@ public final class StateImport {
                   "the store already contains pins or owners; restore into an empty store")
               .with("pins", there));
     }
-    RecordKind.SERVER.put(into.registry(), MARK, ours);
+    MARKS.put(into.registry(), MARK, ours);
   }
 
   private void take(StateLine line) throws JsonProcessingException {

@@ -1,13 +1,11 @@
 package dev.pinfold.pins.tokens;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.service.Token;
 import dev.pinfold.pins.service.Tokens;
 import java.time.Instant;
@@ -17,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +30,11 @@ public final class DerivedTokens {
 
   /// The maximum number of valid derived tokens of one owner.
   public static final int PER_OWNER_MAX = 100;
+
+  private record Creators(SortedMap<String, String> creators) {}
+
+  private static final RecordTable<Creators> CREATORS =
+      RecordTable.of(RecordKind.TOKEN_CREATORS, Creators.class);
 
   private final Tokens tokens;
   private final Registry registry;
@@ -109,7 +113,7 @@ public final class DerivedTokens {
 
   /// Returns the hash of each derived token of an owner, with the hash of its creator.
   public Map<String, String> creators(String owner) {
-    return decode(RecordKind.TOKEN_CREATORS.get(registry, owner));
+    return CREATORS.getOrDefault(registry, owner).creators();
   }
 
   /// Returns whether `token` is the token with the hash `ancestor`, or derived from it.
@@ -189,26 +193,13 @@ public final class DerivedTokens {
   }
 
   private void update(String owner, Consumer<Map<String, String>> change) {
-    RecordKind.TOKEN_CREATORS.update(
+    CREATORS.edit(
         registry,
         owner,
-        stored -> {
-          Map<String, String> creators = decode(stored);
+        old -> {
+          SortedMap<String, String> creators = new TreeMap<>(old.creators());
           change.accept(creators);
-          ObjectNode json = JsonNodeFactory.instance.objectNode();
-          ObjectNode field = json.putObject("creators");
-          creators.forEach(field::put);
-          return creators.isEmpty() ? null : RecordJson.write(json);
+          return new Creators(creators);
         });
-  }
-
-  private static Map<String, String> decode(byte @Nullable [] stored) {
-    Map<String, String> creators = new TreeMap<>();
-    if (stored != null) {
-      RecordJson.read(stored)
-          .path("creators")
-          .forEachEntry((hash, creator) -> creators.put(hash, creator.asText()));
-    }
-    return creators;
   }
 }

@@ -10,8 +10,9 @@ import dev.pinfold.pins.names.TrackedName;
 import dev.pinfold.pins.names.TrackedName.Removal;
 import dev.pinfold.pins.names.Versions;
 import dev.pinfold.pins.reconcile.ReconcilerLease;
-import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.Marker;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.tracking.DueQueue.Lane;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 public final class NameScheduler {
 
   private static final Logger LOG = System.getLogger(NameScheduler.class.getName());
+
+  private static final RecordTable<Marker> WAKEUPS =
+      RecordTable.of(RecordKind.TRACKED_NAME_WAKEUPS, Marker.class);
 
   private static final int PAGE = 200;
   private static final Duration TICK = Duration.ofSeconds(1);
@@ -106,7 +110,7 @@ public final class NameScheduler {
   private boolean leased;
   private long scanAt;
   private @Nullable String cursor;
-  private byte @Nullable [] counter;
+  private NameRecords.Counter counter = new NameRecords.Counter(0, 0);
   private long scanned;
 
   /// @param shared whether other servers write to the store
@@ -251,8 +255,7 @@ public final class NameScheduler {
   /// Schedules a name that a client has created or changed.
   void wake(TrackedName name) {
     if (!wakeIfActive(name) && shared.getAsBoolean()) {
-      RecordKind.TRACKED_NAME_WAKEUPS.put(
-          services.registry(), name.id(), RecordJson.write(RecordJson.readOrEmpty(null)));
+      WAKEUPS.put(services.registry(), name.id(), new Marker());
     }
     dispatch();
   }
@@ -270,8 +273,8 @@ public final class NameScheduler {
   }
 
   private void readWakeUps() {
-    for (String id : RecordKind.TRACKED_NAME_WAKEUPS.list(services.registry(), "", PAGE).keySet()) {
-      RecordKind.TRACKED_NAME_WAKEUPS.remove(services.registry(), id);
+    for (String id : WAKEUPS.list(services.registry(), "", PAGE).keySet()) {
+      WAKEUPS.remove(services.registry(), id);
       TrackedName name = records.find(id);
       if (name != null) {
         wakeIfActive(name);

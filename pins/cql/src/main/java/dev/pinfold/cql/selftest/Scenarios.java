@@ -1,10 +1,9 @@
 package dev.pinfold.cql.selftest;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -29,6 +28,7 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -206,15 +206,19 @@ final class Scenarios {
     expect("events of a removed pin", List.of(), other.events(half.getFirst(), 1));
   }
 
+  private record Probe(@JsonValue int value) {}
+
+  private static final RecordTable<Probe> PROBES = RecordTable.of(RecordKind.SELFTEST, Probe.class);
+
   private void registry() {
     Registry registry = one.registry();
-    RecordKind.SELFTEST.put(registry, "a", "1".getBytes(UTF_8));
-    RecordKind.SELFTEST.put(registry, "b", "2".getBytes(UTF_8));
-    RecordKind.SELFTEST.put(registry, "b", "3".getBytes(UTF_8));
-    expect("removal of a record", true, RecordKind.SELFTEST.remove(registry, "a"));
-    Map<String, String> records = new HashMap<>();
-    RecordKind.SELFTEST.forEach(registry, (id, json) -> records.put(id, new String(json, UTF_8)));
-    expect("records", Map.of("b", "3"), records);
+    PROBES.put(registry, "a", new Probe(1));
+    PROBES.put(registry, "b", new Probe(2));
+    PROBES.put(registry, "b", new Probe(3));
+    expect("removal of a record", true, PROBES.remove(registry, "a"));
+    Map<String, Probe> records = new HashMap<>();
+    PROBES.forEach(registry, records::put);
+    expect("records", Map.of("b", new Probe(3)), records);
   }
 
   /// Builds a drained queue, in a lane that the store does not use.

@@ -100,9 +100,9 @@ class AuditLogTest {
     assertEquals(List.of("new", "old"), owners(ALL, 10));
     stage.clock.advance(Duration.ofMinutes(1));
     assertEquals(List.of("new"), owners(ALL, 10), "though it is there yet");
-    assertEquals(2, stage.registry.list(AuditLog.KIND, "", 10).size());
+    assertEquals(2, stage.registry.list("audit", "", 10).size());
     log.forget();
-    assertEquals(1, stage.registry.list(AuditLog.KIND, "", 10).size());
+    assertEquals(1, stage.registry.list("audit", "", 10).size());
     assertEquals(List.of("new"), owners(ALL, 10));
   }
 }

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.testkit.MemoryRegistry;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -94,8 +94,8 @@ class RecordTableTest {
   void rejectsARecordWithoutARequiredField() {
     store("{'mode':'direct'}");
 
-    var e = assertThrows(UncheckedIOException.class, () -> SCALARS.get(registry, "a"));
-    assertEquals("cannot read a record of selftest", e.getMessage());
+    var e = assertThrows(ProblemException.class, () -> SCALARS.get(registry, "a"));
+    assertEquals("invalid_record", e.problem().code());
     assertTrue(e.getCause().toString().contains("\"cid\""), e.getCause().toString());
   }
 
@@ -131,6 +131,17 @@ class RecordTableTest {
     assertEquals("{'size':1}", stored());
     assertNull(PARTS.update(registry, "a", _ -> null));
     assertNull(PARTS.get(registry, "a"));
+  }
+
+  @Test
+  void editStartsFromTheDefault_andDeletesIt() {
+    RecordTable<Part> parts = PARTS.withDefault(new Part(5));
+
+    assertEquals(new Part(0), PARTS.getOrDefault(registry, "a"));
+    assertEquals(new Part(6), parts.edit(registry, "a", old -> new Part(old.size() + 1)));
+    assertEquals(new Part(6), parts.putIfAbsent(registry, "a", new Part(7)));
+    assertEquals(new Part(5), parts.edit(registry, "a", old -> new Part(old.size() - 1)));
+    assertNull(parts.get(registry, "a"));
   }
 
   @Test
