@@ -2,6 +2,7 @@ package dev.pinfold.base;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -95,6 +96,22 @@ public final class Disk {
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text))
         }
         : new FileAttribute<?>[0];
+  }
+
+  /// Creates a directory as [#makeDirectory] does, and its missing parents with default
+  /// permissions.
+  public static void makeDirectoryWithParents(Path directory) throws IOException {
+    Files.createDirectories(directory.toAbsolutePath().resolve("..").normalize());
+    makeDirectory(directory);
+  }
+
+  /// Locks a file until its channel closes. Returns false if this or another process has the lock.
+  public static boolean tryLock(FileChannel channel) throws IOException {
+    try {
+      return channel.tryLock() != null;
+    } catch (OverlappingFileLockException _) {
+      return false;
+    }
   }
 
   /// Deletes a directory recursively, if it exists.

@@ -130,13 +130,7 @@ public final class JsonDocuments {
   /// @param line where it begins, counted from 1
   /// @param isText whether it is a line that begins with no bracket
   /// @param name of the member that it is; null if it is none
-  public record Document(long line, byte[] bytes, boolean isText, @Nullable String name) {
-
-    /// The bytes as text.
-    public String text() {
-      return new String(bytes, StandardCharsets.UTF_8);
-    }
-  }
+  public record Document(long line, byte[] bytes, boolean isText, @Nullable String name) {}
 
   /// Number of lines read, with the current one.
   public long lines() {

@@ -58,10 +58,6 @@ final class PathPattern implements Comparable<PathPattern> {
         : new Part(Sort.NAME, name, Set.of());
   }
 
-  String text() {
-    return text;
-  }
-
   /// Matches decoded path segments. Returns null if they do not match. Parameters never match an
   /// empty segment.
   @Nullable PathMatch match(List<String> segments) {

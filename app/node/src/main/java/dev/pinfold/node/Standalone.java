@@ -21,7 +21,6 @@ import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.access.ServicesReader;
 import dev.pinfold.pins.egress.EgressBatch;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -129,8 +128,7 @@ record Standalone(
   /// other working files, so it also starts without one.
   private static void createDataDirectory(Path data) {
     try {
-      Files.createDirectories(data.toAbsolutePath().resolve("..").normalize());
-      Disk.makeDirectory(data);
+      Disk.makeDirectoryWithParents(data);
     } catch (IOException e) {
       LoggerFactory.getLogger(Standalone.class)
           .warn(

@@ -13,7 +13,6 @@ import dev.pinfold.replication.log.Position;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -91,7 +90,7 @@ final class MemberDirectory implements AutoCloseable {
         FileChannel.open(
             directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
-      if (!tryLock()) {
+      if (!Disk.tryLock(lock)) {
         throw ReplicationErrors.conflict(
             ErrorCodes.DIRECTORY_IN_USE,
             "another member is running in " + directory + ": stop it first");
@@ -106,14 +105,6 @@ final class MemberDirectory implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       lock.close();
       throw e;
-    }
-  }
-
-  private boolean tryLock() throws IOException {
-    try {
-      return lock.tryLock() != null;
-    } catch (OverlappingFileLockException _) {
-      return false;
     }
   }
 

@@ -7,7 +7,7 @@ import java.util.Arrays;
 ///
 /// Decoding is strict, so that each byte sequence has one encoding per letter case. Leftover bits
 /// must be zero, padding must be complete in padded bases and absent in the others, and no
-/// character is skipped.
+/// character is skipped. Commons Codec takes several times as long for a CID.
 @SuppressWarnings("Immutable") // Arrays that are written in the constructor only.
 final class BitBase implements BaseCodec {
 

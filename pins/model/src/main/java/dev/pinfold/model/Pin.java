@@ -139,11 +139,6 @@ public record Pin(
         cid, spec, created, lead, requests, changed, placements, status, size, updated, version);
   }
 
-  /// This pin without its metadata, which may be most of it.
-  public Pin withoutMetadata() {
-    return spec.metadata().isEmpty() ? this : with(spec.toBuilder().metadata(Map.of()).build());
-  }
-
   /// Returns a copy with an [abridged][PinSpec#abridged] spec, for lists of many pins.
   public Pin abridged() {
     return spec.metadata().isEmpty() && spec.origins().isEmpty() ? this : with(spec.abridged());

@@ -141,10 +141,6 @@ final class RawStore implements AutoCloseable {
     db.compactRange();
   }
 
-  long bytesOnDisk() throws Exception {
-    return db.getLongProperty("rocksdb.total-sst-files-size");
-  }
-
   @Override
   public void close() {
     changes.close();

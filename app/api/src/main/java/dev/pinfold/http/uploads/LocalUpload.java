@@ -41,10 +41,6 @@ final class LocalUpload {
     claim.written(Math.max(0, parts.path(name).toFile().length() - PartFile.HEADER_BYTES));
   }
 
-  synchronized String name() {
-    return name;
-  }
-
   /// Continues with another file.
   synchronized void switchTo(String other) {
     if (!other.equals(name)) {

@@ -28,7 +28,7 @@ public final class Archives {
 
   static Archive open(BackupConfig.Location at) {
     byte[] key = key(at.key());
-    return new Archive(target(at.to(), at.bucket(), at.defaultCredentials()), key);
+    return new Archive(target(at), key);
   }
 
   /// Reads an encryption key. Returns null if there is no source.
@@ -47,8 +47,8 @@ public final class Archives {
     return target(config.to(), config.bucket(), config.defaultCredentials());
   }
 
-  private static Target target(BackupConfig config) {
-    return target(config.to(), config.bucket(), config.defaultCredentials());
+  private static Target target(BackupConfig.Location at) {
+    return target(at.to(), at.bucket(), at.defaultCredentials());
   }
 
   private static Target target(String to, @Nullable Bucket bucket, boolean defaultCredentials) {
@@ -64,7 +64,7 @@ public final class Archives {
   /// key.
   /// @throws ProblemException if the destination cannot be read
   static boolean isUsed(BackupConfig config) {
-    try (Archive archive = new Archive(target(config), null)) {
+    try (Archive archive = new Archive(target(config.location()), null)) {
       return !archive.timeline().isEmpty() || !Export.list(archive).isEmpty();
     }
   }

@@ -26,8 +26,7 @@ public final class UnfinishedDocuments {
   ///
   /// @param automatic whether `backup.restore-if-empty` may repeat this restore
   public static void begin(NodeConfig config, boolean automatic) throws IOException {
-    Files.createDirectories(config.data().toAbsolutePath().resolve("..").normalize());
-    Disk.makeDirectory(config.data());
+    Disk.makeDirectoryWithParents(config.data());
     Disk.replace(marker(config), (automatic ? "AUTOMATIC\n" : "BACKUP\n").getBytes(UTF_8));
   }
 

@@ -39,8 +39,7 @@ public final class UnfinishedRestore {
   /// Creates the marker, unless a database exists: a restore never changes one that is in use.
   public static void begin(NodeConfig config, Source source) throws IOException {
     if (!Database.isIn(config.databaseDirectory())) {
-      Files.createDirectories(config.data().toAbsolutePath().resolve("..").normalize());
-      Disk.makeDirectory(config.data());
+      Disk.makeDirectoryWithParents(config.data());
       Files.deleteIfExists(DatabaseIdFile.of(config));
       Disk.replace(beside(config, MARKER), (source.name() + "\n").getBytes(UTF_8));
     }

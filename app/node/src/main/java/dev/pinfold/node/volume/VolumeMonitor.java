@@ -1,5 +1,6 @@
 package dev.pinfold.node.volume;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -13,8 +14,6 @@ import dev.pinfold.volumes.watch.measure.Kstat;
 import dev.pinfold.volumes.watch.measure.Measuring;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -94,7 +93,7 @@ final class VolumeMonitor implements AutoCloseable {
       FileChannel channel =
           FileChannel.open(
               state.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-      if (isLocked(channel)) {
+      if (Disk.tryLock(channel)) {
         return channel;
       }
       channel.close();
@@ -106,17 +105,6 @@ final class VolumeMonitor implements AutoCloseable {
           e);
     }
     return null;
-  }
-
-  private static boolean isLocked(FileChannel channel) throws IOException {
-    try {
-      // The lock is held until the channel closes.
-      FileLock taken = channel.tryLock();
-      return taken != null;
-    } catch (OverlappingFileLockException _) {
-      // A server in this same process has it.
-      return false;
-    }
   }
 
   /// Returns the lag of each replica. For a replica with no data yet, that is the time since

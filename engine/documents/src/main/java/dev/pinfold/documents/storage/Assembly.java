@@ -3,6 +3,7 @@ package dev.pinfold.documents.storage;
 import dev.pinfold.base.Operation;
 import dev.pinfold.documents.value.MemberOrder;
 import dev.pinfold.documents.value.NodeNames;
+import dev.pinfold.documents.value.OrderedKey;
 import dev.pinfold.documents.value.Packed;
 import dev.pinfold.documents.value.PackedBuffer;
 import dev.pinfold.documents.value.Step;
@@ -127,7 +128,7 @@ final class Assembly {
     byte[] entries = Keys.entries(at);
     for (var entry : parts.subMap(entries, true, Keys.after(entries), false).entrySet()) {
       byte[] key = entry.getKey();
-      int end = Keys.textEnd(key, entries.length);
+      int end = OrderedKey.textEnd(key, entries.length);
       if (end != key.length - 1 || key[end] != Keys.OWN) {
         continue; // belongs to a part further below
       }

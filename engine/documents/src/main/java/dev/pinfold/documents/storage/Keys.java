@@ -1,6 +1,7 @@
 package dev.pinfold.documents.storage;
 
 import dev.pinfold.base.SipHash;
+import dev.pinfold.documents.value.OrderedKey;
 import dev.pinfold.documents.value.Step;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -52,7 +53,7 @@ public final class Keys {
 
   /// Length of the document's key within the key of any of its records.
   public static int documentEnd(byte[] key) {
-    return textEnd(key, 7);
+    return OrderedKey.textEnd(key, 7);
   }
 
   /// The id of the document that a record belongs to.
@@ -67,24 +68,10 @@ public final class Keys {
     while (key[zero] != 0) {
       zero++;
     }
-    int end = textEnd(key, zero) - 1;
+    int end = OrderedKey.textEnd(key, zero) - 1;
     return end == zero
         ? new String(key, text, end - text, StandardCharsets.UTF_8)
         : new String(unescape(key, text, end), StandardCharsets.UTF_8);
-  }
-
-  /// The end of the escaped text at `start`, its closing `00` included.
-  static int textEnd(byte[] key, int start) {
-    int at = start;
-    while (true) {
-      if (key[at] == 0) {
-        if (at + 1 == key.length || key[at + 1] != (byte) 0xFF) {
-          return at + 1;
-        }
-        at++;
-      }
-      at++;
-    }
   }
 
   static byte[] unescape(byte[] key, int start, int end) {

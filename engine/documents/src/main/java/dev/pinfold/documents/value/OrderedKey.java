@@ -175,7 +175,7 @@ public final class OrderedKey {
   }
 
   private static Object stringValue(byte[] key, int pos) {
-    int end = skipText(key, pos) - 1;
+    int end = textEnd(key, pos) - 1;
     byte[] text = new byte[end - pos];
     int length = 0;
     for (int i = pos; i < end; i++) {
@@ -229,11 +229,6 @@ public final class OrderedKey {
     return negative ? value.negate() : value;
   }
 
-  /// Returns whether a key is that of a missing value.
-  public static boolean isMissing(byte[] key) {
-    return key[0] == MISSING;
-  }
-
   /// Returns whether a key is that of a number.
   public static boolean isNumber(byte[] key) {
     return key[0] == NUMBER;
@@ -278,7 +273,7 @@ public final class OrderedKey {
     return switch (key[pos] & 0xFF) {
       case MISSING, NULL, FALSE, TRUE -> pos + 1;
       case NUMBER -> skipNumber(key, pos + 1);
-      case STRING, OBJECT, ARRAY -> skipText(key, pos + 1);
+      case STRING, OBJECT, ARRAY -> textEnd(key, pos + 1);
       default ->
           throw new IllegalArgumentException("invalid ordered key at " + pos + ": " + key[pos]);
     };
@@ -297,7 +292,8 @@ public final class OrderedKey {
     return at + 1;
   }
 
-  private static int skipText(byte[] key, int pos) {
+  /// Returns the end of the escaped text at `pos`, including its closing `00`.
+  public static int textEnd(byte[] key, int pos) {
     int at = pos;
     while (true) {
       if (key[at] == 0) {

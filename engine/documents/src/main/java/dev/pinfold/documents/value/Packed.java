@@ -81,11 +81,6 @@ public final class Packed {
     return out.toBytes();
   }
 
-  /// The tag at `pos`, one of the documented ones.
-  public static int tag(byte[] b, int pos) {
-    return b[pos] & 0xFF;
-  }
-
   /// The type of the value at `pos`.
   ///
   /// @throws IllegalArgumentException for a reference to another record, and for an unknown tag

@@ -70,11 +70,6 @@ public record Collation(@Nullable RuleBasedCollator collator) implements Compara
     return a.equals(b) && SIMPLE.compare(a, b) == 0;
   }
 
-  /// Returns the values without duplicates, keeping the first of each.
-  public List<BsonValue> distinct(List<BsonValue> values) {
-    return values.stream().filter(new TreeSet<>(this)::add).toList();
-  }
-
   public Set<BsonValue> set(List<BsonValue> values) {
     Set<BsonValue> set = new TreeSet<>(this);
     set.addAll(values);

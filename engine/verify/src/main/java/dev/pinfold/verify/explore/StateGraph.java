@@ -63,10 +63,6 @@ public final class StateGraph {
     return index.size();
   }
 
-  public int steps() {
-    return steps;
-  }
-
   private void decode(int number, State into) {
     code.decode(index.state(number), into);
   }

@@ -28,16 +28,6 @@ final class PlaceSets {
     return places;
   }
 
-  /// Returns the places where the transaction holds a granule in one of a bit set of modes.
-  List<Integer> holding(int transaction, int granule, int modes) {
-    return where(
-        transaction,
-        place -> {
-          LockMode mode = place.held().get(granule);
-          return mode != null && (mode.bit() & modes) != 0;
-        });
-  }
-
   /// Returns the places where the transaction requests a granule.
   ///
   /// @param conversionsOnly whether to include only places where it already holds the granule
@@ -48,11 +38,6 @@ final class PlaceSets {
             place.action() instanceof Action.Request request
                 && request.granule() == granule
                 && (!conversionsOnly || request.own() != null));
-  }
-
-  /// Returns the places where the transaction has made one of the accesses without committing.
-  List<Integer> done(int transaction, long accesses) {
-    return where(transaction, place -> (place.done() & accesses) != 0);
   }
 
   /// Returns the places where the transaction has committed.

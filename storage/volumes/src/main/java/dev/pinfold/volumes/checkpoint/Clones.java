@@ -59,11 +59,6 @@ public final class Clones {
       return volume.database(mountpoint);
     }
 
-    /// The dataset.
-    public DatasetName dataset() {
-      return clone;
-    }
-
     /// Destroys the clone. What has its files open must be closed before.
     ///
     /// @throws ProblemException `zfs_busy` if something still uses it: the next one that is opened

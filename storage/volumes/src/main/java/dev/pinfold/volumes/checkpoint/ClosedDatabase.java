@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.checkpoint;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -8,8 +9,6 @@ import dev.pinfold.documents.DatabaseOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -38,13 +37,7 @@ final class ClosedDatabase implements AutoCloseable {
     }
     try {
       FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
-      FileLock lock;
-      try {
-        lock = channel.tryLock();
-      } catch (OverlappingFileLockException _) {
-        lock = null;
-      }
-      if (lock == null) {
+      if (!Disk.tryLock(channel)) {
         channel.close();
         throw new ProblemException(
             Problem.of(

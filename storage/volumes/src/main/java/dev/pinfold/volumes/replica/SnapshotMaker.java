@@ -12,9 +12,4 @@ public interface SnapshotMaker {
   /// @return whether the shard now has a snapshot with all commits made before the call
   /// @throws dev.pinfold.base.ProblemException of a [dev.pinfold.volumes.tool.FailureType]
   boolean make(ShardSpec shard, String prefix);
-
-  /// For a program that does not have the databases open: it sends what is there.
-  static SnapshotMaker none() {
-    return (_, _) -> false;
-  }
 }

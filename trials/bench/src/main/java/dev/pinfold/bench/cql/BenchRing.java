@@ -1,8 +1,8 @@
 package dev.pinfold.bench.cql;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.cassandra.CommitLogSync;
 import dev.pinfold.cassandra.Ring;
-import dev.pinfold.cassandra.RingNode;
 import dev.pinfold.cassandra.RingOptions;
 import dev.pinfold.cql.pins.CqlPinStore;
 import dev.pinfold.cql.schema.Replication;
@@ -17,15 +17,12 @@ import dev.pinfold.cql.session.Slowness;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /// The Cassandra ring of a benchmark run, with production settings. Its keyspaces have up to three
 /// replicas and use quorum reads and writes.
@@ -129,26 +126,9 @@ final class BenchRing implements AutoCloseable {
     return ring.nodes().stream().mapToLong(node -> node.processorTime().toMillis()).toArray();
   }
 
-  /// Has all nodes write what they have in memory to their disks.
-  void flush() throws IOException, InterruptedException {
-    for (RingNode node : ring.nodes()) {
-      node.nodetool("flush");
-    }
-  }
-
   @Override
   public void close() throws IOException {
     ring.close();
-    try (Stream<Path> files = Files.walk(directory)) {
-      files.sorted(Comparator.reverseOrder()).forEach(BenchRing::delete);
-    }
-  }
-
-  private static void delete(Path file) {
-    try {
-      Files.delete(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Disk.deleteTree(directory);
   }
 }

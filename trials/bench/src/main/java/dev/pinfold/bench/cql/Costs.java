@@ -12,8 +12,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Measures the statements and the processor time of a workload, for stores in this process.
@@ -26,7 +24,6 @@ final class Costs {
     private record Partition(String table, @Nullable ByteBuffer key) {}
 
     private final Map<Partition, Long> partitions = new HashMap<>();
-    private final Map<String, Long> tables = new TreeMap<>();
     private long reads;
     private long writes;
     private long rounds;
@@ -43,14 +40,8 @@ final class Costs {
       if (method.equals("write") || method.startsWith("decide")) {
         rows += statement instanceof BatchStatement batch ? batch.size() : 1;
       }
-      tables.merge(Recorder.table(statement) + " " + method, 1L, Long::sum);
       partitions.merge(
           new Partition(Recorder.table(statement), statement.getRoutingKey()), 1L, Long::sum);
-    }
-
-    /// Returns the processor time of this process and of the database, in milliseconds.
-    double processorMillis() {
-      return (double) ownMillis + Arrays.stream(nodeMillis).sum();
     }
 
     /// Describes the statements and the processor time per unit of work.
@@ -63,13 +54,6 @@ final class Costs {
               Report.print(rows / units),
               Report.print(ownMillis / units),
               Report.print(Arrays.stream(nodeMillis).sum() / units));
-    }
-
-    /// Describes the statements per unit of work, by table and method.
-    synchronized String byTable(int units) {
-      return tables.entrySet().stream()
-          .map(table -> table.getKey() + " " + Report.print((double) table.getValue() / units))
-          .collect(Collectors.joining(", "));
     }
 
     /// Returns the processor time of the busiest node, relative to the mean.

@@ -59,11 +59,6 @@ final class Recorder implements Cql {
     return new Recorder(cql, OF_PINS, false);
   }
 
-  /// For a store that sees no pins, and has not to wait for that: to make statements for many.
-  static Recorder blank(Cql cql) {
-    return new Recorder(cql, OF_PINS, true);
-  }
-
   /// Returns a connection that reads and writes the table `pins`, but no secondary data.
   static Recorder withoutSecondaryData(Cql cql) {
     Set<String> secondary = new HashSet<>(OF_PINS);

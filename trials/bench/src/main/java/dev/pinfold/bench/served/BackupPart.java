@@ -64,8 +64,8 @@ record BackupPart(Plan plan, PinSets sets, Report report) {
                 + Report.print(scrape.value(BYTES) / 1e6)
                 + " for the next base backup");
       }
-      PinSets.delete(data);
-      PinSets.delete(archive);
+      Disk.deleteTree(data);
+      Disk.deleteTree(archive);
     }
     requests();
   }
@@ -139,7 +139,7 @@ record BackupPart(Plan plan, PinSets sets, Report report) {
         "s",
         Report.Goal.atMost(RESTORE_SECONDS),
         "");
-    PinSets.delete(back);
+    Disk.deleteTree(back);
     return seconds;
   }
 
@@ -152,7 +152,7 @@ record BackupPart(Plan plan, PinSets sets, Report report) {
       }
     }
     double seconds = (System.nanoTime() - begun) / 1e9;
-    PinSets.delete(copy);
+    Disk.deleteTree(copy);
     return seconds;
   }
 

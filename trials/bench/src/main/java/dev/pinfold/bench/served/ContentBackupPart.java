@@ -3,6 +3,7 @@ package dev.pinfold.bench.served;
 import dev.pinfold.backup.targets.Bucket;
 import dev.pinfold.backup.targets.S3Target;
 import dev.pinfold.backup.targets.Target;
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.Sha256;
 import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
@@ -88,7 +89,7 @@ final class ContentBackupPart {
         part.smallPins(plan.quick() ? 1_000 : 2_000);
       }
     }
-    PinSets.delete(data);
+    Disk.deleteTree(data);
   }
 
   private void largeFiles(int mebibytes, int count) throws Exception {

@@ -1,5 +1,6 @@
 package dev.pinfold.bench.served;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
@@ -79,7 +80,7 @@ final class CqlLoadPart {
     try (Ring ring = Ring.start(1, directory.resolve("ring"), options)) {
       new CqlLoadPart(plan, part, directory, report, ring.node(0)).run();
     }
-    PinSets.delete(directory);
+    Disk.deleteTree(directory);
   }
 
   private void run() throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package dev.pinfold.bench.served;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
 import dev.pinfold.bench.served.harness.PinSets;
@@ -72,6 +73,6 @@ final class DiskPart {
             "");
       }
     }
-    PinSets.delete(copy);
+    Disk.deleteTree(copy);
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.bench.served;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.served.harness.Client;
 import dev.pinfold.bench.served.harness.LocalContent;
@@ -47,7 +48,7 @@ record DrainPart(
         }
       }
     }
-    PinSets.delete(data);
+    Disk.deleteTree(data);
   }
 
   private int pins() {

@@ -1,5 +1,6 @@
 package dev.pinfold.bench.served;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
@@ -138,7 +139,7 @@ final class GatewayPart {
         nginx.waitFor();
       }
     }
-    PinSets.delete(data);
+    Disk.deleteTree(data);
   }
 
   private void pinFiles(Kubo kubo, ServerProcess server, Path files) throws IOException {
@@ -156,7 +157,7 @@ final class GatewayPart {
       add.add(file.toString());
     }
     kubo.run(add.toArray(String[]::new)).lines().forEach(small::add);
-    PinSets.delete(files);
+    Disk.deleteTree(files);
     try (RawHttp cluster = new RawHttp(server.clusterPort())) {
       for (String cid : small) {
         cluster.ask("POST", "/pins/" + cid, "", "").orThrow();

@@ -1,8 +1,8 @@
 package dev.pinfold.bench.served;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
-import dev.pinfold.bench.served.harness.PinSets;
 import dev.pinfold.bench.served.harness.Plan;
 import dev.pinfold.bench.served.harness.Plan.Part;
 import dev.pinfold.bench.served.harness.RawHttp;
@@ -60,7 +60,7 @@ final class GrowthPart {
             Part.GROWTH, input.toString(), 0, worst, "times", Goal.atMost(SLOWDOWN_MAX), note);
       }
     }
-    PinSets.delete(data);
+    Disk.deleteTree(data);
   }
 
   private static double fastest(int port, byte[] request, int runs) throws IOException {

@@ -1,5 +1,6 @@
 package dev.pinfold.bench.served;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.bench.Crew;
 import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.PinsPostgresPeer;
@@ -104,7 +105,7 @@ final class ImportPart {
         part, "IPFS Cluster export lines", pins, rate, "/s", null, "whole process run time");
     report.figure(
         part, "disk per pin", pins, (double) PinSets.bytes(data) / pins, "bytes", null, "");
-    PinSets.delete(data);
+    Disk.deleteTree(data);
     return rate;
   }
 

@@ -1,5 +1,6 @@
 package dev.pinfold.bench.served;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
@@ -137,7 +138,7 @@ final class IpfsClusterPart {
         daemon.close();
       }
     }
-    PinSets.delete(data);
+    Disk.deleteTree(data);
     return figures;
   }
 
@@ -204,7 +205,7 @@ final class IpfsClusterPart {
       String name = "MiB when idle, server and agent in one process";
       report.figure(Part.IPFS_CLUSTER, name, 0, memory, "", Goal.atMost(160), "");
     }
-    PinSets.delete(data);
+    Disk.deleteTree(data);
   }
 
   /// Requests from 64 connections for content that no daemon has.

@@ -1,5 +1,6 @@
 package dev.pinfold.bench.served;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.Sha256;
 import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
@@ -73,7 +74,7 @@ final class PinningPart {
         agent.waitFor();
       }
     }
-    PinSets.delete(data);
+    Disk.deleteTree(data);
   }
 
   private void measure() throws Exception {

@@ -1,5 +1,6 @@
 package dev.pinfold.bench.served;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.served.fleet.FleetPart;
 import dev.pinfold.bench.served.harness.PinSets;
@@ -51,7 +52,7 @@ public final class ServedBenchmark {
     ServerProcess.killAll();
     if (!plan.keep()) {
       try {
-        PinSets.delete(plan.directory());
+        Disk.deleteTree(plan.directory());
       } catch (IOException e) {
         System.err.println(plan.directory() + " could not be deleted: " + e.getMessage());
       }
@@ -106,6 +107,6 @@ public final class ServedBenchmark {
 
   private static void post(Part part, Plan plan, Path data, Report report) throws Exception {
     new PostPart(plan, part, report).run(data);
-    PinSets.delete(data);
+    Disk.deleteTree(data);
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.bench.served;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
@@ -38,7 +39,7 @@ final class StartPart {
       Path data = sets.copy(sets.settled(pins, false), "start");
       measure(data, pins, false);
       measure(data, pins, true);
-      PinSets.delete(data);
+      Disk.deleteTree(data);
     }
   }
 

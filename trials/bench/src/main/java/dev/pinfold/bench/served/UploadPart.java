@@ -96,7 +96,7 @@ final class UploadPart {
     } finally {
       Files.deleteIfExists(file);
     }
-    PinSets.delete(data);
+    Disk.deleteTree(data);
   }
 
   private static void figure(

@@ -67,17 +67,7 @@ public final class AddCommand implements Callable<Integer> {
       description = "A name for the pins (default: the file name).")
   @Nullable String name;
 
-  @Option(
-      names = "--class",
-      paramLabel = "CLASS",
-      description = "The storage class (default: the owner's class).")
-  @Nullable String storageClass;
-
-  @Option(
-      names = "--tier",
-      paramLabel = "TIER",
-      description = "A fixed tier: hot, warm or cold (default: follow the owner's policy).")
-  @Nullable String tier;
+  @Mixin ClassOptions storage = new ClassOptions();
 
   @Option(names = "--car", description = "Import CAR files, and pin their roots.")
   boolean car;
@@ -153,8 +143,7 @@ public final class AddCommand implements Callable<Integer> {
       form.onProgress(progress::at);
       Map<String, @Nullable Object> query = new LinkedHashMap<>();
       query.put("owner", owner);
-      query.put("class", storageClass);
-      query.put("tier", tier);
+      storage.addTo(query);
       query.put("name", name == null ? file : name);
       query.put("format", car ? "car" : "unixfs");
       query.put("wrap", wrap);

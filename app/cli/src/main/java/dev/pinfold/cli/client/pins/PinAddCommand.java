@@ -79,17 +79,7 @@ final class PinAddCommand implements Callable<Integer> {
       description = "Preferred peers, by ID or name.")
   @Nullable String allocations;
 
-  @Option(
-      names = "--class",
-      paramLabel = "CLASS",
-      description = "The storage class (default: the owner's class).")
-  @Nullable String storageClass;
-
-  @Option(
-      names = "--tier",
-      paramLabel = "TIER",
-      description = "A fixed tier: hot, warm or cold (default: follow the owner's policy).")
-  @Nullable String tier;
+  @Mixin ClassOptions storage = new ClassOptions();
 
   @Option(
       names = "--expire-in",
@@ -182,8 +172,7 @@ final class PinAddCommand implements Callable<Integer> {
     options.put("origins", origins == null ? null : List.of(origins.split(",", -1)));
     options.put("metadata", metadata);
     options.put("tags", tags);
-    options.put("class", storageClass);
-    options.put("tier", tier);
+    storage.addTo(options);
     options.put("priority", priority);
     options.values().removeIf(Objects::isNull);
     return options;
@@ -209,8 +198,7 @@ final class PinAddCommand implements Callable<Integer> {
     options.put("expire-in", expireIn);
     options.put("origins", origins);
     options.put("tag", tags);
-    options.put("class", storageClass);
-    options.put("tier", tier);
+    storage.addTo(options);
     options.put("priority", priority);
     metadata.forEach((key, value) -> options.put("meta-" + key, value));
     return options;

@@ -55,17 +55,7 @@ public final class UploadUrlCommand implements Callable<Integer> {
       description = "A name for the pins.")
   @Nullable String name;
 
-  @Option(
-      names = "--class",
-      paramLabel = "CLASS",
-      description = "The storage class (default: the owner's class).")
-  @Nullable String storageClass;
-
-  @Option(
-      names = "--tier",
-      paramLabel = "TIER",
-      description = "A fixed tier: hot, warm or cold (default: follow the owner's policy).")
-  @Nullable String tier;
+  @Mixin ClassOptions storage = new ClassOptions();
 
   @Option(names = "--car", description = "Expect CAR files, and pin their roots.")
   boolean car;
@@ -84,8 +74,7 @@ public final class UploadUrlCommand implements Callable<Integer> {
     body.put("expires_in", lifetime);
     body.put("owner", owner);
     body.put("name", name);
-    body.put("class", storageClass);
-    body.put("tier", tier);
+    storage.addTo(body);
     body.put("format", car ? "car" : "unixfs");
     body.put("wrap", wrap);
     body.values().removeIf(Objects::isNull);

@@ -70,11 +70,6 @@ final class ImportResponse {
     return counts.path(name).asLong();
   }
 
-  /// Returns the most recent progress line.
-  JsonNode counts() {
-    return counts;
-  }
-
   /// Returns the number of input lines processed.
   long lines() {
     return Math.max(skipped, count("lines"));

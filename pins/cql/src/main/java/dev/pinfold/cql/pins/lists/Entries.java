@@ -110,14 +110,7 @@ public final class Entries {
   // ---- places
 
   static Place place(RequestId id) {
-    return new Place(id.millis(), bytes(id));
-  }
-
-  static ByteBuffer bytes(RequestId id) {
-    return ByteBuffer.allocate(16)
-        .putLong(id.uuid().getMostSignificantBits())
-        .putLong(id.uuid().getLeastSignificantBits())
-        .flip();
+    return new Place(id.millis(), Columns.bytes(id));
   }
 
   public static long position(Instant time) {
@@ -156,7 +149,7 @@ public final class Entries {
     }
     Instant end = request.spec().expireAt();
     if (end != null) {
-      ByteBuffer id = bytes(request.id());
+      ByteBuffer id = Columns.bytes(request.id());
       entries.add(new Entry(due(part(id)), new Place(position(end), id), request.cid()));
     }
   }

@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins.lists;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cql.pins.rows.Columns;
 import dev.pinfold.cql.pins.rows.EntryValidator;
 import dev.pinfold.cql.pins.rows.Found;
 import dev.pinfold.model.Cid;
@@ -210,7 +211,7 @@ final class RequestLists {
   }
 
   static String token(RequestId id) {
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(Entries.bytes(id).array());
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(Columns.bytes(id).array());
   }
 
   static RequestId parse(String token) {

@@ -7,7 +7,6 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.sort.ExternalSorter;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -31,21 +30,13 @@ final class WorkDirectory implements AutoCloseable {
     Disk.makeDirectory(path);
     this.lock =
         FileChannel.open(path.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    if (!tryLock()) {
+    if (!Disk.tryLock(lock)) {
       lock.close();
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CONFLICT,
               ErrorCodes.DIRECTORY_IN_USE,
               "another bulk load is using " + path + "; wait for it or stop it"));
-    }
-  }
-
-  private boolean tryLock() throws IOException {
-    try {
-      return lock.tryLock() != null;
-    } catch (OverlappingFileLockException _) {
-      return false;
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.pinfold.bench.served.fleet;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.served.harness.Client;
 import dev.pinfold.bench.served.harness.OpenLoop;
@@ -71,7 +72,7 @@ public final class FleetPart {
       Path set = plan.directory().resolve("fleet-" + pins);
       if (!Files.exists(set.resolve("pins"))) {
         report.note("loading %,d pins".formatted(pins));
-        PinSets.delete(set);
+        Disk.deleteTree(set);
         data.write(Files.createDirectories(set));
       }
       List<SimulatedHost> hosts = hosts(data);

@@ -2,6 +2,7 @@ package dev.pinfold.bench.served.harness;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ public final class LocalContent {
       Files.write(files.resolve("file-" + i), contents.get());
     }
     String added = kubo.run("add", "-q", "-r", "--pin=false", "--cid-version=1", files.toString());
-    PinSets.delete(files);
+    Disk.deleteTree(files);
     return added.lines().limit(count).toList();
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.bench.served.harness;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
 import java.io.IOException;
@@ -53,7 +54,7 @@ public final class PinSets {
   /// Imports a data set from scratch.
   public Importing make(int pins, boolean plain) throws IOException, InterruptedException {
     Path set = path(pins, plain);
-    delete(set);
+    Disk.deleteTree(set);
     report.note(String.format("creating a data set of %,d pins", pins));
     try (ServerProcess server = ServerProcess.start(plan, set)) {
       // Before there are pins: nothing is swept on their account.
@@ -103,7 +104,7 @@ public final class PinSets {
   private Path loaded(int pins, boolean plain) throws IOException, InterruptedException {
     Path set = Path.of(path(pins, plain) + "-loaded");
     if (!has(set, "settled")) {
-      delete(set);
+      Disk.deleteTree(set);
       PinLines lines = new PinLines(plain);
       load(set, lines, pins, "--pinned");
       try (ServerProcess server = ServerProcess.start(plan, set)) {
@@ -120,7 +121,7 @@ public final class PinSets {
   public Path loadedOnly(int pins) throws IOException, InterruptedException {
     Path set = Path.of(path(pins, false) + "-unserved");
     if (!has(set, "loaded")) {
-      delete(set);
+      Disk.deleteTree(set);
       load(set, new PinLines(false), pins, "--pinned");
       mark(set, "loaded");
     }
@@ -155,7 +156,7 @@ public final class PinSets {
   /// A directory without pins.
   public Path empty(String name) throws IOException {
     Path directory = plan.directory().resolve("changed-" + name);
-    delete(directory);
+    Disk.deleteTree(directory);
     return directory;
   }
 
@@ -180,28 +181,5 @@ public final class PinSets {
           }
         });
     return sizes.values().stream().mapToLong(Long::longValue).sum();
-  }
-
-  public static void delete(Path directory) throws IOException {
-    if (!Files.exists(directory)) {
-      return;
-    }
-    Files.walkFileTree(
-        directory,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            Files.delete(file);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult postVisitDirectory(Path visited, java.io.IOException e)
-              throws IOException {
-            Files.delete(visited);
-            return FileVisitResult.CONTINUE;
-          }
-        });
   }
 }

@@ -11,7 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.LongAdder;
 
 /// Peers without daemons. They send heartbeats, and optionally acknowledge their pins and unpins.
 public final class SimulatedPeers implements AutoCloseable {
@@ -25,7 +24,6 @@ public final class SimulatedPeers implements AutoCloseable {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<Future<?>> tasks = new ArrayList<>();
   private final Map<String, JsonNode> confirmations = new ConcurrentHashMap<>();
-  private final LongAdder assignments = new LongAdder();
 
   private SimulatedPeers(List<ServerProcess> servers, List<String> ids, String kind)
       throws IOException, InterruptedException {
@@ -110,7 +108,6 @@ public final class SimulatedPeers implements AutoCloseable {
         if (!items.isEmpty()) {
           Thread.sleep(batchTime);
           client.call("POST", path + "/acks", acknowledgements.toString());
-          assignments.add(items.size());
         }
       }
     }
@@ -123,12 +120,6 @@ public final class SimulatedPeers implements AutoCloseable {
             ? "\"pinned\",\"size_bytes\":" + size(cid)
             : "\"unpinned\"";
     return "{\"cid\":\"%s\",\"epoch\":%s,\"state\":%s}\n".formatted(cid, item.path("epoch"), state);
-  }
-
-  /// Returns the number of acknowledged assignments.
-  public long assignments() {
-    verifyRunning();
-    return assignments.sum();
   }
 
   /// Throws an [IllegalStateException] if a peer has failed.
