@@ -95,7 +95,8 @@ public final class TextFile {
     if (charset.equals(UTF_8)) {
       InputStream in = new BufferedInputStream(marked);
       in.mark(2);
-      if (in.read() == 0 || in.read() == 0) {
+      int first = in.read();
+      if (first == 0 || in.read() == 0) {
         throw new InvalidTextException(
             name, "is binary, or UTF-16 or UTF-32 without a byte order mark; save it as UTF-8");
       }

@@ -18,6 +18,8 @@ public final class AlertLog {
     this.location = location;
   }
 
+  /// Logs the changes since the last call.
+  ///
   /// @param alerts the messages of all firing alerts, by name
   public void update(Map<String, String> alerts) {
     alerts.forEach(

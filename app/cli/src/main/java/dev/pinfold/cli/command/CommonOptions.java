@@ -88,7 +88,7 @@ public final class CommonOptions {
     return open(name, StandardCharsets.UTF_8);
   }
 
-  /// @param charset the encoding of a file without a byte order mark
+  /// Opens an input that has the given encoding unless it starts with a byte order mark.
   public Input open(String name, Charset charset) {
     InputStream standard = process().standardInput();
     return Input.open(name, charset, standard, interruption());
