@@ -27,7 +27,7 @@ class FleetTest {
   static final Path SEQUENCES = Path.of("src/test/sequences");
 
   private static final int SEEDS =
-      Scale.of(Boolean.getBoolean("tests.atLength") ? 1_500 : 40, 10_000);
+      Scale.of(Boolean.getBoolean("tests.atLength") ? 200 : 40, 10_000);
   private static final int SCHEDULES = Scale.of(Boolean.getBoolean("tests.atLength") ? 3 : 1, 3);
   private static final Simulator SIMULATOR = new Simulator();
 

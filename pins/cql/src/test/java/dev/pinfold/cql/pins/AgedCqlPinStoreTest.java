@@ -22,6 +22,7 @@ import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.testkit.Invariants;
 import dev.pinfold.pins.testkit.PinStoreContract;
+import dev.pinfold.pins.testkit.ServiceContract;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,5 +126,12 @@ class AgedCqlPinStoreTest extends PinStoreContract {
       throw new IllegalStateException("interrupted while the node restarted", e);
     }
     session = CqlSessions.open(config, Observer.NONE);
+  }
+
+  @Nested
+  class Services extends ServiceContract {
+    Services() {
+      super(AgedCqlPinStoreTest.this);
+    }
   }
 }

@@ -1,5 +1,7 @@
 package dev.pinfold.cql.pins;
 
+import dev.pinfold.pins.testkit.ServiceContract;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /// Runs the contract with large sizes on three replicas with a quorum of two, as in production.
@@ -16,5 +18,12 @@ class CqlPinStoreOnThreeNodesTest extends CqlPinStoreContract {
   @Override
   protected boolean atLength() {
     return true;
+  }
+
+  @Nested
+  class Services extends ServiceContract {
+    Services() {
+      super(CqlPinStoreOnThreeNodesTest.this);
+    }
   }
 }

@@ -1,5 +1,7 @@
 package dev.pinfold.cql.pins;
 
+import dev.pinfold.pins.testkit.ServiceContract;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /// The CQL store keeps the contract, on one node.
@@ -11,5 +13,12 @@ class CqlPinStoreTest extends CqlPinStoreContract {
 
   CqlPinStoreTest() {
     super(CLUSTER);
+  }
+
+  @Nested
+  class Services extends ServiceContract {
+    Services() {
+      super(CqlPinStoreTest.this);
+    }
   }
 }

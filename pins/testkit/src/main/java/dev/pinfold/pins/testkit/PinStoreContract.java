@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Nested;
 /// }
 /// ```
 ///
-/// After each test, [Invariants] verifies all counts, lists and queues.
+/// After each test, [Invariants] verifies all counts, lists and queues. [ServiceContract] tests the
+/// services on top of a store.
 ///
 /// By default, the tests use small sizes and short histories. A subclass with the tag `contracts`
 /// overrides [#atLength()] to run them with large ones.
@@ -107,78 +108,8 @@ public abstract class PinStoreContract {
   }
 
   @Nested
-  class Replacements extends ReplacementsContract {
-    Replacements() {
-      super(PinStoreContract.this);
-    }
-  }
-
-  @Nested
-  class Classes extends ClassesContract {
-    Classes() {
-      super(PinStoreContract.this);
-    }
-  }
-
-  @Nested
-  class QuotaRaces extends QuotaRacesContract {
-    QuotaRaces() {
-      super(PinStoreContract.this);
-    }
-  }
-
-  @Nested
-  class Reports extends ReportsContract {
-    Reports() {
-      super(PinStoreContract.this);
-    }
-  }
-
-  @Nested
-  class Tracking extends TrackingContract {
-    Tracking() {
-      super(PinStoreContract.this);
-    }
-  }
-
-  @Nested
-  class Repairs extends RepairsContract {
-    Repairs() {
-      super(PinStoreContract.this);
-    }
-  }
-
-  @Nested
-  class Tiers extends TiersContract {
-    Tiers() {
-      super(PinStoreContract.this);
-    }
-  }
-
-  @Nested
-  class Health extends HealthContract {
-    Health() {
-      super(PinStoreContract.this);
-    }
-  }
-
-  @Nested
   class StoredBytes extends UsageContract {
     StoredBytes() {
-      super(PinStoreContract.this);
-    }
-  }
-
-  @Nested
-  class Ledger extends LedgerContract {
-    Ledger() {
-      super(PinStoreContract.this);
-    }
-  }
-
-  @Nested
-  class Gateway extends GatewayContract {
-    Gateway() {
       super(PinStoreContract.this);
     }
   }

@@ -1,49 +1,13 @@
 package dev.pinfold.pins.testkit;
 
-import dev.pinfold.documents.Database;
-import dev.pinfold.pins.PinStore;
-import dev.pinfold.pins.documents.DocumentPinStore;
-import dev.pinfold.pins.rules.PinRules;
-import dev.pinfold.pins.rules.RetryPolicy;
-import java.nio.file.Path;
-import java.time.Clock;
-import java.util.Objects;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the store contract on the embedded store.
-class DocumentPinStoreTest extends PinStoreContract {
-
-  @TempDir Path directory;
-
-  private RetryPolicy retries;
-  private Clock clock;
-
-  @Override
-  protected PinStore open(RetryPolicy policy, Clock time) {
-    retries = policy;
-    clock = time;
-    return open();
-  }
-
-  @Override
-  protected PinStore reopen(PinStore store) {
-    store.close();
-    return open();
-  }
-
-  Database database() {
-    return Database.open(directory);
-  }
-
-  private PinStore open() {
-    return new DocumentPinStore(
-        database(), new PinRules(Objects.requireNonNull(retries)), Objects.requireNonNull(clock));
-  }
+/// Runs the contracts of the store and the services on the embedded store.
+class DocumentPinStoreTest extends EmbeddedStoreContract {
 
   @Nested
-  class Reconciling extends ReconcilerCases {
-    Reconciling() {
+  class Services extends ServiceContract {
+    Services() {
       super(DocumentPinStoreTest.this);
     }
   }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,5 +103,13 @@ class ReplicatedPinStoreTest extends PinStoreContract {
   void allHaveTheSame() {
     cluster.heal();
     cluster.startAll().assertSame();
+  }
+
+  @Nested
+  @Tag("long")
+  class Services extends ServiceContract {
+    Services() {
+      super(ReplicatedPinStoreTest.this);
+    }
   }
 }

@@ -1,0 +1,50 @@
+package dev.pinfold.pins.testkit;
+
+import dev.pinfold.documents.Database;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.documents.DocumentPinStore;
+import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.rules.RetryPolicy;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Objects;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The store contract for the embedded store.
+abstract class EmbeddedStoreContract extends PinStoreContract {
+
+  @TempDir Path directory;
+
+  private RetryPolicy retries;
+  private Clock clock;
+
+  @Override
+  protected PinStore open(RetryPolicy policy, Clock time) {
+    retries = policy;
+    clock = time;
+    return open();
+  }
+
+  @Override
+  protected PinStore reopen(PinStore store) {
+    store.close();
+    return open();
+  }
+
+  Database database() {
+    return Database.open(directory);
+  }
+
+  private PinStore open() {
+    return new DocumentPinStore(
+        database(), new PinRules(Objects.requireNonNull(retries)), Objects.requireNonNull(clock));
+  }
+
+  @Nested
+  class Reconciling extends ReconcilerCases {
+    Reconciling() {
+      super(EmbeddedStoreContract.this);
+    }
+  }
+}
