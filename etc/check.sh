@@ -12,8 +12,6 @@ readonly CHECKED_SCRIPTS=(dev .ci/run etc/{check,suites,find-tools,find-kubo,fin
 # All files of this commit have passed Error Prone. Replace it with a later commit on which ./dev lint has passed.
 readonly LINT_BASELINE=6936f156
 
-modules() { sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$root/pom.xml"; }
-
 # Builds and starts ./pinfold as a user does. The product build has its own Maven profile and module list, so the test build
 # does not cover it. Removing the jar forces that build, even if the test build has run before.
 check_launcher() (
@@ -56,25 +54,35 @@ lint() (
 # The functions below share the local variables of check.
 is_selected() { [[ " ${suites[*]-} " = *" $1 "* ]]; }
 
-result_file() { echo "$RESULTS/$1-$(sed -n "s/^$1 //p" <<<"$hashes")"; }
-
 # Runs a step that the suite $1 needs, if that suite is selected. A failure fails the suite, and the other suites still run.
 step() {
   if is_selected "$1" && ! "${@:3}" </dev/null; then echo "FAILED $1 $2; see the output above" >>"$REPORTS/steps.txt"; fi
 }
 
-# Records the suites that have finished, unless their inputs have changed during the run.
+# Fails a suite that has run in a module without its tag, because --since and --resume would never select those tests.
+require_tagged_parts() {
+  [ -f "$REPORTS/classes.tsv" ] || return 0
+  awk 'input == "parts" { known[$1, $2]; next }
+    FNR > 1 && $1 != "quick" && !(($1, $2) in known) { print "FAILED", $1, $3, "needs its own @Tag of that suite" }' \
+    input=parts <(echo "$hashes") input=classes "$REPORTS/classes.tsv" >>"$REPORTS/steps.txt"
+}
+
+# Records the parts of the suites that have finished, unless their inputs have changed during the run.
 record_results() {
-  local suite status figures now
+  local suite module hash status now
   [ -f "$REPORTS/suites.tsv" ] || return 0
   now=$(hash_inputs)
-  while read -r suite status figures; do
-    [ "$(result_file "$suite")" = "$(hashes=$now result_file "$suite")" ] || continue
+  while read -r suite module hash; do
+    status=$(awk -v suite="$suite" '$1 == suite { print $2 }' "$REPORTS/suites.tsv")
+    if [ -z "$status" ] || ! grep -qxF "$suite $module $hash" <<<"$now"; then continue; fi
     if grep -q "^FAILED $suite " "$REPORTS/steps.txt"; then status=failed; fi
     if [ "$suite" != quick ] || [ -f "$REPORTS/lint-finished" ]; then
-      echo "$status $figures $(date '+%F %R')" >"$(result_file "$suite")"
+      awk -v suite="$suite" -v module="$module" -v status="$status" -v date="$(date '+%F %R')" '
+        $1 == suite && (module == "." || $2 == module) { tests += $4; wall += $7; cpu += $8 }
+        END { printf "%s %d %d %d %s\n", status, tests, wall / 1000, cpu / 1000, date }' \
+        "$REPORTS/classes.tsv" >"$RESULTS/$suite-$hash"
     fi
-  done < <(tail -n +2 "$REPORTS/suites.tsv")
+  done < <(printf '%s\n' "${parts[@]}")
 }
 
 build_for_suites() {
@@ -115,6 +123,7 @@ run_suites() {
     "${options[@]}" </dev/null || status=1
   wait || status=1
   trap - INT TERM
+  require_tagged_parts
   if $whole; then record_results; fi
   if [ -s "$REPORTS/steps.txt" ]; then status=1; fi
   echo "./dev: finished in $SECONDS s; the reports are in $REPORTS"
@@ -128,7 +137,8 @@ run_suites() {
 }
 
 check() {
-  local suites=() options=() all=false resume=false dry_run=false whole=true hashes suite affected wanted
+  local suites=() options=() all=false resume=false dry_run=false since=false whole=true
+  local parts=() wanted affected hashes suite module hash only=
   while [ $# -gt 0 ]; do
     case "$1" in
       --status) print_status; return ;;
@@ -141,9 +151,9 @@ check() {
       --since)
         [ $# -ge 2 ] || { usage >&2 && return 2; }
         shift
-        affected=$(suites_since "$1")
+        since=true
         # The quick suite also checks the documentation, which is no suite's input.
-        for suite in quick $affected; do is_selected "$suite" || suites+=("$suite"); done
+        affected=$(echo quick . && parts_since "$1")
         ;;
       soak | long) suites+=(soak) ;;
       *)
@@ -157,15 +167,24 @@ check() {
     shift
   done
   if [ ${#suites[@]} = 0 ]; then
-    if $all; then suites=("${ALL_SUITES[@]}"); else suites=(quick); fi
+    if $all || $since; then suites=("${ALL_SUITES[@]}"); else suites=(quick); fi
   fi
   hashes=$(hash_inputs)
-  if $resume; then
-    wanted=("${suites[@]}") suites=()
-    for suite in "${wanted[@]}"; do grep -qs ^passed "$(result_file "$suite")" || suites+=("$suite"); done
-  fi
+  wanted=("${suites[@]}") suites=()
+  while read -r suite module hash; do
+    if [[ " ${wanted[*]} " != *" $suite "* ]] || { $since && ! grep -qxF "$suite $module" <<<"$affected"; } ||
+      { $resume && grep -qs ^passed "$RESULTS/$suite-$hash"; }; then continue; fi
+    is_selected "$suite" || suites+=("$suite")
+    parts+=("$suite $module $hash") only+=",$suite:$module"
+  done <<<"$hashes"
   echo "./dev: suites to run: ${suites[*]:-none}"
-  if $dry_run || [ ${#suites[@]} = 0 ]; then return; fi
+  if [ ${#suites[@]} = 0 ]; then return; fi
+  if $since || $resume; then
+    options+=("--only=${only#,}")
+    printf '%s\n' "${parts[@]}" |
+      awk '$2 != "." { list[$1] = list[$1] " " $2 } END { for (suite in list) print "  " suite ":" list[suite] }' | sort
+  fi
+  if $dry_run; then return; fi
   require_tools jdk maven
   provide_test_programs "${suites[@]}"
   run_suites

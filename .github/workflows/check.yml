@@ -29,7 +29,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          # The compatibility tests build earlier releases.
+          # The compatibility tests build earlier releases, and --since compares with the base commit.
           fetch-depth: 0
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v2
@@ -48,10 +48,12 @@ jobs:
       - name: Run the suite
         env:
           SUITE: ${{ matrix.suite }}
+          # A pull request runs only the tests that it can affect.
+          BASE: ${{ github.event.pull_request.base.sha }}
         run: |
           export HOME=/root
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-          .ci/run --all "$SUITE"
+          .ci/run --all ${BASE:+--since "$BASE"} "$SUITE"
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}
         with:

@@ -14,7 +14,8 @@ public final class Runner {
   private Runner() {}
 
   /// Takes the arguments `ROOT DURATIONS_FILE MODULE,... SUITE,... [OPTION...]`. An option is
-  /// `--allow-skips`, `-Dtest=CLASS,...` or an option for the test JVMs.
+  /// `--allow-skips`, `-Dtest=CLASS,...`, `--only=SUITE:MODULE,...` or an option for the test JVMs.
+  /// `--only` restricts the suites to some modules, except for the quick suite.
   public static void main(String[] arguments)
       throws IOException, InterruptedException, ExecutionException {
     System.exit(run(List.of(arguments)) ? 0 : 1);
@@ -28,18 +29,22 @@ public final class Runner {
     List<Suite> suites = split(arguments.get(3)).map(Suite::named).distinct().toList();
     List<String> options = new ArrayList<>(arguments.subList(4, arguments.size()));
     boolean allowSkips = options.removeIf("--allow-skips"::equals);
-    List<String> names =
-        options.stream()
-            .filter(option -> option.startsWith("-Dtest="))
-            .flatMap(option -> split(option.substring("-Dtest=".length())))
-            .toList();
+    List<String> names = values(options, "-Dtest=");
+    List<String> only = values(options, "--only=");
+    options.removeIf(option -> option.startsWith("--only="));
 
     List<Job> jobs = new ArrayList<>();
     for (String module : split(arguments.get(2)).toList()) {
+      List<Suite> selected =
+          suites.stream()
+              .filter(
+                  suite ->
+                      only.isEmpty() || suite == Suite.QUICK || only.contains(suite + ":" + module))
+              .toList();
       jobs.addAll(
           new TestModule(root, module)
               .discover(
-                  suites,
+                  selected,
                   type -> names.isEmpty() || names.stream().anyMatch(name -> hasName(type, name))));
     }
     for (String name : names) {
@@ -59,6 +64,13 @@ public final class Runner {
     }
     new Scheduler(jobs, options, durations, report).run();
     return report.summarize();
+  }
+
+  private static List<String> values(List<String> options, String prefix) {
+    return options.stream()
+        .filter(option -> option.startsWith(prefix))
+        .flatMap(option -> split(option.substring(prefix.length())))
+        .toList();
   }
 
   private static boolean hasName(String className, String name) {

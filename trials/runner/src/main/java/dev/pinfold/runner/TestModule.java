@@ -50,7 +50,7 @@ record TestModule(Path root, String name) {
   List<Job> discover(Collection<Suite> suites, Predicate<String> selected) throws IOException {
     List<String> classes = testClasses().stream().filter(selected).toList();
     List<Job> jobs = new ArrayList<>();
-    if (classes.isEmpty()) {
+    if (classes.isEmpty() || suites.isEmpty()) {
       return jobs;
     }
     List<URL> urls = new ArrayList<>();

@@ -45,6 +45,20 @@ class RunnerTest {
   }
 
   @Test
+  void run_restrictedToModules_omitsTheLongTestsOfOtherModules() throws Exception {
+    add("TaggedTest");
+    assertFalse(run("quick,kills,soak", "--only=kills:module,soak:other"));
+    assertLinesMatch(
+        List.of(
+            "kills +passed +1 tests.*",
+            "quick +passed +1 tests.*",
+            "soak +failed +0 tests.*",
+            "Tests run: 2, Failures: 1, Skipped: 0",
+            "FAILED soak no tests were found"),
+        report("summary.txt"));
+  }
+
+  @Test
   void run_failures_runsAllClassesAndNamesEachFailureLast() throws Exception {
     add(
         "EmptyTest",

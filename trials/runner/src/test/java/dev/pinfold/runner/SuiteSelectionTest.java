@@ -3,10 +3,12 @@ package dev.pinfold.runner;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,14 +35,28 @@ class SuiteSelectionTest {
     shell(
         """
         cp -R "$SOURCE/dev" "$SOURCE/etc" .
-        mkdir -p pins/cql/src/test base docs app/console/src/main/resources
-        printf '@Tag("%s")\\n' nodes alone >pins/cql/src/test/RingTest.java
+        add_module() {
+          mkdir -p $1/src/{main,test}
+          echo "<module>$1</module>" >>pom.xml
+          echo "<artifactId>$1</artifactId>" >$1/pom.xml
+          printf '@Tag("%s")\\n' $2 >$1/src/test/LongTest.java
+        }
+        depend() { printf '%s\\n' '<dependency>' "<artifactId>$2</artifactId>" "$3" '</dependency>' >>$1/pom.xml; }
+        root=$PWD && . etc/suites.sh && mkdir -p "$RESULTS" docs
+        add_module base models
+        add_module testkit members
+        add_module pins/cql 'nodes alone'
+        add_module app/console "${ALL_SUITES[*]} long"
+        depend pins/cql base
+        depend pins/cql testkit '<scope>test</scope>'
+        depend testkit base '<type>test-jar</type>'
+        depend app/console pins/cql
+        mkdir app/console/src/main/resources
         echo 'read("docs/guides/feeds.md")' >pins/cql/src/test/RingGuide.java
         touch base/Problem.java
         git init -q && git config user.name test && git config user.email test@localhost
         git add . && git commit -qm first
-        root=$PWD && . etc/suites.sh && mkdir -p "$RESULTS"
-        hash_inputs | while read -r suite hash; do echo passed 1 2 3 today >"$RESULTS/$suite-$hash"; done
+        hash_inputs | while read -r suite _ hash; do echo passed 1 2 3 today >"$RESULTS/$suite-$hash"; done
         """);
   }
 
@@ -48,6 +64,9 @@ class SuiteSelectionTest {
   @CsvSource({
     "touch app/console/src/main/resources/page.js, quick console packages",
     "touch pins/cql/src/test/Fixture.java, quick nodes",
+    "touch testkit/src/main/Contract.java, quick members nodes",
+    "touch testkit/src/test/Fixture.java, quick members",
+    "touch base/src/test/Fixture.java, quick models members nodes",
     "echo changed >base/Problem.java, all",
     "rm base/Problem.java, all",
     "git mv base/Problem.java docs/ && git commit -qm move, all",
@@ -62,13 +81,52 @@ class SuiteSelectionTest {
   }
 
   @Test
+  void sinceAndResume_changeInAnUpperModule_omitTheModulesBelowIt() throws Exception {
+    shell("touch pins/cql/src/main/Store.java");
+    for (String options : List.of("--since HEAD", "--resume")) {
+      assertEquals(
+          """
+          ./dev: suites to run: members models nodes
+            members: app/console
+            models: app/console
+            nodes: app/console pins/cql
+          """,
+          shell("./dev check --dry-run nodes members models " + options));
+    }
+    assertEquals(
+        "models     not run in app/console\n", shell("./dev check --status | grep ^models"));
+  }
+
+  @Test
+  void record_partsOfARun_keepsTheirFiguresAndFailsInheritedTags() throws Exception {
+    String status =
+        shell(
+            """
+            touch pins/cql/src/main/Store.java
+            root=$PWD && . etc/suites.sh && . etc/check.sh && mkdir -p "$REPORTS" && echo target >.git/info/exclude
+            printf '%s\\n' header 'members app/console A 5 0 0 7000 4000' 'nodes base B 1 0 0 1 1' >"$REPORTS/classes.tsv"
+            printf '%s\\n' 'members passed' 'nodes passed' >"$REPORTS/suites.tsv"
+            hashes=$(hash_inputs)
+            mapfile -t parts < <(grep ' app/console ' <<<"$hashes")
+            require_tagged_parts && record_results
+            ./dev check --status | grep -E '^(nodes|members|models)'
+            """);
+    assertLinesMatch(
+        List.of(
+            "nodes +failed .*",
+            "members +passed +6 tests +9 s +7 s CPU .*",
+            "models +not run in .*"),
+        status.lines().toList());
+  }
+
+  @Test
   void status_afterDocsCommit_keepsAllResults() throws Exception {
     shell("touch docs/plot.svg base/DESIGN.md && git add . && git commit -qm docs");
     assertEquals(
         Suite.values().length,
         shell("./dev check --status")
             .lines()
-            .filter(line -> line.matches("\\w+ +passed +1 tests +2 s.*"))
+            .filter(line -> line.matches("\\w+ +passed +(1 tests +2|2 tests +4) s.*"))
             .count());
     assertEquals(Set.of("quick"), selected("--since HEAD~"));
   }
