@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// majority of members has it on disk.
 ///
 /// ```java
-/// try (Member member = new Member(options, tenant)) {
+/// try (Member member = new Member(options, tenant, LinkRouter.DEFAULT, null)) {
 ///   member.start();
 ///   member.leadership().use(database -> database.collection("pins").put("p1", json));
 /// }
@@ -52,17 +52,10 @@ public final class Member implements AutoCloseable {
 
   /// Creates a member and locks its directory.
   ///
-  /// @throws ProblemException `directory_in_use`, `unusable_tls_files`, `format_newer`
-  public Member(MemberOptions options, Tenant tenant) {
-    this(options, tenant, Engine.FORMAT_MAX);
-  }
-
-  /// Creates one of several members in a process.
-  ///
   /// @param service a name that is the same for all members of the cluster, and unique on a port
   /// @param port the port to use instead of [MemberOptions#listen], which the caller starts and
   ///     closes; null for a port of the member's own
-  /// @throws ProblemException as [#Member(MemberOptions, Tenant)] does
+  /// @throws ProblemException `directory_in_use`, `unusable_tls_files`, `format_newer`
   public Member(MemberOptions options, Tenant tenant, String service, @Nullable ClusterPort port) {
     this(options, tenant, Engine.FORMAT_MAX, service, port);
   }

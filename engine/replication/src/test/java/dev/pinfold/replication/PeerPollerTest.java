@@ -8,6 +8,7 @@ import dev.pinfold.replication.link.Dialer;
 import dev.pinfold.replication.link.Topic;
 import dev.pinfold.systems.Poll;
 import dev.pinfold.systems.Ports;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,9 @@ final class PeerPollerTest {
     int number = Ports.free();
     String address = "127.0.0.1:" + number;
     byte[] withoutMetadata = "{\"name\":\"old\",\"format\":4,\"warning\":\"\"}".getBytes(UTF_8);
-    try (ClusterPort port = new ClusterPort(new InetSocketAddress("127.0.0.1", number), null);
+    try (ClusterPort port =
+            new ClusterPort(
+                new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), number), null);
         Dialer dialer = new Dialer("test", "member", null);
         PeerPoller poller =
             new PeerPoller(

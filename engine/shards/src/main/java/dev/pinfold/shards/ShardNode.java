@@ -164,21 +164,13 @@ public final class ShardNode implements AutoCloseable {
     return start(options, options.steering()::founders, null, () -> Bootstrap.EMPTY);
   }
 
-  /// Starts a node in a process that is also a member of another Raft cluster, with the same nodes.
+  /// Starts a node that may share its process with a member of another Raft cluster, or whose
+  /// cluster may have to be restored first.
   ///
-  /// @param seeds supplies the addresses of those nodes, which replace the configured initial
-  ///     nodes. While the list is empty, a node without a cluster waits
-  /// @param port the port at the node's address. The caller starts it after this call, and closes
-  /// it
-  /// @throws ProblemException as [#start(NodeOptions)] does
-  public static ShardNode start(
-      NodeOptions options, Supplier<List<String>> seeds, ClusterPort port) {
-    return start(options, seeds, port, () -> Bootstrap.EMPTY);
-  }
-
-  /// Starts a node of a cluster that may have to be restored first.
-  ///
-  /// @param port null for a port of the node's own
+  /// @param seeds supplies the addresses of the nodes, which replace the configured initial nodes.
+  ///     While the list is empty, a node without a cluster waits
+  /// @param port the port at the node's address, which the caller starts after this call and
+  ///     closes; null for a port of the node's own
   /// @param initial is called if this node bootstraps the cluster, and again after it has thrown
   public static ShardNode start(
       NodeOptions options,

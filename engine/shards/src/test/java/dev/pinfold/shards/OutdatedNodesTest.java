@@ -15,6 +15,7 @@ import dev.pinfold.shards.wire.Connections;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +47,9 @@ class OutdatedNodesTest {
       assertEquals(1, cluster.overview(0, 10).nodes().size());
 
       node.stop();
-      try (ClusterPort port = new ClusterPort(new InetSocketAddress(HOST, TestNode.PORT), null);
+      try (ClusterPort port =
+              new ClusterPort(
+                  new InetSocketAddress(InetAddress.ofLiteral(HOST), TestNode.PORT), null);
           Connections toOutdated = connections()) {
         serveAsOutdatedLeader(port);
         Router router = new Router(map, toOutdated, Cluster.TIMEOUT);

@@ -109,11 +109,6 @@ public interface Allocator {
       return new Demand(peers, pinned, failed, min, max, preferred, strict);
     }
 
-    /// The same with these peers to take first.
-    public Demand preferring(List<String> peers) {
-      return new Demand(current, pinned, failed, min, max, peers, strict);
-    }
-
     /// The same with as many peers as there are.
     public Demand lenient() {
       return new Demand(current, pinned, failed, min, max, preferred, false);

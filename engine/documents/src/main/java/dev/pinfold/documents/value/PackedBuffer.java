@@ -27,10 +27,6 @@ public final class PackedBuffer {
     return Arrays.copyOf(b, length);
   }
 
-  public byte[] toBytes(int from) {
-    return Arrays.copyOfRange(b, from, length);
-  }
-
   void truncate(int to) {
     length = to;
   }

@@ -8,7 +8,7 @@ import dev.pinfold.base.ProblemException;
 public final class OutdatedNodes {
   private OutdatedNodes() {}
 
-  /// @param node the node's name or address
+  /// Returns the error for the node with this name or address.
   public static ProblemException rejection(String node) {
     return new ProblemException(
         Problem.of(

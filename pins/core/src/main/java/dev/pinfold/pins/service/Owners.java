@@ -162,11 +162,6 @@ public final class Owners {
     return OwnerNumbers.assigned(registry);
   }
 
-  /// The greatest number that an owner has had; 0 if there was none.
-  public int lastNumber() {
-    return OwnerNumbers.next(registry) - 1;
-  }
-
   /// Creates an owner.
   ///
   /// @throws ProblemException `owner_exists`, `invalid_owner`

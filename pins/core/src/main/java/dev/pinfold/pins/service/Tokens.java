@@ -186,11 +186,6 @@ public final class Tokens {
     return new Issued(text, store(text, null, peer, Token.PEER, expires));
   }
 
-  /// Enrolls a peer without tags; see [#enroll(String, String, Map)].
-  public @Nullable Token enroll(String peer, String text) {
-    return enroll(peer, text, Map.of());
-  }
-
   /// Stores the first token and the tags of a new peer. The peer chooses the secret, so that it can
   /// repeat the
   /// call if the response is lost.

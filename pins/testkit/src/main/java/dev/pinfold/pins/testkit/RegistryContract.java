@@ -159,7 +159,7 @@ public abstract class RegistryContract {
       attempts.add(
           () -> {
             try {
-              tokens().enroll("a", secret);
+              tokens().enroll("a", secret, Map.of());
               return secret;
             } catch (ProblemException e) {
               return e.problem().code();

@@ -176,14 +176,15 @@ class StateTest {
     SecureRandom random = new SecureRandom();
     String secret = Tokens.newSecret(random);
     Backend from = store("from");
-    new Owners(from.registry(), clock, random).tokens().enroll("a", secret);
+    new Owners(from.registry(), clock, random).tokens().enroll("a", secret, Map.of());
     Backend into = store("into");
 
     restore(export(from, () -> {}), into);
 
     Tokens tokens = new Owners(into.registry(), clock, random).tokens();
     assertEquals("a", Objects.requireNonNull(tokens.authenticate(secret)).peer());
-    assertThrows(ProblemException.class, () -> tokens.enroll("a", Tokens.newSecret(random)));
+    assertThrows(
+        ProblemException.class, () -> tokens.enroll("a", Tokens.newSecret(random), Map.of()));
   }
 
   @Test
