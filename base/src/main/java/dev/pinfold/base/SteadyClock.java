@@ -39,9 +39,21 @@ public final class SteadyClock {
 
   public SteadyClock(InstantSource wall) {
     this.wall = wall;
-    this.nanos = wall instanceof Monotonic own ? own::nanoTime : () -> System.nanoTime();
+    this.nanos = nanosOf(wall);
     this.created = nanos.getAsLong();
     this.lastJump = new Reading(wall.instant(), Duration.ZERO, Duration.ZERO);
+  }
+
+  private static LongSupplier nanosOf(InstantSource wall) {
+    return wall instanceof Monotonic own ? own::nanoTime : () -> System.nanoTime();
+  }
+
+  /// Returns a monotonic timer, which starts at a clock's time and ignores its jumps. Its readings
+  /// are comparable only with each other, and must not be stored.
+  public static InstantSource timer(InstantSource wall) {
+    LongSupplier nanos = nanosOf(wall);
+    Instant origin = wall.instant().minusNanos(nanos.getAsLong());
+    return () -> origin.plusNanos(nanos.getAsLong());
   }
 
   public static boolean agree(Instant one, Instant other) {

@@ -33,12 +33,13 @@ class PeriodicTaskTest {
 
   private PeriodicTask task(Callable<Duration> step) {
     return new PeriodicTask(
-        thread,
-        step,
-        failure -> {
-          failures.add(failure);
-          return Duration.ZERO;
-        });
+            "test",
+            step,
+            failure -> {
+              failures.add(failure);
+              return Duration.ZERO;
+            })
+        .on(thread);
   }
 
   private Duration blockingStep() throws InterruptedException {
@@ -99,13 +100,14 @@ class PeriodicTaskTest {
     RuntimeException broken = new IllegalStateException();
     try (PeriodicTask task =
         new PeriodicTask(
-            thread,
-            () -> {
-              throw new IOException();
-            },
-            _ -> {
-              throw broken;
-            })) {
+                "test",
+                () -> {
+                  throw new IOException();
+                },
+                _ -> {
+                  throw broken;
+                })
+            .on(thread)) {
       task.start();
       assertSame(broken, uncaught.take());
       task.wake();

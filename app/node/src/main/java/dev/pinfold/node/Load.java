@@ -135,7 +135,7 @@ public final class Load {
             new SecureRandom());
     Parts.restrict(config, services);
     services.peers().defineClasses(config.allocation().classes());
-    services.sweeps().markRules();
+    services.reconciler().triggers().markRules();
     return services;
   }
 

@@ -12,7 +12,6 @@ import dev.pinfold.node.doctor.RunningServer;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.metrics.ScrapeBuilder;
-import dev.pinfold.node.part.Components;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.shards.ShardNode;
 import dev.pinfold.shards.router.InitialRestore;
@@ -69,8 +68,7 @@ final class UniqueIndexPart implements Part {
     private final UniqueIndexAudit audit;
     private final Backoff intervals = new Backoff(INTERVAL_MIN, Duration.ofMinutes(1));
     private final PeriodicTask task =
-        new PeriodicTask(
-            Thread.ofPlatform().daemon().name("index-audit"), this::step, this::failed);
+        new PeriodicTask("index-audit", this::step, Duration.ofMinutes(1));
     private volatile List<Alert> alerts = List.of();
 
     Monitor(DocumentStore documents) {
@@ -98,13 +96,6 @@ final class UniqueIndexPart implements Part {
       return intervals
           .next()
           .plusNanos(found.isEmpty() ? 0 : PAUSE_FACTOR * (System.nanoTime() - start));
-    }
-
-    private Duration failed(Exception failure) {
-      if (!task.isStopped()) {
-        LOG.warn("cannot check the unique indexes; will retry: {}", Components.reason(failure));
-      }
-      return intervals.next();
     }
 
     @Override

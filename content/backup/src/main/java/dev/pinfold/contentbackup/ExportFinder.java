@@ -1,7 +1,5 @@
 package dev.pinfold.contentbackup;
 
-import dev.pinfold.base.ErrorCodes;
-import dev.pinfold.base.ProblemException;
 import dev.pinfold.contentbackup.archive.ArchivedPin;
 import dev.pinfold.contentbackup.archive.ContentArchive;
 import dev.pinfold.model.Cid;
@@ -10,11 +8,17 @@ import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.background.FeedFollower;
+import dev.pinfold.pins.background.KeyRange;
+import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.Pacer;
+import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.service.Services;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,13 +28,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Not thread-safe.
 final class ExportFinder {
-  private static final int PAGE = 500;
   private static final int DAMAGED_MAX = 1_000;
   private static final long DAMAGED_MILLIS = 5_000;
 
-  /// A pass reads at most this many pages per call, and for at most [#PASS_MILLIS].
+  /// A pass reads at most this many pages per call.
   private static final int PASS_PAGES = 20;
-  private static final long PASS_MILLIS = 100;
 
   /// A periodic pass finds the pins that no event announces, for example after a denylist has
   /// shrunk.
@@ -46,40 +48,58 @@ final class ExportFinder {
   /// Limits a size that a host has reported, so that no sum overflows.
   private static final long BYTES_MAX = 1L << 44;
 
+  /// Where the next holder of the lease continues.
+  ///
+  /// @param position in the change feed of `timeline`
+  /// @param scan see [Walk#position]
+  record Progress(String timeline, long position, String scan) {}
+
   private final Services services;
   private final PinStore store;
   private final ContentArchive archive;
   private final ExportQueue queue;
   private final Instant created;
-  private long position;
+  private final Walk<Pin> pass;
+  private final FeedFollower<Pin> follower;
   private long generation;
-  private @Nullable Cid cursor;
-  private boolean passing = true;
-  private boolean passAgain;
   private boolean behind;
   private long passEndedAt;
   private long damagedDueAt;
 
-  ExportFinder(
-      Services services, ContentArchive archive, ExportQueue queue, PlannerLease.Progress start) {
+  ExportFinder(Services services, ContentArchive archive, ExportQueue queue, Progress start) {
     this.services = services;
     this.store = services.store();
     this.archive = archive;
     this.queue = queue;
     this.created = services.clock().instant();
-    long last = store.lastChange();
-    this.position = start.position() < 0 ? last : Math.min(start.position(), last);
     this.generation = archive.generation();
-    this.cursor = start.cursor();
-    this.passAgain = cursor != null;
+    Listing<Pin> pins = Listing.pins(store, KeyRange.ALL);
+    Listing<Pin> announced =
+        (after, max) -> {
+          if (after == null) {
+            queue.passStarted();
+          }
+          return pins.read(after, max);
+        };
+    this.pass =
+        new Walk<>(store, announced, Walk.PAGE, services.clock())
+            .limitedBy(new Pacer.Budget(services.clock()))
+            .resume(start.scan());
+    boolean known = start.timeline().equals(store.history()) && start.position() >= 0;
+    this.follower =
+        new FeedFollower<>(store, KeyRange.ALL, pass, services.clock())
+            .startAt(known ? start.position() : store.lastChange());
+    // The queue of the previous holder is lost, so a resumed pass is followed by a whole one.
+    follower.rescan();
   }
 
-  PlannerLease.Progress progress() {
-    return new PlannerLease.Progress(Math.min(position, queue.position()), cursor);
+  Progress progress() {
+    return new Progress(
+        store.history(), Math.min(follower.number(), queue.position()), pass.position());
   }
 
   boolean isScanning() {
-    return passing || passAgain || behind;
+    return follower.isScanning() || behind;
   }
 
   /// Reads a page of the change feed, and returns whether another one can be read at once.
@@ -88,25 +108,14 @@ final class ExportFinder {
     if (behind) {
       return false;
     }
-    PinStore.Feed feed;
-    try {
-      feed = store.changes(position, PAGE);
-    } catch (ProblemException e) {
-      if (!e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
-        throw e;
-      }
-      position = store.lastChange();
-      passAgain = true;
-      return false;
-    }
     Instant recently = services.clock().instant().minus(NEW);
-    examine(
-        feed.changes().stream().map(PinStore.PinChange::cid).distinct().toList(),
-        pin -> hasReplicaBefore(pin, recently),
-        now);
-    // Commits without a pin also fill a page of the embedded store.
-    behind = feed.changes().size() >= PAGE || feed.last() - position == PAGE;
-    position = feed.last();
+    behind =
+        follower.follow(
+            changes ->
+                examine(
+                    changes.stream().map(PinStore.PinChange::cid).distinct().toList(),
+                    pin -> hasReplicaBefore(pin, recently),
+                    now));
     return behind;
   }
 
@@ -117,27 +126,20 @@ final class ExportFinder {
       damagedDueAt = now + DAMAGED_MILLIS;
     }
     long current = archive.generation();
-    passAgain |= current != generation;
-    generation = current;
+    passEndedAt = follower.isScanning() ? now : passEndedAt;
     Duration interval = queue.hasDropped() ? PASS_INTERVAL_AFTER_DROP : PASS_INTERVAL;
-    if (!passing && (passAgain || now - passEndedAt >= interval.toMillis())) {
-      passing = true;
-      passAgain = false;
-      queue.passStarted();
+    if (current != generation || now - passEndedAt >= interval.toMillis()) {
+      follower.rescan();
     }
+    generation = current;
     // The pass may reach a new pin before the change feed does.
     Instant recently =
         Collections.max(List.of(created, services.clock().instant().minus(FEED_LAG)));
-    long end = services.clock().millis() + PASS_MILLIS;
-    for (int i = 0;
-        i < PASS_PAGES && passing && queue.hasRoom(true) && services.clock().millis() < end;
-        i++) {
-      List<Pin> pins = PinBatches.page(store, cursor, PAGE);
-      pins.forEach(
-          pin -> examine(pin, !queue.hasRoom(false) || hasReplicaBefore(pin, recently), now));
-      passing = !pins.isEmpty();
-      cursor = passing ? pins.getLast().cid() : null;
-      passEndedAt = now;
+    Consumer<Pin> action =
+        pin -> examine(pin, !queue.hasRoom(false) || hasReplicaBefore(pin, recently), now);
+    boolean more = true;
+    for (int i = 0; i < PASS_PAGES && more && queue.hasRoom(true); i++) {
+      more = follower.scan(pins -> pins.forEach(action));
     }
   }
 
@@ -159,7 +161,7 @@ final class ExportFinder {
       if (pin == null) {
         queue.remove(cids.get(i));
       } else if (backfill.test(pin) && !queue.hasRoom(true) && queue.get(pin.cid()) == null) {
-        passAgain = true;
+        follower.rescan();
       } else {
         examine(pin, backfill.test(pin), now);
       }
@@ -179,7 +181,7 @@ final class ExportFinder {
       return;
     }
     ExportQueue.Entry entry =
-        queue.add(pin.cid(), mode, backfill, position, services.clock().instant(), now);
+        queue.add(pin.cid(), mode, backfill, follower.number(), services.clock().instant(), now);
     entry.holders = holders;
     entry.bytes = Math.min(pin.size(), BYTES_MAX);
   }

@@ -1,17 +1,21 @@
 package dev.pinfold.contentbackup;
 
+import dev.pinfold.base.SteadyClock;
 import dev.pinfold.contentbackup.archive.ContentArchive;
+import dev.pinfold.pins.background.Lease;
 import dev.pinfold.pins.service.Services;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the [ExportFinder] and the [ExportDispatcher] while this server has the [PlannerLease].
+/// Runs the [ExportFinder] and the [ExportDispatcher] while this server has the lease. A starting
+/// server takes it at once. Two holders can overlap, which at worst exports a pin twice.
 ///
 /// Not thread-safe, except for [#backlog].
 final class ExportPlanner {
   private static final long ROUND_MILLIS = 500;
-
-  /// A longer time between two steps is taken for a jump of the clock.
-  private static final long STEP_MILLIS_MAX = 30_000;
 
   private record Term(ExportFinder finder, ExportDispatcher dispatcher) {}
 
@@ -19,12 +23,12 @@ final class ExportPlanner {
   private final ContentArchive archive;
   private final ContentBackup.Settings settings;
   private final ExportSlots slots;
-  private final PlannerLease lease;
+  private final Lease<PlannerRecord> lease;
+  private final InstantSource timer;
+  private volatile ContentBackup.Backlog backlog = PlannerRecord.NONE.backlog();
+  private long writes;
   private @Nullable Term term;
-  private long lastClock;
 
-  /// A monotonic time in milliseconds.
-  private long now;
   private long roundDueAt;
 
   ExportPlanner(
@@ -36,39 +40,57 @@ final class ExportPlanner {
     this.archive = archive;
     this.settings = settings;
     this.slots = slots;
-    this.lease = new PlannerLease(services.registry());
+    this.timer = SteadyClock.timer(services.clock());
+    this.lease =
+        new Lease<>(
+                Lease.slot(PlannerRecord.TABLE, services.registry(), "planner"),
+                UUID.randomUUID().toString(),
+                this::renew,
+                services.clock(),
+                Duration.ofSeconds(30))
+            .preempt();
   }
 
   ContentBackup.Backlog backlog() {
-    return lease.backlog();
+    return backlog;
+  }
+
+  private PlannerRecord renew(String holder, @Nullable PlannerRecord stored) {
+    PlannerRecord last = Objects.requireNonNullElse(stored, PlannerRecord.NONE);
+    String stamp = holder + "/" + ++writes;
+    return term != null && last.holder().equals(holder)
+        ? PlannerRecord.of(stamp, term.finder().progress(), backlog)
+        : PlannerRecord.of(stamp, last.progress(), last.backlog());
   }
 
   boolean step() {
-    long clock = services.clock().millis();
-    now += Math.clamp(clock - lastClock, 0, STEP_MILLIS_MAX);
-    lastClock = clock;
-    PlannerLease.Claim claim = lease.claim(now);
-    if (claim != PlannerLease.Claim.KEPT) {
+    long now = timer.millis();
+    Lease.Claim claim = lease.claim();
+    PlannerRecord stored = Objects.requireNonNullElse(lease.last(), PlannerRecord.NONE);
+    if (claim != Lease.Claim.KEPT) {
       term = null;
+      backlog = stored.backlog();
     }
-    if (claim == PlannerLease.Claim.DENIED) {
+    if (claim == Lease.Claim.DENIED) {
       return false;
     }
-    Term current = term == null ? begin() : term;
+    Term current = term == null ? begin(stored) : term;
     term = current;
     boolean more = current.finder().followFeed(now);
     if (now >= roundDueAt) {
       roundDueAt = now + ROUND_MILLIS;
       current.finder().search(now);
-      ContentBackup.Backlog backlog = current.dispatcher().step(now);
-      lease.publish(current.finder().progress(), backlog, now);
+      backlog = current.dispatcher().step(now);
+      if (!backlog.equals(stored.backlog())) {
+        lease.publish();
+      }
     }
     return more;
   }
 
-  private Term begin() {
+  private Term begin(PlannerRecord stored) {
     ExportQueue queue = new ExportQueue();
-    ExportFinder finder = new ExportFinder(services, archive, queue, lease.progress());
+    ExportFinder finder = new ExportFinder(services, archive, queue, stored.progress());
     return new Term(
         finder,
         new ExportDispatcher(
@@ -78,6 +100,6 @@ final class ExportPlanner {
             queue,
             finder,
             new ExportBatches(settings.backfillBytesPerSecond()),
-            lease.backlog().progressed()));
+            backlog.progressed()));
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.contentbackup;
 
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.access.Actor;
 import dev.pinfold.contentbackup.archive.ContentArchive;
 import dev.pinfold.model.Cid;
@@ -9,7 +10,7 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.PinBatches;
-import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.rules.NoSpace;
@@ -20,7 +21,6 @@ import dev.pinfold.pins.service.Services;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,14 +33,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Not thread-safe.
 final class RestorePlanner {
-  private static final int PAGE = 500;
 
   /// A restart of a host should not start a restore of all its pins.
   private static final Duration OUTAGE_MIN = Duration.ofMinutes(1);
 
   private static final Duration RETRY = Duration.ofMinutes(5);
-  private static final Duration PAGE_INTERVAL = Duration.ofMillis(900);
-  private static final Duration PASS_INTERVAL = Duration.ofSeconds(5);
 
   /// A pass starts no further restores once it has seen this many unfinished ones.
   private static final int IN_FLIGHT_MAX = 5_000;
@@ -48,8 +45,10 @@ final class RestorePlanner {
   private final Services services;
   private final ContentArchive archive;
   private final RestoreSource source;
-  private final Map<PinHealth, Cid> cursors = new EnumMap<>(PinHealth.class);
-  private Instant visited = Instant.EPOCH;
+  private final Walk<Cid> unavailable;
+  private final Walk<Cid> pending;
+  private final Interval pages;
+  private final Interval passes;
   private @Nullable Instant readySince;
   private int inFlight;
 
@@ -57,6 +56,10 @@ final class RestorePlanner {
     this.services = services;
     this.archive = archive;
     this.source = source;
+    this.unavailable = walk(PinHealth.UNAVAILABLE);
+    this.pending = walk(PinHealth.PENDING);
+    this.pages = new Interval(services.clock(), Duration.ofMillis(900));
+    this.passes = new Interval(services.clock(), Duration.ofSeconds(5));
   }
 
   void step() {
@@ -67,25 +70,22 @@ final class RestorePlanner {
     }
     Instant ready = readySince == null || readySince.isAfter(now) ? now : readySince;
     readySince = ready;
-    if (hasElapsed(cursors.isEmpty() ? PASS_INTERVAL : PAGE_INTERVAL, visited, now)) {
-      visited = now;
-      inFlight = cursors.containsKey(PinHealth.UNAVAILABLE) ? inFlight : 0;
-      visit(nextPage(PinHealth.UNAVAILABLE), ready, now);
-      visit(nextPage(PinHealth.PENDING), ready, now);
+    if ((unavailable.hasEnded() && pending.hasEnded() ? passes : pages).isDue()) {
+      pages.restart();
+      passes.restart();
+      inFlight = unavailable.hasEnded() ? 0 : inFlight;
+      for (Walk<Cid> walk : List.of(unavailable, pending)) {
+        if (walk.hasEnded()) {
+          walk.restart();
+        }
+        walk.step(cids -> visit(cids, ready, now));
+      }
     }
   }
 
-  private List<Cid> nextPage(PinHealth health) {
-    Cid after = cursors.remove(health);
-    if (services.health().counts().of(health) == 0) {
-      return List.of();
-    }
-    HealthMonitor.Page page = services.health().list(health, after, PAGE);
-    Cid next = page.next();
-    if (next != null) {
-      cursors.put(health, next);
-    }
-    return page.cids();
+  private Walk<Cid> walk(PinHealth health) {
+    return new Walk<>(
+        services.store(), services.health().listing(health), Walk.PAGE, services.clock());
   }
 
   private void visit(List<Cid> cids, Instant ready, Instant now) {

@@ -39,6 +39,7 @@ import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Wish;
 import dev.pinfold.pins.service.Withdrawal;
+import dev.pinfold.pins.testkit.SettableClock;
 import dev.pinfold.pins.work.BackupTransfers;
 import dev.pinfold.pins.work.BackupTransfers.Export;
 import dev.pinfold.pins.work.BackupTransfers.Report;
@@ -49,11 +50,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -124,8 +122,7 @@ class ContentBackupTest {
 
   private int blockBytes = BLOCK_BYTES;
 
-  private Instant now = Instant.parse("2026-03-01T12:00:00Z");
-  private final Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
+  private final SettableClock clock = new SettableClock(Instant.parse("2026-03-01T12:00:00Z"));
   private final Map<Cid, byte[]> blocks = new HashMap<>();
   private final Map<String, Report> reports = new HashMap<>();
   private Services services;
@@ -198,7 +195,7 @@ class ContentBackupTest {
   @Test
   void backfillKeepsItsRateAndDelaysNoNewPin() {
     pin(6);
-    now = now.plusSeconds(1);
+    clock.advance(Duration.ofSeconds(1));
     start(BLOCK_BYTES / 10);
     run(15);
     assertEquals(2, backup.exportedPins());
@@ -436,14 +433,25 @@ class ContentBackupTest {
       services
           .work()
           .heartbeat(
-              new Peer(peer, peer, peer, List.of(), "", 1 << 30, 0, Map.of(), "1", now, now),
+              new Peer(
+                  peer,
+                  peer,
+                  peer,
+                  List.of(),
+                  "",
+                  1 << 30,
+                  0,
+                  Map.of(),
+                  "1",
+                  clock.instant(),
+                  clock.instant()),
               "session");
     }
   }
 
   /// Lets a second pass, and returns the exports that were handed out.
   private List<Offer> tick() {
-    now = now.plusSeconds(1);
+    clock.advance(Duration.ofSeconds(1));
     heartbeats();
     archive.step();
     backup.step();

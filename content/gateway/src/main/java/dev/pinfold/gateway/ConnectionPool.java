@@ -42,14 +42,7 @@ final class ConnectionPool implements AutoCloseable {
   ConnectionPool(Duration timeout, int connectionsMax) {
     this.timeout = timeout;
     this.connectionsMax = connectionsMax;
-    this.sweeper =
-        new PeriodicTask(
-            Thread.ofPlatform().daemon().name("gateway-connections"),
-            this::sweep,
-            e -> {
-              LOG.log(System.Logger.Level.WARNING, "cannot check the gateway's connections", e);
-              return SWEEP;
-            });
+    this.sweeper = new PeriodicTask("gateway-connections", this::sweep, SWEEP);
     sweeper.start();
   }
 

@@ -4,7 +4,6 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.base.Seldom;
 import dev.pinfold.base.Threads;
 import dev.pinfold.documents.Database;
 import dev.pinfold.mongo.access.Account;
@@ -75,22 +74,11 @@ public final class MongoServer implements AutoCloseable {
   private final ServerSocket listener;
   private final Connections clients = new Connections();
   private final Uploads uploads = new Uploads();
-  private final Seldom seldom = new Seldom();
   private final PeriodicTask acceptor =
-      new PeriodicTask(
-          Thread.ofPlatform().name("mongodb").daemon(),
-          this::accept,
-          e -> failed("cannot accept a MongoDB connection", e, ACCEPT_BACKOFF));
-  private final PeriodicTask sweeper =
-      new PeriodicTask(
-          Thread.ofPlatform().name("mongodb-expiry").daemon(),
-          this::sweep,
-          e -> failed("cannot expire MongoDB cursors and sessions", e, SWEEP));
+      new PeriodicTask("mongodb-accept", this::accept, ACCEPT_BACKOFF);
+  private final PeriodicTask sweeper = new PeriodicTask("mongodb-expiry", this::sweep, SWEEP);
   private final PeriodicTask maintainer =
-      new PeriodicTask(
-          Thread.ofPlatform().name("mongodb-shards").daemon(),
-          this::maintain,
-          e -> failed("cannot maintain the MongoDB records on the shards", e, MAINTENANCE));
+      new PeriodicTask("mongodb-shards", this::maintain, MAINTENANCE);
   private volatile @Nullable SSLContext tls;
 
   private MongoServer(Database database, Options options) throws IOException {
@@ -170,19 +158,6 @@ public final class MongoServer implements AutoCloseable {
   /// Makes `hello` fail while a node is cut off from its cluster, so that drivers use other nodes.
   public void setIsolated(BooleanSupplier isolated) {
     commands.setIsolated(isolated);
-  }
-
-  private Duration failed(String what, Exception failure, Duration backoff) {
-    if (!listener.isClosed()) {
-      seldom.say(
-          what,
-          more ->
-              LOG.log(
-                  System.Logger.Level.WARNING,
-                  what + ": " + failure.getMessage() + more,
-                  failure instanceof IOException ? null : failure));
-    }
-    return backoff;
   }
 
   private Duration sweep() {

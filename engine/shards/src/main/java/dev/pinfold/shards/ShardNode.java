@@ -237,7 +237,7 @@ public final class ShardNode implements AutoCloseable {
   }
 
   private PeriodicTask task(String name, Callable<Duration> step) {
-    return new PeriodicTask(Thread.ofPlatform().daemon().name(name), step, this::failed);
+    return new PeriodicTask(name, step, this::failed);
   }
 
   private Duration failed(Exception failure) {

@@ -39,10 +39,10 @@ public final class BackupTask {
     this.last = last;
     this.task =
         new PeriodicTask(
-            Thread.ofPlatform().name("backup-" + name).daemon(),
+            "backup-" + name,
             this::run,
-            _ -> {
-              failure = "the operation was interrupted";
+            e -> {
+              failure = describe(e);
               return backoff.next();
             });
   }
@@ -51,16 +51,18 @@ public final class BackupTask {
     task.start();
   }
 
-  private Duration run() throws InterruptedException {
+  private Duration run() throws IOException, InterruptedException {
     long begun = System.nanoTime();
     boolean isLast = finishing;
     if (isLast) {
       task.stop();
     }
-    failure = attempt(isLast ? last : step);
-    if (failure != null) {
-      return backoff.next();
+    try {
+      (isLast ? last : step).run();
+    } catch (OutOfMemoryError e) {
+      throw new IllegalStateException(e);
     }
+    failure = null;
     backoff.reset();
     return every.minusNanos(System.nanoTime() - begun);
   }
@@ -70,16 +72,23 @@ public final class BackupTask {
     try {
       step.run();
       return null;
-    } catch (ProblemException e) {
-      return e.problem().message();
-    } catch (IOException e) {
-      return Disk.reason(e);
     } catch (CancellationException e) {
       throw e;
-    } catch (RuntimeException | OutOfMemoryError e) {
-      LOG.error("backup step failed", e);
-      return e.toString();
+    } catch (IOException | RuntimeException | OutOfMemoryError e) {
+      return describe(e);
     }
+  }
+
+  private static String describe(Throwable failure) {
+    return switch (failure) {
+      case ProblemException e -> e.problem().message();
+      case IOException e -> Disk.reason(e);
+      case InterruptedException _, CancellationException _ -> "the operation was interrupted";
+      default -> {
+        LOG.error("backup step failed", failure);
+        yield failure.toString();
+      }
+    };
   }
 
   /// Returns why the last step failed, or null if it succeeded.

@@ -16,7 +16,8 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinImage;
-import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.background.FeedFollower;
+import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.move.Backend;
@@ -162,19 +163,18 @@ public record ExportTrial(Archive archive) {
       Set<Cid> suspects, MovablePinStore live, long after, Instant included) {
     live.awaitSettled();
     long end = live.lastChange();
-    long position = after;
+    // If the backup is older than the feed, any of them may have been removed since.
+    FeedFollower<Pin> feed =
+        FeedFollower.withoutScan(live, KeyRange.ALL, after, suspects::clear, Clock.systemUTC());
     while (!suspects.isEmpty()) {
-      PinStore.Feed feed = PinBatches.changesAfter(live, position, PAGE);
-      if (feed == null) {
-        // The backup is older than the feed, so any of them may have been removed since.
-        suspects.clear();
-      } else if (position >= end || feed.last() <= position) {
+      long position = feed.number();
+      feed.follow(
+          changes ->
+              changes.stream()
+                  .filter(change -> !change.at().isBefore(included))
+                  .forEach(change -> suspects.remove(change.cid())));
+      if (!suspects.isEmpty() && (position >= end || feed.number() <= position)) {
         throw differs(suspects.iterator().next() + " is not in the keyspace");
-      } else {
-        feed.changes().stream()
-            .filter(change -> !change.at().isBefore(included))
-            .forEach(change -> suspects.remove(change.cid()));
-        position = feed.last();
       }
     }
   }

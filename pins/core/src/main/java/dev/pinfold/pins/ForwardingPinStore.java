@@ -162,6 +162,11 @@ public abstract class ForwardingPinStore implements PinStore {
   // These calls are cheap and a metrics scrape makes them, so they bypass call().
 
   @Override
+  public String history() {
+    return delegate().history();
+  }
+
+  @Override
   public Duration idlePollInterval() {
     return delegate().idlePollInterval();
   }

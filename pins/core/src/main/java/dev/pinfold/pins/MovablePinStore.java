@@ -52,11 +52,6 @@ public interface MovablePinStore extends PinStore {
     return null;
   }
 
-  /// Names the store and its branch. Numbers of changes mean something only under the same name.
-  default String history() {
-    return getClass().getSimpleName();
-  }
-
   /// Returns requests in the order of `ids`, with null for each missing request.
   default List<@Nullable PinRequest> requests(List<RequestId> ids) {
     List<@Nullable PinRequest> found = new ArrayList<>(ids.size());

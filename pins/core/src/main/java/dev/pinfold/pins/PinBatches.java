@@ -39,18 +39,6 @@ public final class PinBatches {
 
   private PinBatches() {}
 
-  /// Returns a page of the change feed, or null if the position is negative or no longer available.
-  public static PinStore.@Nullable Feed changesAfter(PinStore store, long position, int max) {
-    try {
-      return position < 0 ? null : store.changes(position, max);
-    } catch (ProblemException e) {
-      if (e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
-        return null;
-      }
-      throw e;
-    }
-  }
-
   /// Returns the next pins in the order of [PinStore#page]. The page ends early if its pins are
   /// large, so only an empty page marks the end.
   public static List<Pin> page(PinStore store, @Nullable Cid after, int max) {
@@ -58,7 +46,9 @@ public final class PinBatches {
     long bytes = 0;
     while (page.size() < max && bytes < MemoryPool.batchBytes()) {
       Operation.check();
-      int wanted = Math.min(READ_MAX, max - page.size());
+      // The pins are in hash order, so the first ones predict the size of the next.
+      long largest = page.stream().mapToLong(Pin::heapBytes).max().orElse(64 << 10);
+      int wanted = Math.clamp((MemoryPool.batchBytes() - bytes) / largest, 1, max - page.size());
       List<Pin> some = store.page(page.isEmpty() ? after : page.getLast().cid(), wanted);
       page.addAll(some);
       bytes += heapBytes(some);

@@ -272,6 +272,10 @@ public interface PinStore extends AutoCloseable {
   /// @param removed whether the pin is gone
   record PinChange(long number, Instant at, Cid cid, boolean removed) {}
 
+  /// Names the store and its timeline. A restore starts a new one. Change numbers and page tokens
+  /// are valid only under the same name.
+  String history();
+
   /// Number of the last change in the feed.
   long lastChange();
 

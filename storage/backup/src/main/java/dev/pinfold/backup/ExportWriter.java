@@ -94,7 +94,7 @@ public final class ExportWriter {
       Duration every = length.dividedBy(3);
       renewal =
           new PeriodicTask(
-              Thread.ofPlatform().name("backup-lease").daemon(),
+              "backup-lease",
               () -> {
                 renew();
                 return every;

@@ -28,10 +28,9 @@ enum Mutant {
   /// The latest pins are not hashed after a reboot.
   NO_CHECK_AFTER_REBOOT(Patch.returning("pins.hosts.HostState", "needsCheck", false)),
   /// An unpin is not checked again when it is handed out.
-  UNCHECKED_HANDOUT(Patch.assuming("pins.work.UnpinGate", "admits", "isLeaving", 0)),
+  UNCHECKED_HANDOUT(Patch.assuming("pins.work.SurplusGate", "judge", "isLeaving", 0)),
   /// The response to a stale acknowledgement bypasses the check of an unpin.
-  UNPIN_IN_STALE_RESPONSE(
-      Patch.assuming("pins.service.PeerWork", "withoutUnsafeAction", "isLeaving", 0)),
+  UNPIN_IN_STALE_RESPONSE(Patch.assuming("pins.service.PeerWork", "gated", "admit", 1)),
   /// A replaced root is released before its successor's replicas are on disk.
   EARLY_REPLACEMENT(Patch.assuming("pins.assessment.Assessment", "isSafe", "isDurable", 1)),
   /// A replaced root is released before its successor's replicas are confirmed.

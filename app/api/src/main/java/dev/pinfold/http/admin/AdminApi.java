@@ -308,7 +308,7 @@ public final class AdminApi {
     this.publications =
         new PublicationsResource(new Publications(services.registry()), services, audit);
     this.peers =
-        new PeersResource(services.peers(), services.sweeps(), store, services.health(), audit);
+        new PeersResource(services.peers(), services.reconciler(), store, services.health(), audit);
     this.agent =
         new AgentResource(
             services.work(),
@@ -323,7 +323,7 @@ public final class AdminApi {
     this.otherPins = new OtherPinsResource(services, audit);
     this.capacity = new CapacityResource(services, audit);
     this.repair = new RepairResource(services, audit);
-    this.rebalance = new RebalanceResource(services.sweeps().reconciler().rebalancer(), audit);
+    this.rebalance = new RebalanceResource(services.reconciler().rebalancer(), audit);
     this.scrubs = new ScrubResource(services.peers());
     this.pins = new PinsResource(services);
     this.retrying = new RetryingResource(services);

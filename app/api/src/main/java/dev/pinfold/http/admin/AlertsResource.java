@@ -123,7 +123,7 @@ record AlertsResource(
   }
 
   private void ofReconciler(List<Alert> alerts) {
-    Reconciler reconciler = services.sweeps().reconciler();
+    Reconciler reconciler = services.reconciler();
     int down = reconciler.status().suspended().size();
     if (down > 0) {
       alerts.add(

@@ -46,7 +46,7 @@ import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinRecovery;
 import dev.pinfold.pins.service.PinService;
-import dev.pinfold.pins.service.Sweeps;
+import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Withdrawal;
 import java.net.URI;
 import java.time.Clock;
@@ -168,11 +168,7 @@ public final class ClusterApi {
   /// @param token serves `POST /token`
   /// @param console the console URL that `GET /` links to; null for no link
   public ClusterApi(
-      PinService service,
-      PinStore store,
-      Owners owners,
-      Peers peers,
-      Sweeps sweeps,
+      Services services,
       ServerIdentity identity,
       @Nullable Uploads uploads,
       Collecting collecting,
@@ -183,16 +179,17 @@ public final class ClusterApi {
     this.highest = highest;
     this.token = token;
     this.console = console;
-    this.service = service;
-    this.store = store;
+    this.service = services.pins();
+    this.store = services.store();
     this.streams = new PinStreams(store, STREAMS_MAX);
-    this.owners = owners;
-    this.peers = peers;
+    this.owners = services.owners();
+    this.peers = services.peers();
     this.clock = clock;
-    this.recovery = new PinRecovery(service, peers);
+    this.recovery = services.recovery();
     this.daemon = uploads == null ? null : uploads.daemon();
     this.local = new LocalPeer(peers, identity.localPeer(), daemon);
-    this.clusterPeers = new ClusterPeers(peers, sweeps, identity, local, collecting);
+    this.clusterPeers =
+        new ClusterPeers(peers, services.reconciler().triggers(), identity, local, collecting);
     this.metrics = new PeerMetrics(peers, store, clock);
     this.uploadHandler = new UploadHandler(uploads, service.confirmedClock().forDeadlines());
   }

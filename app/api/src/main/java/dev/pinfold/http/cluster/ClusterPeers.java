@@ -9,9 +9,9 @@ import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.PeerId;
+import dev.pinfold.pins.reconcile.SweepTriggers;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
-import dev.pinfold.pins.service.Sweeps;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,13 +29,17 @@ final class ClusterPeers {
   private static final String RPC = "/ipfscluster/1.0/rpc";
 
   private final Peers peers;
-  private final Sweeps sweeps;
+  private final SweepTriggers sweeps;
   private final ServerIdentity identity;
   private final Collecting collecting;
   private final LocalPeer local;
 
   ClusterPeers(
-      Peers peers, Sweeps sweeps, ServerIdentity identity, LocalPeer local, Collecting collecting) {
+      Peers peers,
+      SweepTriggers sweeps,
+      ServerIdentity identity,
+      LocalPeer local,
+      Collecting collecting) {
     this.peers = peers;
     this.sweeps = sweeps;
     this.identity = identity;

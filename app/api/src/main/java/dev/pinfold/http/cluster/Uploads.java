@@ -1,9 +1,9 @@
 package dev.pinfold.http.cluster;
 
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.base.Threads;
 import dev.pinfold.http.form.Spool;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -35,8 +35,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -79,6 +77,7 @@ public final class Uploads implements AutoCloseable {
   private final Spool spool;
   private final AtomicLong runningBytes = new AtomicLong();
   private final Clock clock;
+  private final PeriodicTask task = PeriodicTask.every("upload-pins", INTERVAL, this::round);
 
   /// The number of running uploads that contain each root.
   private final Map<Cid, Integer> inFlight = new ConcurrentHashMap<>();
@@ -88,10 +87,6 @@ public final class Uploads implements AutoCloseable {
 
   /// Uploads take the read lock to register roots. Removing a temporary pin takes the write lock.
   private final ReadWriteLock pinning = new ReentrantReadWriteLock();
-
-  private final CountDownLatch closing = new CountDownLatch(1);
-  private final Thread thread =
-      Thread.ofPlatform().name("uploads").daemon().unstarted(Threads.restarting(this::run));
 
   public Uploads(
       PinService service,
@@ -320,27 +315,7 @@ public final class Uploads implements AutoCloseable {
   // ---- the background thread
 
   public void start() {
-    thread.start();
-  }
-
-  private void run() {
-    boolean failed = false;
-    while (closing.getCount() > 0) {
-      try {
-        round();
-        failed = false;
-      } catch (RuntimeException e) {
-        if (!failed && closing.getCount() > 0) {
-          LOG.warn("cannot update the temporary pins of uploads on the IPFS daemon; retrying", e);
-        }
-        failed = true;
-      }
-      try {
-        closing.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-      } catch (InterruptedException _) {
-        closing.countDown();
-      }
-    }
+    task.start();
   }
 
   /// Processes each record once. A record that fails does not hold up the others.
@@ -350,7 +325,7 @@ public final class Uploads implements AutoCloseable {
       return;
     }
     Round round = new Round(daemon.id());
-    while (!page.isEmpty() && closing.getCount() > 0) {
+    while (!page.isEmpty() && !task.isStopped()) {
       round.process(page);
       page = page(page.lastKey());
     }
@@ -501,7 +476,7 @@ public final class Uploads implements AutoCloseable {
       try {
         step.run();
       } catch (ProblemException e) {
-        if (closing.getCount() == 0) {
+        if (task.isStopped()) {
           throw e;
         }
         failure = e;
@@ -511,13 +486,7 @@ public final class Uploads implements AutoCloseable {
 
   @Override
   public void close() {
-    closing.countDown();
-    // The thread may be waiting for an unresponsive daemon.
-    thread.interrupt();
-    try {
-      thread.join();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    // The task may be waiting for an unresponsive daemon.
+    task.close();
   }
 }

@@ -15,6 +15,8 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.Tier;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.StorageClass;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.documents.DocumentPinStore;
@@ -26,12 +28,14 @@ import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.ServiceSettings;
+import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Wish;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -59,14 +63,18 @@ class OpenApiTest {
     database = Database.open(directory, DatabaseOptions.DEFAULT.with(Durability.BUFFERED));
     registry = new DocumentRegistry(database);
     SecureRandom random = new SecureRandom();
-    peers = new Peers(registry, ServiceSettings.DEFAULT, CLOCK);
-    service =
-        new PinService(
-            new DocumentPinStore(database, new PinRules(RetryPolicy.DEFAULT), CLOCK),
-            peers,
+    PinStore store = new DocumentPinStore(database, new PinRules(RetryPolicy.DEFAULT), CLOCK);
+    Services services =
+        Services.over(
+            store,
+            registry,
+            ReadCache.NONE,
             ServiceSettings.DEFAULT,
+            Duration.ofDays(1),
             CLOCK,
             random);
+    peers = services.peers();
+    service = services.pins();
     owners = new Owners(registry, CLOCK, random);
     try (InputStream in =
         OpenApiTest.class.getResourceAsStream("/dev/pinfold/http/cluster-openapi.yaml")) {

@@ -38,7 +38,6 @@ import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
-import dev.pinfold.pins.service.Sweeps;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -121,17 +120,13 @@ public final class TestCluster implements AutoCloseable {
     peers = services.peers();
     service = services.pins();
     collections = services.collections();
-    owners = new Owners(registry, clock, random);
+    owners = services.owners();
     spool = new Spool(directory.resolve("uploads"), 8 << 20);
     daemon = ipfs == null ? null : new IpfsDaemon(ipfs, null);
     uploads = ipfs == null ? null : restartedUploads();
     ClusterApi cluster =
         new ClusterApi(
-            service,
-            store,
-            owners,
-            peers,
-            new Sweeps(service, peers, registry),
+            services,
             new ServerIdentity("id", "name", List.of()),
             uploads,
             new Collecting(services, new ServerIdentity("id", "name", List.of()), daemon),

@@ -16,6 +16,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
@@ -23,14 +24,15 @@ import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
-import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.ServiceSettings;
+import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Wish;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -61,9 +63,17 @@ class PinStreamsTest {
     Clock clock = Clock.systemUTC();
     Registry registry = new DocumentRegistry(database);
     SecureRandom random = new SecureRandom();
-    Peers peers = new Peers(registry, ServiceSettings.DEFAULT, clock);
     store = new DocumentPinStore(database, new PinRules(RetryPolicy.DEFAULT), clock);
-    service = new PinService(store, peers, ServiceSettings.DEFAULT, clock, random);
+    service =
+        Services.over(
+                store,
+                registry,
+                ReadCache.NONE,
+                ServiceSettings.DEFAULT,
+                Duration.ofDays(1),
+                clock,
+                random)
+            .pins();
     streams = new PinStreams(store, 1);
     owner = new Owners(registry, clock, random).ensure("alice");
     for (int i = 0; i < PINS; i++) {

@@ -12,9 +12,6 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.pins.Command.Observation;
-import dev.pinfold.pins.service.Housekeeping;
-import dev.pinfold.pins.service.ServiceSettings;
-import dev.pinfold.pins.service.Sweeps;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -56,13 +53,7 @@ class PinCommandsTest {
     TestCluster cluster = proxy.cluster;
     // The pass finds what `observe` writes directly to the store.
     cluster.pass(Duration.ofSeconds(5));
-    new Housekeeping(
-            cluster.service,
-            cluster.peers,
-            new Sweeps(cluster.service, cluster.peers, cluster.registry),
-            ServiceSettings.DEFAULT,
-            cluster.clock)
-        .round();
+    cluster.services.housekeeping().round();
   }
 
   private static String pins(Cid... cids) {

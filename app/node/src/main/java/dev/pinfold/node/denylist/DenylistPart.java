@@ -18,13 +18,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The denylist of `denylist.files`.
 public final class DenylistPart implements Part {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DenylistPart.class);
   private static final String SOURCE = "denylist";
   private static final Duration POLL = Duration.ofSeconds(1);
 
@@ -99,8 +96,9 @@ public final class DenylistPart implements Part {
 
   private static PeriodicTask reloading(
       DenylistFiles denylist, Runnable onReload, Runnable afterPoll) {
-    return new PeriodicTask(
-        Thread.ofPlatform().name("denylist").daemon(),
+    return PeriodicTask.every(
+        "denylist",
+        POLL,
         () -> {
           List<Denylist.FileStatus> before = denylist.files();
           denylist.poll();
@@ -108,11 +106,6 @@ public final class DenylistPart implements Part {
             onReload.run();
           }
           afterPoll.run();
-          return POLL;
-        },
-        e -> {
-          LOG.warn("cannot reload the denylist", e);
-          return POLL;
         });
   }
 

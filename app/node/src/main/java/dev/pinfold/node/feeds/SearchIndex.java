@@ -2,7 +2,6 @@ package dev.pinfold.node.feeds;
 
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.PeriodicTask;
-import dev.pinfold.base.Seldom;
 import dev.pinfold.feeds.carrier.Feed;
 import dev.pinfold.feeds.carrier.FeedPlan;
 import dev.pinfold.feeds.carrier.Notes;
@@ -124,24 +123,7 @@ public final class SearchIndex {
   }
 
   private static void poll(String name, Runnable step, Closing closing) {
-    Seldom seldom = new Seldom();
-    PeriodicTask task =
-        new PeriodicTask(
-            Thread.ofVirtual().name(name),
-            () -> {
-              step.run();
-              return POLL;
-            },
-            e -> {
-              seldom.say(
-                  "",
-                  more ->
-                      LOG.warn(
-                          "cannot access the record of the search index: {}{}",
-                          e.toString(),
-                          more));
-              return POLL;
-            });
+    PeriodicTask task = PeriodicTask.every(name, POLL, step).on(Thread.ofVirtual());
     task.startAfter(POLL);
     closing.add(name, task::close);
   }

@@ -58,13 +58,7 @@ public final class MemberAlerts implements AutoCloseable {
   private final BooleanSupplier shardsReady;
   private final Supplier<String> webhookKey;
   private final PeriodicTask task =
-      new PeriodicTask(
-          Thread.ofPlatform().daemon().name("member-alerts"),
-          this::publish,
-          e -> {
-            LOG.warn("cannot compare this member's settings and certificates with the others", e);
-            return Duration.ofMinutes(1);
-          });
+      new PeriodicTask("member-alerts", this::publish, Duration.ofMinutes(1));
   private volatile SettingDigests digests;
   private volatile String metadata = "";
   private List<String> logged = List.of();

@@ -45,13 +45,8 @@ public final class NodeNetwork {
   private final NetworkProbe probe;
   private final NetworkAlerts alerts;
   private final PeriodicTask task =
-      new PeriodicTask(
-          Thread.ofVirtual().name("network-probe"),
-          this::sampleRound,
-          e -> {
-            LOG.warn("cannot measure the networks to the other nodes", e);
-            return Duration.ofMinutes(1);
-          });
+      new PeriodicTask("network-probe", this::sampleRound, Duration.ofMinutes(1))
+          .on(Thread.ofVirtual());
 
   /// The position at which the next round starts. Only the task uses it.
   private int next;

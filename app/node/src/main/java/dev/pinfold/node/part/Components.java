@@ -3,6 +3,7 @@ package dev.pinfold.node.part;
 import dev.pinfold.base.Backoff;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TaskStatus;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.metrics.ScrapeBuilder;
@@ -81,13 +82,6 @@ public final class Components implements MultiCollector {
     return scrape.build();
   }
 
-  /// Describes a failure for an alert.
-  public static String reason(Exception failure) {
-    return failure instanceof ProblemException known
-        ? known.problem().message()
-        : failure.toString();
-  }
-
   /// A component that is running, or is still being started.
   public static final class Component<T> {
     private final String source;
@@ -105,9 +99,7 @@ public final class Components implements MultiCollector {
       this.source = source;
       this.subject = subject;
       this.start = start;
-      this.task =
-          new PeriodicTask(
-              Thread.ofPlatform().daemon().name("start-" + source), this::attempt, this::failed);
+      this.task = new PeriodicTask("start-" + source, this::attempt, this::failed);
     }
 
     /// Returns the component, or null until it has started.
@@ -145,7 +137,7 @@ public final class Components implements MultiCollector {
     }
 
     private Duration failed(Exception e) {
-      String why = reason(e);
+      String why = TaskStatus.reason(e);
       if (!why.equals(failure) && !task.isStopped()) {
         LOG.atWarn()
             .addKeyValue("subject", subject)

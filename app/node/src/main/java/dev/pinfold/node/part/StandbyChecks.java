@@ -1,6 +1,7 @@
 package dev.pinfold.node.part;
 
 import dev.pinfold.base.PeriodicTask;
+import dev.pinfold.base.TaskStatus;
 import dev.pinfold.node.config.NodeConfig;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,8 +21,7 @@ public final class StandbyChecks implements AutoCloseable {
 
   private final NodeConfig config;
   private final List<Part> parts;
-  private final PeriodicTask task =
-      new PeriodicTask(Thread.ofPlatform().daemon().name("part-checks"), this::run, _ -> EVERY);
+  private final PeriodicTask task = new PeriodicTask("part-checks", this::run, EVERY);
   private volatile String warning = "";
 
   public StandbyChecks(NodeConfig config, List<Part> parts) {
@@ -39,7 +39,7 @@ public final class StandbyChecks implements AutoCloseable {
       try {
         part.check(config);
       } catch (RuntimeException e) {
-        failures.add(Components.reason(e));
+        failures.add(TaskStatus.reason(e));
       }
     }
     String found = String.join("; ", failures);

@@ -60,17 +60,7 @@ public final class CertificateMonitor implements MultiCollector {
     CertificateMonitor monitor = new CertificateMonitor(files, clock);
     if (!files.identities().isEmpty() || !files.authorities().isEmpty()) {
       monitor.check();
-      PeriodicTask task =
-          new PeriodicTask(
-              Thread.ofPlatform().daemon().name("certificates"),
-              () -> {
-                monitor.check();
-                return INTERVAL;
-              },
-              e -> {
-                LOG.warn("cannot check the certificates", e);
-                return INTERVAL;
-              });
+      PeriodicTask task = PeriodicTask.every("certificates", INTERVAL, monitor::check);
       closing.add("certificate monitor", task::stop);
       task.startAfter(INTERVAL);
     }

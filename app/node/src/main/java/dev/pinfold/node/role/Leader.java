@@ -24,7 +24,6 @@ import dev.pinfold.node.part.Part;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.HotRanges;
 import dev.pinfold.node.store.Store;
-import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.service.Housekeeping;
@@ -91,8 +90,7 @@ public record Leader(
     closing.add(
         "metrics", metrics.watch(store.pins(), services.peers(), services.owners(), store.mover()));
     closing.add(
-        "metrics",
-        metrics.offer(new ReconcilerMetrics(services.sweeps().reconciler(), services.peers())));
+        "metrics", metrics.offer(new ReconcilerMetrics(services.reconciler(), services.peers())));
     SettingsWatch.look(config.given(), config.member(), services.registry(), services.audit());
     ensureOwners(config, services);
     declareJoinToken(config, services);
@@ -132,10 +130,7 @@ public record Leader(
 
     // 4. Background work.
     HealthMonitor health = services.health();
-    health.configure(
-        scratch.apply("health"),
-        HealthMonitor.CACHED_MAX,
-        () -> store.mover().serving().now().pins().history());
+    health.configure(scratch.apply("health"), HealthMonitor.CACHED_MAX);
     closing.add("pin health", health::close);
     if (health.isEnabled()) {
       closing.add("metrics", metrics.offer(new HealthMetrics(health)));
@@ -147,7 +142,6 @@ public record Leader(
     closing.add("housekeeping", housekeeping::close);
     UsageLedger ledger = new UsageLedger(services);
     closing.add("usage ledger", ledger.start());
-    closing.add("access counts", new EgressRecorder(services).startCleanup());
     running.add(new Part.Running(Router.EMPTY, () -> Alert.all("usage", "", ledger.alerts())));
     closing.add("metrics", metrics.offer(new UsageMetrics(services, ledger)));
     closing.add(

@@ -101,11 +101,7 @@ public record RoleApis(Apis policies, Map<String, Api> byName, @Nullable AdminAp
           apis.cluster(
               ClusterApi.ROUTES.bind(
                   new ClusterApi(
-                      services.pins(),
-                      services.store(),
-                      services.owners(),
-                      services.peers(),
-                      services.sweeps(),
+                      services,
                       identity,
                       uploads,
                       new Collecting(services, identity, uploads == null ? null : uploads.daemon()),

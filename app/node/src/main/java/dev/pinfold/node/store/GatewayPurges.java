@@ -16,8 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Purges content that the gateway may no longer serve from the HTTP cache in front of it.
 ///
@@ -26,7 +24,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safe.
 final class GatewayPurges implements Serving.WriteListener, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(GatewayPurges.class);
 
   /// A purge is repeated after one to two of these intervals.
   private static final Duration INTERVAL = GatewayAccess.TTL.plusSeconds(3);
@@ -35,13 +32,7 @@ final class GatewayPurges implements Serving.WriteListener, AutoCloseable {
 
   private final Purger purger;
   private final PeriodicTask task =
-      new PeriodicTask(
-          Thread.ofVirtual().name("gateway-purges"),
-          this::repeat,
-          e -> {
-            LOG.warn("cannot repeat the purges of the gateway's HTTP cache", e);
-            return INTERVAL;
-          });
+      new PeriodicTask("gateway-purges", this::repeat, INTERVAL).on(Thread.ofVirtual());
   private Set<String> recent = new HashSet<>();
   private Set<String> due = Set.of();
 

@@ -1,7 +1,6 @@
 package dev.pinfold.node.tracking;
 
 import dev.pinfold.base.PeriodicTask;
-import dev.pinfold.base.Seldom;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.KuboTimeouts;
 import dev.pinfold.http.Routes;
@@ -26,13 +25,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Pins that track an IPNS or DNSLink name.
 public final class TrackingPart implements Part {
 
-  private static final Logger LOG = LoggerFactory.getLogger(TrackingPart.class);
   private static final String SOURCE = "tracking";
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
@@ -67,24 +63,14 @@ public final class TrackingPart implements Part {
             () -> serving.name().equals(StoreKind.CQL.word()),
             attempts,
             new Random());
-    Seldom seldom = new Seldom();
     PeriodicTask ticks =
-        new PeriodicTask(
-            Thread.ofVirtual().name("tracked-names"),
-            scheduler::tick,
-            failure -> {
-              seldom.say(
-                  failure.getClass().getName(),
-                  more -> LOG.warn("cannot schedule tracked names{}", more, failure));
-              return AFTER_FAILURE;
-            });
+        new PeriodicTask("tracked-names", scheduler::tick, AFTER_FAILURE).on(Thread.ofVirtual());
     context
         .closing()
         .add(
             "tracked names",
             () -> {
-              ticks.stop();
-              ticks.join();
+              ticks.finish();
               scheduler.stop();
               attempts.shutdownNow();
               attempts.close();

@@ -22,10 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The upload routes of the admin API, and the cleanup of resumable uploads.
 ///
@@ -35,7 +32,6 @@ public record UploadsPart(@Nullable RemoteParts members) implements Part {
   static final Duration SWEEP = Duration.ofSeconds(10);
 
   private static final Duration RECORD_SWEEP = Duration.ofMinutes(10);
-  private static final Logger LOG = LoggerFactory.getLogger(UploadsPart.class);
 
   /// A sweep pauses for at least this multiple of its duration.
   private static final int PAUSE_FACTOR = 20;
@@ -83,26 +79,19 @@ public record UploadsPart(@Nullable RemoteParts members) implements Part {
         new UploadMetrics(context.spool(), resumable));
   }
 
-  /// Starts a cleanup task, and logs the first of its consecutive failures.
+  /// Starts a cleanup task.
   static void repeat(
       String name, Duration delay, Duration interval, Runnable sweep, Closing closing) {
-    AtomicBoolean failing = new AtomicBoolean();
     PeriodicTask task =
         new PeriodicTask(
-            Thread.ofPlatform().name(name).daemon(),
+            name,
             () -> {
               long start = System.nanoTime();
               sweep.run();
-              failing.set(false);
               return Duration.ofNanos(
                   Math.max(interval.toNanos(), (System.nanoTime() - start) * PAUSE_FACTOR));
             },
-            failure -> {
-              if (!Thread.currentThread().isInterrupted() && !failing.getAndSet(true)) {
-                LOG.warn("cannot clean up resumable uploads; retrying", failure);
-              }
-              return interval;
-            });
+            interval);
     closing.add(name, task::close);
     task.startAfter(delay);
   }

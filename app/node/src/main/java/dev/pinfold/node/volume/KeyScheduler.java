@@ -4,10 +4,10 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TaskStatus;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.lifecycle.Closing;
-import dev.pinfold.node.part.Components;
 import dev.pinfold.volumes.keys.KeyRotation;
 import dev.pinfold.volumes.spec.KeySource;
 import dev.pinfold.volumes.spec.RotationSpec;
@@ -57,11 +57,7 @@ final class KeyScheduler {
       return;
     }
     KeyRotation rotation = new KeyRotation(volume.zfs(), dataset, key, spec);
-    PeriodicTask task =
-        new PeriodicTask(
-            Thread.ofPlatform().daemon().name("pinfold-key-rotation"),
-            () -> run(rotation, clock),
-            this::report);
+    PeriodicTask task = new PeriodicTask("key-rotation", () -> run(rotation, clock), this::report);
     closing.add(
         "key rotation",
         () -> {
@@ -84,7 +80,7 @@ final class KeyScheduler {
 
   private Duration report(Exception failure) {
     List<Alert> now =
-        List.of(new Alert("volumes", "key_rotation", dataset.text(), Components.reason(failure)));
+        List.of(new Alert("volumes", "key_rotation", dataset.text(), TaskStatus.reason(failure)));
     if (!now.equals(alerts)) {
       LOG.atWarn()
           .setCause(failure)

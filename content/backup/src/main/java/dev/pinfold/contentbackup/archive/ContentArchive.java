@@ -8,6 +8,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.contentbackup.archive.ArchiveState.WorkList;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.pins.background.Lease;
 import dev.pinfold.pins.service.Services;
 import java.util.List;
 import java.util.Objects;
@@ -59,11 +60,11 @@ public final class ContentArchive implements AutoCloseable {
       parts.state().changeProgress(progress -> progress.reviewRequested = true);
       storedReviewRequests = requests;
     }
-    MaintenanceLease.Tenancy tenancy = lease.acquire();
-    if (tenancy != MaintenanceLease.Tenancy.KEPT) {
+    Lease.Claim claim = lease.acquire();
+    if (claim != Lease.Claim.KEPT) {
       maintenance = null;
     }
-    if (tenancy != MaintenanceLease.Tenancy.NONE && maintenance == null) {
+    if (claim != Lease.Claim.DENIED && maintenance == null) {
       maintenance = new Maintenance(parts, lease, verifiedBytes);
     }
     try {

@@ -1,11 +1,13 @@
 package dev.pinfold.contentbackup.archive;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.pinfold.pins.background.Lease;
 import dev.pinfold.pins.clock.ConfirmedClock;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.service.Services;
 import java.time.Clock;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// Selects the one server of a store that maintains the archive, and measures the time for
 /// retention. A starting server takes the lease at once, so that a failover does not wait.
@@ -13,33 +15,31 @@ import java.time.Duration;
 /// Not thread-safe.
 final class MaintenanceLease {
 
-  private static final String ID = "lease";
   private static final long TERM_MILLIS = 30_000;
 
+  private static final RecordTable<Stored> TABLE =
+      RecordTable.of(RecordKind.CONTENT_ARCHIVE, Stored.class);
+
   private final ArchiveState state;
+  private final Lease<Stored> lease;
   private final Clock clock;
   private final ConfirmedClock confirmed;
-  private final String self;
 
   /// The time for which the store keeps the events of a removed pin.
   private final Duration historyKept;
 
-  private boolean started;
-  private boolean held;
   private long retentionTime;
 
   /// The clock's time when the retention time was last advanced.
   private long advanced;
 
-  /// The last lease record that was read, and the time at which it was first seen.
-  private JsonNode seen = JsonNodeFactory.instance.objectNode();
-  private long seenAt;
-
-  /// The relation of this server to the lease.
-  enum Tenancy {
-    NONE,
-    ACQUIRED,
-    KEPT
+  /// The record of the lease.
+  record Stored(String server, long renewed, long retentionTime, long advanced)
+      implements Lease.Held {
+    @Override
+    public String holder() {
+      return server;
+    }
   }
 
   /// @param self an id of this process
@@ -47,53 +47,35 @@ final class MaintenanceLease {
     this.state = state;
     this.clock = services.clock();
     this.confirmed = services.confirmedClock();
-    this.self = self;
+    this.lease =
+        new Lease<>(
+                Lease.slot(TABLE, services.registry(), "lease"),
+                self,
+                this::renew,
+                clock,
+                Duration.ofMillis(TERM_MILLIS))
+            .preempt();
     this.historyKept = services.settings().operationsKept();
   }
 
-  /// Renews the lease, or acquires it if it has not changed for a whole term.
-  Tenancy acquire() {
-    long now = clock.millis();
-    observe(state.read(ID), now);
-    boolean wasHeld = held && isOwn();
-    held = wasHeld;
-    if (!wasHeld) {
-      retentionTime = seen.path("retention_time").asLong();
-      advanced = seen.path("advanced").asLong();
+  /// Renews or acquires the lease. A new holder continues the stored retention time.
+  Lease.Claim acquire() {
+    Lease.Claim claim = lease.claim();
+    Stored stored = lease.last();
+    if (claim != Lease.Claim.KEPT && stored != null) {
+      retentionTime = stored.retentionTime();
+      advanced = stored.advanced();
     }
-    if (!started
-        || seen.isEmpty()
-        || Math.abs(now - seenAt) >= (isOwn() ? TERM_MILLIS / 3 : TERM_MILLIS)) {
-      observe(
-          state.edit(
-              ID,
-              json -> {
-                if (json.equals(seen)) {
-                  json.put("server", self)
-                      .put("renewed", now)
-                      .put("retention_time", retentionTime)
-                      .put("advanced", advanced);
-                }
-              }),
-          now);
-    }
-    started = true;
-    held = isOwn();
-    if (!held) {
-      return Tenancy.NONE;
-    }
-    return wasHeld ? Tenancy.KEPT : Tenancy.ACQUIRED;
+    return claim;
   }
 
-  private void observe(JsonNode stored, long now) {
-    if (!stored.equals(seen)) {
-      seen = stored;
-      seenAt = now;
+  private Stored renew(String holder, @Nullable Stored stored) {
+    if (stored == null) {
+      return new Stored(holder, clock.millis(), 0, 0);
     }
-  }
-
-  private boolean isOwn() {
-    return seen.path("server").asText().equals(self);
+    return stored.holder().equals(holder) && stored.retentionTime() <= retentionTime
+        ? new Stored(holder, clock.millis(), retentionTime, advanced)
+        : new Stored(holder, clock.millis(), stored.retentionTime(), stored.advanced());
   }
 
   /// Adds the time since the last call to the retention time, unless it is a pause or the clock is

@@ -1,14 +1,16 @@
 package dev.pinfold.contentbackup.archive;
 
+import dev.pinfold.base.SteadyClock;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
 
 /// Spaces out the full scans of the archive. The first pass is due at once.
 ///
 /// Not thread-safe.
 final class PassSchedule {
 
-  private final Clock clock;
+  private final InstantSource timer;
   private final long interval;
   private long started;
   private long ended;
@@ -16,25 +18,23 @@ final class PassSchedule {
   private boolean first = true;
 
   PassSchedule(Clock clock, Duration interval) {
-    this.clock = clock;
+    this.timer = SteadyClock.timer(clock);
     this.interval = interval.toMillis();
-    this.started = clock.millis();
+    this.started = timer.millis();
   }
 
   /// Even a requested pass waits for as long as the previous one took, up to the interval.
   boolean isDue(boolean requested) {
-    return first
-        || Math.abs(clock.millis() - ended)
-            >= (requested ? Math.min(duration, interval) : interval);
+    return first || timer.millis() - ended >= (requested ? Math.min(duration, interval) : interval);
   }
 
   void start() {
     first = false;
-    started = clock.millis();
+    started = timer.millis();
   }
 
   void end() {
-    ended = clock.millis();
+    ended = timer.millis();
     duration = ended - started;
   }
 }

@@ -4,7 +4,6 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.base.Seldom;
 import dev.pinfold.content.http.Deadline;
 import dev.pinfold.content.kubo.ProbeBlock;
 import dev.pinfold.model.Cid;
@@ -38,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 public final class Holders implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(Holders.class.getName());
   private static final Duration REFRESH = Duration.ofMillis(500);
 
   /// The most holders that are returned for one request.
@@ -66,10 +64,7 @@ public final class Holders implements AutoCloseable {
   private final PeerGateways gateways;
   private final AddressRule rule;
   private final BlockSearch search = new BlockSearch();
-  private final Seldom seldom = new Seldom();
-  private final PeriodicTask task =
-      new PeriodicTask(
-          Thread.ofPlatform().daemon().name("gateway-holders"), this::step, this::failed);
+  private final PeriodicTask task = new PeriodicTask("gateway-holders", this::step, REFRESH);
   private volatile Map<String, Host> hosts = Map.of();
 
   private Holders(Services services, AddressRule rule) {
@@ -189,17 +184,6 @@ public final class Holders implements AutoCloseable {
     return REFRESH.plusMillis(hosts.size());
   }
 
-  private Duration failed(Exception failure) {
-    seldom.say(
-        "",
-        more ->
-            LOG.log(
-                System.Logger.Level.WARNING,
-                "cannot reload the peers' gateway addresses; retrying" + more,
-                failure));
-    return REFRESH;
-  }
-
   /// Applies the stored addresses and settings now, and starts the probes that are due.
   public synchronized void refresh() {
     if (task.isStopped()) {
@@ -282,8 +266,7 @@ public final class Holders implements AutoCloseable {
 
   @Override
   public void close() {
-    task.stop();
-    task.join();
+    task.finish();
     replace(Map.of());
   }
 }

@@ -47,8 +47,7 @@ final class BackgroundTasks {
 
   private void repeat(String name, Callable<Duration> step) {
     PeriodicTask task =
-        new PeriodicTask(
-            Thread.ofVirtual().name(name), () -> duringTerm(step), e -> failed(name, e));
+        new PeriodicTask(name, () -> duringTerm(step), e -> failed(name, e)).on(Thread.ofVirtual());
     tasks.add(task);
     task.start();
   }

@@ -1,7 +1,6 @@
 package dev.pinfold.feeds.caches;
 
 import dev.pinfold.base.PeriodicTask;
-import dev.pinfold.base.Seldom;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.pins.Registry;
 import io.lettuce.core.ScriptOutputType;
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Safe for use by many threads.
 public final class Channel implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(Channel.class.getName());
   private static final Duration BEAT = Duration.ofMillis(150);
   private static final Duration LOOK = Duration.ofMillis(500);
   private static final Duration ALERT_AFTER = Duration.ofSeconds(5);
@@ -51,8 +49,10 @@ public final class Channel implements AutoCloseable {
   private final String self = UUID.randomUUID().toString();
   private final Registry registry;
   private final Clock clock;
-  private final List<PeriodicTask> tasks = List.of(task(BEAT, this::beat), task(LOOK, this::look));
-  private final Seldom seldom = new Seldom();
+  private final List<PeriodicTask> tasks =
+      List.of(
+          PeriodicTask.every("redis-heartbeat", BEAT, this::beat),
+          PeriodicTask.every("redis-invalidations", LOOK, this::look));
 
   /// The last message that may be lost: nothing holds before a later one has come back.
   private final AtomicLong lost = new AtomicLong();
@@ -72,21 +72,6 @@ public final class Channel implements AutoCloseable {
     this.link = new RedisLink(redis);
     news.expect(roster.servers().keySet());
     tasks.forEach(PeriodicTask::start);
-  }
-
-  private PeriodicTask task(Duration pause, Runnable step) {
-    return new PeriodicTask(
-        Thread.ofPlatform().name("redis").daemon(),
-        () -> {
-          step.run();
-          return pause;
-        },
-        e -> {
-          seldom.say(
-              "",
-              more -> LOG.log(System.Logger.Level.WARNING, "the shared cache failed: " + e + more));
-          return pause;
-        });
   }
 
   private void beat() {

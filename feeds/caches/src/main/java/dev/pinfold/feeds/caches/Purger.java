@@ -39,7 +39,7 @@ public final class Purger implements AutoCloseable {
   private final LongAdder failures = new LongAdder();
   private final Seldom seldom = new Seldom();
   private final PeriodicTask task =
-      new PeriodicTask(Thread.ofVirtual().name("purger"), this::purge, this::failed);
+      new PeriodicTask("cache-purges", this::purge, this::failed).on(Thread.ofVirtual());
   private volatile @Nullable String lastFailure;
 
   /// @param remotes supplies the address with the current secret, which is sent as `Fastly-Key`

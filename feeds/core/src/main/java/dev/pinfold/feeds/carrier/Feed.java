@@ -39,7 +39,7 @@ public final class Feed implements AutoCloseable {
   private final Notes notes;
   private final Clock clock;
   private final FeedCopies copies;
-  private final Lease<FeedStatus> lease;
+  private final StatusLease<FeedStatus> lease;
   private final Semaphore news = new Semaphore(0);
   private volatile FeedStatus status;
   private volatile FeedCommands orders = FeedCommands.NONE;
@@ -51,12 +51,17 @@ public final class Feed implements AutoCloseable {
 
   /// A feed that does nothing yet. Closing it closes the sink.
   public Feed(FeedPlan plan, Source source, Sink sink, Notes notes, Clock clock) {
-    this(plan, source, sink, notes, clock, Lease.Timing.of(LEASE));
+    this(plan, source, sink, notes, clock, StatusLease.Timing.of(LEASE));
   }
 
   /// Creates a feed whose lease has the given timing. The feed renews it at most once per second.
   public Feed(
-      FeedPlan plan, Source source, Sink sink, Notes notes, Clock clock, Lease.Timing timing) {
+      FeedPlan plan,
+      Source source,
+      Sink sink,
+      Notes notes,
+      Clock clock,
+      StatusLease.Timing timing) {
     this.plan = plan;
     this.source = source;
     this.sink = sink;
@@ -64,7 +69,7 @@ public final class Feed implements AutoCloseable {
     this.clock = clock;
     this.copies = new FeedCopies(plan, source, sink, notes, clock);
     this.lease =
-        new Lease<>(
+        new StatusLease<>(
             () -> notes.get(Notes.Kind.LEASE),
             change -> notes.update(Notes.Kind.LEASE, change::apply),
             FeedStatus.class,

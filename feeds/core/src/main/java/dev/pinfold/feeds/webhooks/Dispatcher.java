@@ -3,7 +3,7 @@ package dev.pinfold.feeds.webhooks;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
-import dev.pinfold.feeds.carrier.Lease;
+import dev.pinfold.feeds.carrier.StatusLease;
 import dev.pinfold.feeds.webhooks.MessageQueue.Health;
 import dev.pinfold.feeds.webhooks.Subscriptions.Owned;
 import dev.pinfold.pins.MovablePinStore;
@@ -44,7 +44,7 @@ public final class Dispatcher implements AutoCloseable {
   private final Subscriptions subscriptions;
   private final Supplier<MovablePinStore> stores;
   private final BooleanSupplier isShared;
-  private final Lease<DispatcherStatus> lease;
+  private final StatusLease<DispatcherStatus> lease;
   private final Clock clock;
   private final PeriodicTask task;
   private volatile DispatcherStatus status = DispatcherStatus.IDLE;
@@ -76,7 +76,7 @@ public final class Dispatcher implements AutoCloseable {
       Transport transport,
       SecretCipher cipher,
       DeliveryPolicy policy) {
-    this(services, stores, isShared, transport, cipher, policy, Lease.Timing.of(LEASE));
+    this(services, stores, isShared, transport, cipher, policy, StatusLease.Timing.of(LEASE));
   }
 
   /// Creates a dispatcher whose lease has the given timing.
@@ -87,7 +87,7 @@ public final class Dispatcher implements AutoCloseable {
       Transport transport,
       SecretCipher cipher,
       DeliveryPolicy policy,
-      Lease.Timing timing) {
+      StatusLease.Timing timing) {
     Registry registry = services.registry();
     this.services = services;
     this.clock = services.clock();
@@ -106,7 +106,7 @@ public final class Dispatcher implements AutoCloseable {
     this.stores = stores;
     this.isShared = isShared;
     this.lease =
-        new Lease<>(
+        new StatusLease<>(
             () -> RecordKind.WEBHOOK_LEASE.get(registry, LEASE_ID),
             change ->
                 Objects.requireNonNull(
@@ -114,8 +114,7 @@ public final class Dispatcher implements AutoCloseable {
             DispatcherStatus.class,
             timing);
     this.workedAt = clock.millis();
-    this.task =
-        new PeriodicTask(Thread.ofPlatform().name("webhooks").daemon(), this::step, this::failed);
+    this.task = new PeriodicTask("webhooks", this::step, this::failed);
   }
 
   public void start() {

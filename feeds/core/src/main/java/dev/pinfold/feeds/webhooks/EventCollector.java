@@ -1,8 +1,6 @@
 package dev.pinfold.feeds.webhooks;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.pinfold.base.ErrorCodes;
-import dev.pinfold.base.ProblemException;
 import dev.pinfold.feeds.webhooks.Webhook.Position;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -15,6 +13,8 @@ import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.PinChange;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.background.FeedFollower;
+import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.records.RecordKind;
 import java.time.Clock;
 import java.time.Duration;
@@ -78,7 +78,10 @@ final class EventCollector {
       Caffeine.newBuilder().maximumSize(REMEMBERED_MAX).<String, Boolean>build().asMap();
 
   private Position saved;
-  private @Nullable Position position;
+  private boolean unsaved;
+  private boolean refreshed;
+  private String timeline = "";
+  private @Nullable FeedFollower<Pin> follower;
 
   EventCollector(
       Supplier<MovablePinStore> stores, Registry registry, Recipients recipients, Clock clock) {
@@ -94,37 +97,45 @@ final class EventCollector {
   boolean step() {
     MovablePinStore store = stores.get();
     String history = store.history();
-    Position from = position;
-    if (from == null || !from.history().equals(history)) {
-      from = resume(store, history);
-      position = from;
+    FeedFollower<Pin> feed = follower;
+    if (feed == null || !timeline.equals(history)) {
+      feed =
+          FeedFollower.withoutScan(
+              store, KeyRange.ALL, resume(store, history), this::skipGap, clock);
+      follower = feed;
+      timeline = history;
     }
-    PinStore.Feed feed;
-    try {
-      feed = store.changes(from.number(), PAGE);
-    } catch (ProblemException e) {
-      if (!e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
-        throw e;
-      }
-      Position end = new Position(history, store.lastChange(), clock.millis());
+    refreshed = false;
+    boolean more =
+        feed.follow(
+            changes -> {
+              // After the read, so that a webhook exists for every change that follows its
+              // creation.
+              recipients.refresh();
+              refreshed = true;
+              unsaved |= enqueue(store, history, changes);
+            });
+    if (!refreshed) {
       recipients.refresh();
-      announceGap(recipients.all(), from, "the change log no longer contains the events");
-      save(end);
-      return true;
     }
-    // After the read, so that a webhook exists for every change that follows its creation.
+    if (unsaved
+        || !saved.history().equals(history)
+        || feed.number() - saved.number() >= UNSAVED_MAX) {
+      Position next = new Position(history, feed.number(), clock.millis());
+      saved = cursor.update(CURSOR, _ -> next);
+      unsaved = false;
+    }
+    return more;
+  }
+
+  private void skipGap() {
     recipients.refresh();
-    boolean any = enqueue(store, history, feed.changes());
-    Position next = new Position(history, feed.last(), clock.millis());
-    if (any || !saved.history().equals(history) || next.number() - saved.number() >= UNSAVED_MAX) {
-      save(next);
-    }
-    position = next;
-    return feed.changes().size() >= PAGE || feed.last() - from.number() >= PAGE;
+    announceGap(recipients.all(), saved, "the change log no longer contains the events");
+    unsaved = true;
   }
 
   /// Returns the earliest position that an enabled webhook still needs.
-  private Position resume(MovablePinStore store, String history) {
+  private long resume(MovablePinStore store, String history) {
     long end = store.lastChange();
     recipients.refresh();
     boolean continues = saved.history().equals(history);
@@ -139,19 +150,13 @@ final class EventCollector {
             .mapToLong(each -> isCurrent.test(each) ? each.since().number() : continues ? 0 : end)
             .min()
             .orElse(end);
-    return new Position(
-        history, continues ? Math.max(saved.number(), needed) : needed, clock.millis());
+    return continues ? Math.max(saved.number(), needed) : needed;
   }
 
   private void announceGap(Stream<Webhook> affected, Position from, String reason) {
     String gap = from.history() + " " + from.number() + " " + clock.millis();
     affected.forEach(
         to -> recipients.enqueue(to, List.of(Message.missed(to, gap, clock.millis(), reason))));
-  }
-
-  private void save(Position next) {
-    saved = cursor.update(CURSOR, _ -> next);
-    position = next;
   }
 
   /// Returns whether the changes yielded any message.

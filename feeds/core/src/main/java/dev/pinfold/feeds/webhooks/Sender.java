@@ -91,8 +91,7 @@ final class Sender implements AutoCloseable {
     this.webhook = webhook;
     this.queue = new MessageQueue(shared.registry(), webhook.id());
     this.task =
-        new PeriodicTask(
-            Thread.ofVirtual().name("webhook-" + webhook.id()), this::step, this::failed);
+        new PeriodicTask("webhook-deliveries", this::step, this::failed).on(Thread.ofVirtual());
   }
 
   void start() {

@@ -2,7 +2,6 @@ package dev.pinfold.pins.access;
 
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.base.Seldom;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.access.AccessDecision.Grant;
@@ -208,28 +207,17 @@ public final class EgressMeter {
   /// Sends batches in the background. Returns the action that stops this and sends the rest, which
   /// must run after the last response and while the store is open.
   public Runnable start() {
-    Seldom seldom = new Seldom();
     PeriodicTask task =
-        new PeriodicTask(
-            Thread.ofPlatform().name("egress-meter").daemon(),
+        PeriodicTask.every(
+            "egress-meter",
+            INTERVAL,
             () -> {
               rates.removeFull();
               flush();
-              return INTERVAL;
-            },
-            failure -> {
-              seldom.say(
-                  "flush",
-                  more ->
-                      LOG.log(
-                          Logger.Level.WARNING,
-                          "cannot record gateway egress; retrying: " + failure + more));
-              return INTERVAL;
             });
     task.startAfter(INTERVAL);
     return () -> {
-      task.stop();
-      task.join();
+      task.finish();
       drain();
     };
   }

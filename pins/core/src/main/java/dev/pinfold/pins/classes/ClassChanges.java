@@ -1,9 +1,7 @@
 package dev.pinfold.pins.classes;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pinfold.base.ErrorCodes;
-import dev.pinfold.base.Problem;
+import dev.pinfold.base.Interval;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.ClassLabel;
 import dev.pinfold.model.Pin;
@@ -15,7 +13,6 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.model.TierLabel;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
-import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
@@ -24,13 +21,18 @@ import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.allocation.Allocators;
 import dev.pinfold.pins.allocation.BalancedAllocator;
 import dev.pinfold.pins.allocation.Candidates;
-import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.background.KeyRange;
+import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.StoreFailures;
+import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,41 +55,25 @@ public final class ClassChanges {
   /// Exceeds the lifetime of a cached class plus the duration of a write.
   private static final Duration SETTLE = Duration.ofSeconds(30);
 
-  private static final Duration POLL = Duration.ofSeconds(1);
-  private static final int PAGE = 500;
+  /// The most owners that advance in one step.
+  private static final int OWNERS_MAX = 16;
+
+  private static final RecordTable<Progress> CHANGES =
+      RecordTable.of(RecordKind.CLASS_CHANGES, Progress.class);
 
   /// The stored state of one owner's change.
   ///
-  /// @param changed the time of the change
+  /// @param changed the time of the change, in ISO 8601
   /// @param repeat whether this is the second pass
-  /// @param after the last relabelled request or retention, or null
+  /// @param retentions whether the pass has finished the owner's own requests
+  /// @param position see [Walk#position]
   /// @param relabelled whether this pass has found an outdated label
-  private record Progress(
-      Instant changed,
-      boolean repeat,
-      boolean retentions,
-      @Nullable RequestId after,
-      boolean relabelled) {
+  record Progress(
+      String changed, boolean repeat, boolean retentions, String position, boolean relabelled) {}
 
-    byte[] encode() {
-      return RecordJson.write(
-          JsonNodeFactory.instance
-              .objectNode()
-              .put("changed", changed.toString())
-              .put("repeat", repeat)
-              .put("retentions", retentions)
-              .put("after", Objects.toString(after, ""))
-              .put("relabelled", relabelled));
-    }
-
-    static Progress decode(byte[] json) {
-      ObjectNode node = RecordJson.read(json);
-      return new Progress(
-          Instant.parse(node.path("changed").asText()),
-          node.path("repeat").asBoolean(),
-          node.path("retentions").asBoolean(),
-          RequestId.parse(node.path("after").asText()).orElse(null),
-          node.path("relabelled").asBoolean());
+  private record Pass(int owner, String changed, boolean repeat, boolean retentions) {
+    Pass(int owner, Progress progress) {
+      this(owner, progress.changed(), progress.repeat(), progress.retentions());
     }
   }
 
@@ -99,14 +85,13 @@ public final class ClassChanges {
   private final IntConsumer visitOwner;
   private final Supplier<Instant> olderWrite;
   private final Clock clock;
+  private final Interval olderWriteChecks;
+  private final Map<Pass, Walk<PinRequest>> walks = new HashMap<>();
 
-  private Instant rollbackChecked = Instant.EPOCH;
+  /// The state of the current round through all owners.
+  private final Set<Pass> seen = new HashSet<>();
 
-  private Instant idleSince = Instant.EPOCH;
-
-  /// The owner of the last step. Owners take turns, so a large one delays no other.
   private String last = "";
-
   private boolean progressed;
 
   /// @param olderWrite the last write of a release without classes, whose requests lack their
@@ -128,106 +113,111 @@ public final class ClassChanges {
     this.visitOwner = visitOwner;
     this.olderWrite = olderWrite;
     this.clock = clock;
+    this.olderWriteChecks = new Interval(clock, SETTLE);
   }
 
   /// Starts or restarts the change of an owner.
   static void schedule(Registry registry, int owner, Instant now) {
-    RecordKind.CLASS_CHANGES.put(
-        registry, Integer.toString(owner), new Progress(now, false, false, null, true).encode());
+    CHANGES.put(
+        registry, Integer.toString(owner), new Progress(now.toString(), false, false, "", true));
   }
 
-  /// Relabels one page of one owner, and returns whether more work may be due.
+  /// Relabels one page of each owner, and returns whether more can follow at once.
   public boolean step() {
-    if (!hasPassed(POLL, idleSince)) {
-      return false;
-    }
-    if (hasPassed(SETTLE, rollbackChecked)) {
+    if (olderWriteChecks.isDue()) {
       new ClassRecords(registry)
           .forEachOwnerAfter(olderWrite.get(), owner -> schedule(registry, owner, clock.instant()));
-      rollbackChecked = clock.instant();
+      olderWriteChecks.restart();
     }
-    SortedMap<String, byte[]> page = RecordKind.CLASS_CHANGES.list(registry, last, PAGE);
-    for (Map.Entry<String, byte[]> change : page.entrySet()) {
-      last = change.getKey();
-      Progress progress = Progress.decode(change.getValue());
-      if (!progress.repeat() || hasPassed(SETTLE, progress.changed())) {
-        progressed |= advance(Integer.parseInt(last), progress);
-        return true;
+    // Owners take turns, so a large one delays no other.
+    SortedMap<String, Progress> page = CHANGES.list(registry, last, OWNERS_MAX);
+    for (Map.Entry<String, Progress> change : page.entrySet()) {
+      int owner = Integer.parseInt(change.getKey());
+      Progress progress = change.getValue();
+      seen.add(new Pass(owner, progress));
+      // The time may come from a clock that was ahead.
+      Duration age = Duration.between(Instant.parse(progress.changed()), clock.instant()).abs();
+      if (!progress.repeat() || age.compareTo(SETTLE) >= 0) {
+        progressed |= PeriodicTask.attempt("the owner " + owner, () -> advance(owner, progress));
       }
     }
-    if (page.size() == PAGE) {
+    if (page.size() == OWNERS_MAX) {
+      last = page.lastKey();
       return true;
     }
     boolean again = progressed;
+    walks.keySet().retainAll(seen);
+    seen.clear();
     last = "";
     progressed = false;
-    idleSince = again ? Instant.EPOCH : clock.instant();
     return again;
   }
 
-  /// The time may come from a clock that was ahead.
-  private boolean hasPassed(Duration duration, Instant since) {
-    return Duration.between(since, clock.instant()).abs().compareTo(duration) >= 0;
+  /// Returns whether another page can follow at once.
+  private boolean advance(int owner, Progress stored) {
+    classes.invalidate(owner);
+    RequestQuery query = stored.retentions() ? Retentions.queryOf(owner) : RequestQuery.of(owner);
+    Walk<PinRequest> walk =
+        walks
+            .computeIfAbsent(
+                new Pass(owner, stored),
+                _ ->
+                    new Walk<>(
+                        store, Listing.requests(store, KeyRange.ALL, query), Walk.PAGE, clock))
+            .resume(stored.position());
+    boolean more = walk.step(requests -> relabel(owner, stored, requests));
+    Progress next;
+    if (!walk.isDone()) {
+      next =
+          new Progress(
+              stored.changed(),
+              stored.repeat(),
+              stored.retentions(),
+              walk.position(),
+              stored.relabelled());
+    } else if (!stored.retentions()) {
+      next = new Progress(stored.changed(), stored.repeat(), true, "", stored.relabelled());
+    } else {
+      if (stored.relabelled()) {
+        visitOwner.accept(owner);
+      }
+      next = stored.repeat() ? null : new Progress(stored.changed(), true, false, "", false);
+    }
+    if (walk.isDone()) {
+      walks.remove(new Pass(owner, stored));
+    }
+    if (!stored.equals(next)) {
+      replace(owner, stored, next);
+    }
+    return more || walk.isDone();
   }
 
-  /// Returns false if the page has to be repeated.
-  private boolean advance(int owner, Progress progress) {
-    classes.invalidate(owner);
-    RequestId after = progress.after();
-    PinStore.RequestPage page =
-        store.requests(
-            progress.retentions() ? Retentions.queryOf(owner) : RequestQuery.of(owner),
-            PAGE,
-            after == null ? null : store.tokenBehind(after));
-    Set<RequestId> applied = labelledOnPins(page.requests());
+  private void relabel(int owner, Progress stored, List<PinRequest> requests) {
+    Set<RequestId> applied = labelledOnPins(requests);
     List<Submission> changes =
-        page.requests().stream()
+        requests.stream()
             .flatMap(
                 request ->
                     Stream.ofNullable(relabel(owner, request, applied.contains(request.id()))))
             .toList();
-    if (!changes.isEmpty() && !progress.relabelled()) {
-      // Stored first, because a repeated page would find nothing and omit the visit.
+    if (changes.isEmpty()) {
+      return;
+    }
+    if (!stored.relabelled()) {
+      // Stored first, because a repeated page would find nothing and omit the visit. The next step
+      // continues from this record.
       replace(
           owner,
-          progress,
-          new Progress(progress.changed(), progress.repeat(), progress.retentions(), after, true));
-      return true;
+          stored,
+          new Progress(
+              stored.changed(), stored.repeat(), stored.retentions(), stored.position(), true));
     }
     // Denied content is relabelled too, because its denial can be lifted.
-    if (!changes.isEmpty() && writer.write(changes).stream().anyMatch(ClassChanges::needsRetry)) {
-      return false;
-    }
-    boolean more = page.next() != null && !page.requests().isEmpty();
-    if (more || !progress.retentions()) {
-      RequestId cursor = more ? page.requests().getLast().id() : null;
-      replace(
-          owner,
-          progress,
-          new Progress(
-              progress.changed(),
-              progress.repeat(),
-              progress.retentions() || !more,
-              cursor,
-              progress.relabelled()));
-    } else {
-      if (progress.relabelled()) {
-        visitOwner.accept(owner);
-      }
-      replace(
-          owner,
-          progress,
-          progress.repeat() ? null : new Progress(progress.changed(), true, false, null, false));
-    }
-    return true;
+    StoreFailures.requireSettled(writer.write(changes));
   }
 
   private void replace(int owner, Progress expected, @Nullable Progress next) {
-    byte[] record = next == null ? null : next.encode();
-    RecordKind.CLASS_CHANGES.update(
-        registry,
-        Integer.toString(owner),
-        stored -> stored != null && Progress.decode(stored).equals(expected) ? record : stored);
+    CHANGES.replaceIf(registry, Integer.toString(owner), expected::equals, next);
   }
 
   /// An older release drops a pin's labels when its leading request changes.
@@ -279,13 +269,5 @@ public final class ClassChanges {
   private boolean isRejected(PinRequest request) {
     Pin pin = request.status() == PinStatus.FAILED ? store.pin(request.cid()) : null;
     return pin != null && pin.hasRejected(request.id());
-  }
-
-  private static boolean needsRetry(Outcome outcome) {
-    return outcome instanceof Outcome.Refused(Problem problem)
-        ? problem.kind() == Problem.Kind.BUSY
-            || problem.kind() == Problem.Kind.UNAVAILABLE
-            || problem.code().equals(ErrorCodes.VERSION_CONFLICT)
-        : outcome instanceof Outcome.Unknown;
   }
 }

@@ -5,9 +5,6 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
-import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -18,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 public final class PolicyWatch {
 
   private static final String ID = "placement-policy";
-  private static final Duration POLL = Duration.ofSeconds(1);
 
   /// Replaces the stored policy while the servers disagree. A server with the old configuration may
   /// run the visit, so each server of a rolling restart requests another one.
@@ -28,30 +24,18 @@ public final class PolicyWatch {
   private final List<String> allocateBy;
   private final Supplier<Topology> topology;
   private final Runnable visitAll;
-  private final Clock clock;
   private @Nullable String applied;
-  private Instant polled = Instant.EPOCH;
 
   public PolicyWatch(
-      Registry registry,
-      List<String> allocateBy,
-      Supplier<Topology> topology,
-      Runnable visitAll,
-      Clock clock) {
+      Registry registry, List<String> allocateBy, Supplier<Topology> topology, Runnable visitAll) {
     this.registry = registry;
     this.allocateBy = allocateBy;
     this.topology = topology;
     this.visitAll = visitAll;
-    this.clock = clock;
   }
 
   /// Compares this server's policy with the stored one. There is never more work to do.
   public boolean step() {
-    Instant now = clock.instant();
-    if (Duration.between(polled, now).abs().compareTo(POLL) < 0) {
-      return false;
-    }
-    polled = now;
     String own = describe();
     byte[] record = RecordKind.SERVER.get(registry, ID);
     String stored = record == null ? "" : RecordJson.read(record).path("policy").asText();

@@ -1,11 +1,7 @@
 package dev.pinfold.pins.egress;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.pinfold.base.ErrorCodes;
-import dev.pinfold.base.Problem;
-import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
-import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RecentReads;
 import dev.pinfold.pins.Registry;
@@ -18,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +22,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 public final class AccessCounts {
-  /// The id of the mark that any pin was read, and of the cleanup's position in the change feed.
+  /// The id of the mark that any pin was read.
   private static final String ID = "pin-access";
-
-  private static final int CHANGES_MAX = 1_000;
 
   /// The most owners in one record. The one with the oldest read is dropped first.
   private static final int PAYERS_MAX = 256;
@@ -132,7 +125,7 @@ public final class AccessCounts {
 
   /// Enables the cleanup, which a store without a gateway does not need.
   void markUsed() {
-    if (RecordKind.SERVER.get(registry, ID) == null) {
+    if (!isUsed()) {
       RecordKind.SERVER.put(registry, ID, RecordJson.write(JsonNodeFactory.instance.objectNode()));
     }
   }
@@ -143,53 +136,17 @@ public final class AccessCounts {
     removeIfOrphaned(reads.cid());
   }
 
-  private void removeIfOrphaned(String cid) {
+  void removeIfOrphaned(String cid) {
     if (store.pin(Cid.parse(cid)) == null) {
       RecordKind.PIN_ACCESS.remove(registry, cid);
     }
   }
 
-  /// Deletes the records of the removed pins in the next page of the change feed. Without a valid
-  /// position in the feed, as after a migration, it checks every record.
-  ///
-  /// @param cancelled ends that check early; a later call repeats it
-  /// @return whether more changes are waiting
-  public boolean cleanUp(BooleanSupplier cancelled) {
-    if (RecordKind.SERVER.get(registry, ID) == null) {
-      return false;
-    }
-    long position =
-        RecordJson.readOrEmpty(RecordKind.PIN_ACCESS_CLEANUP.get(registry, ID))
-            .path("after")
-            .asLong(-1);
-    PinStore.Feed feed = PinBatches.changesAfter(store, position, CHANGES_MAX);
-    if (feed == null) {
-      long last = store.lastChange();
-      RecordKind.PIN_ACCESS.forEach(
-          registry,
-          (cid, _) -> {
-            if (cancelled.getAsBoolean()) {
-              throw new ProblemException(
-                  Problem.of(
-                      Problem.Kind.CANCELLED,
-                      ErrorCodes.CANCELLED,
-                      "the cleanup of access counts was interrupted"));
-            }
-            removeIfOrphaned(cid);
-          });
-      savePosition(last);
-      return true;
-    }
-    feed.changes().stream().filter(PinStore.PinChange::removed).forEach(this::remove);
-    // Saving the position is itself a commit, which must not cause the next save.
-    if (!feed.changes().isEmpty() || feed.last() - position >= CHANGES_MAX / 2) {
-      savePosition(feed.last());
-    }
-    return feed.changes().size() >= CHANGES_MAX
-        || (feed.last() - position >= CHANGES_MAX && feed.last() < store.lastChange());
+  boolean isUsed() {
+    return RecordKind.SERVER.get(registry, ID) != null;
   }
 
-  private void remove(PinStore.PinChange removal) {
+  void remove(PinStore.PinChange removal) {
     String cid = removal.cid().toString();
     Stored record = COUNTS.get(registry, cid);
     // A newer record belongs to a pin that was created again.
@@ -199,10 +156,5 @@ public final class AccessCounts {
             || store.pin(removal.cid()) == null)) {
       RecordKind.PIN_ACCESS.remove(registry, cid);
     }
-  }
-
-  private void savePosition(long after) {
-    RecordKind.PIN_ACCESS_CLEANUP.put(
-        registry, ID, RecordJson.write(JsonNodeFactory.instance.objectNode().put("after", after)));
   }
 }

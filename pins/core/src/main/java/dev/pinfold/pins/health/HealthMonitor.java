@@ -1,6 +1,7 @@
 package dev.pinfold.pins.health;
 
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
@@ -11,6 +12,9 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.assessment.Assessment;
 import dev.pinfold.pins.assessment.Replicas;
+import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.Pacer;
+import dev.pinfold.pins.background.Walk;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -34,13 +38,12 @@ public final class HealthMonitor implements AutoCloseable {
   /// The default for the number of healthy pins that are cached, which takes about 200 MB of disk.
   public static final long CACHED_MAX = 2_000_000;
 
-  private static final Duration RETRY = Duration.ofMinutes(5);
   private static final int PAGE = 1_000;
 
   /// Up to this number of pins, a list first brings the table up to date.
   private static final int SMALL_STORE = 10_000;
 
-  private static final int CATCH_UP_STEPS = 10;
+  private static final int CATCH_UP_STEPS = 2 * SMALL_STORE / Walk.PAGE;
 
   /// The most pages of a peer's pins that one count of last replicas reads.
   private static final int PEER_PAGES_MAX = 100;
@@ -75,6 +78,9 @@ public final class HealthMonitor implements AutoCloseable {
   private final Supplier<Topology> topology;
   private final Clock clock;
 
+  /// Delays the next table after one has failed.
+  private final Interval rebuilds;
+
   private volatile @Nullable TableUpdater updater;
   private volatile boolean enabled = true;
 
@@ -85,10 +91,6 @@ public final class HealthMonitor implements AutoCloseable {
 
   private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
   private long cachedMax = CACHED_MAX;
-  private Supplier<String> history = () -> "";
-  private String followedHistory = "";
-  private Instant discardedAt = Instant.EPOCH;
-  private boolean backingOff;
   private long versionBase;
 
   /// @param counted supplies an immutable set of the peers whose replicas count
@@ -98,17 +100,16 @@ public final class HealthMonitor implements AutoCloseable {
     this.store = store;
     this.counted = counted;
     this.clock = clock;
+    this.rebuilds = new Interval(clock, Duration.ofMinutes(5));
   }
 
   /// Replaces the defaults. Call it before the first step.
   ///
   /// @param directory the location of the temporary file
   /// @param cachedMax the number of healthy pins above which none is cached
-  /// @param history supplies the [history][dev.pinfold.pins.MovablePinStore#history] of the store
-  public synchronized void configure(Path directory, long cachedMax, Supplier<String> history) {
+  public synchronized void configure(Path directory, long cachedMax) {
     this.directory = directory;
     this.cachedMax = cachedMax;
-    this.history = history;
   }
 
   /// Turns counts and lists off. Single pins can still be judged. Call it before the first step.
@@ -138,50 +139,43 @@ public final class HealthMonitor implements AutoCloseable {
 
   /// Does a limited amount of work, and returns whether more is waiting.
   public boolean step() {
-    return step(new Throttle(() -> false));
+    return step(Pacer.unloaded());
   }
 
-  /// Does the work of [#step()], and throttles the part that a change of the peers causes.
-  public synchronized boolean step(Throttle throttle) {
-    if (!enabled) {
+  /// Does the work of [#step()], and paces the part that a change of the peers causes.
+  public synchronized boolean step(Pacer pacer) {
+    if (!enabled || !rebuilds.isDue()) {
       return false;
     }
-    if (backingOff && Duration.between(discardedAt, clock.instant()).abs().compareTo(RETRY) < 0) {
-      return false;
-    }
-    backingOff = false;
     try {
-      return advance(throttle);
+      return advance(pacer);
     } catch (ProblemException e) {
-      if (e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
-        close();
-        return false;
-      }
       if (e.problem().kind() != Problem.Kind.CANCELLED) {
         publishFailure(e.problem().message());
       }
       throw e;
     } catch (RuntimeException | Error e) {
       // Unlike a failed read of the store, this may have left the table inconsistent.
-      backingOff = true;
-      discardedAt = clock.instant();
+      rebuilds.restart();
       close();
       publishFailure(e.toString());
       throw e;
     }
   }
 
-  private boolean advance(Throttle throttle) {
+  private boolean advance(Pacer pacer) {
     Set<String> live = counted.get();
-    String active = history.get();
     TableUpdater running = updater;
-    if (running == null || !active.equals(followedHistory)) {
+    if (running == null) {
       close();
       running = new TableUpdater(store, new HealthTable(directory), cachedMax, clock);
       updater = running;
-      followedHistory = active;
     }
-    boolean more = running.step(counted.get(), topology.get(), throttle);
+    boolean more = running.step(counted.get(), topology.get(), pacer);
+    if (running.isOutdated()) {
+      close();
+      return true;
+    }
     Map<PinHealth, Long> pins = running.isScanned() ? count(running) : Map.of();
     Instant misplacedSince =
         pins.getOrDefault(PinHealth.MISPLACED, 0L) == 0
@@ -241,6 +235,17 @@ public final class HealthMonitor implements AutoCloseable {
             .map(Pin::cid)
             .toList(),
         pins.isEmpty() ? null : pins.getLast().cid());
+  }
+
+  /// Returns the pins with a health other than healthy for a [Walk].
+  public Listing<Cid> listing(PinHealth health) {
+    return (after, max) -> {
+      Page page =
+          counts.of(health) == 0
+              ? new Page(List.of(), null)
+              : list(health, Listing.cid(after), max);
+      return new Listing.Page<>(page.cids(), page.next());
+    };
   }
 
   /// Lists the unavailable pins by the time at which this monitor found them to be unavailable.

@@ -1,22 +1,25 @@
 package dev.pinfold.pins.health;
 
-import dev.pinfold.base.MemoryPool;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
-import dev.pinfold.model.PinDigests;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.assessment.Replicas;
+import dev.pinfold.pins.background.FeedFollower;
+import dev.pinfold.pins.background.KeyRange;
+import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.Pacer;
+import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.health.HealthTable.Row;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Fills a [HealthTable] with one scan, and updates it from the change feed and the state of the
@@ -25,35 +28,26 @@ import org.jspecify.annotations.Nullable;
 /// One thread calls [#step]. A step that fails to read the store can be repeated.
 final class TableUpdater {
 
-  private static final int FEED_PAGE = 2_000;
   private static final int PEER_PAGE = 1_000;
   private static final int LEAVES_PER_STEP = 256;
-
-  /// The share of each second that the scan of a store may use if its pins are not cached.
-  private static final long SCAN_MILLIS = 200;
-
-  private static final int SCAN_PAGE_MIN = 16;
-
-  /// One less than a page of the CQL store, which would otherwise fetch a second page.
-  private static final int SCAN_PAGE_MAX = 499;
 
   private final PinStore store;
   private final HealthTable table;
   private final Clock clock;
   private final long healthyMax;
+  private final Walk<Pin> scan;
+  private final FeedFollower<Pin> follower;
 
-  /// The peers that ceased to count or have changed, each with the position in its pins.
-  private final TreeMap<String, Optional<Cid>> departed = new TreeMap<>();
+  /// The walks through the pins of the peers that ceased to count or have changed.
+  private final TreeMap<String, Walk<Pin>> departed = new TreeMap<>();
+
+  /// A failure of the table, after which it may be inconsistent.
+  private @Nullable RuntimeException damage;
 
   private Set<String> counted = Set.of();
   private Topology topology = Topology.NONE;
-  private long position;
-  private boolean scanning = true;
-  private @Nullable Cid scannedTo;
-  private int scanPage = SCAN_PAGE_MIN;
-  private long scanWindow;
   private boolean needsPass;
-  private boolean rescan;
+  private boolean outdated;
 
   /// Whether a pin without a row has had two replicas in one domain, or one outside its tier.
   private boolean crowded;
@@ -69,8 +63,20 @@ final class TableUpdater {
     this.table = table;
     this.healthyMax = healthyMax;
     this.clock = clock;
-    this.position = store.lastChange();
+    this.scan = new Walk<>(store, Listing.pins(store, KeyRange.ALL), Walk.PAGE, clock);
+    this.follower =
+        new FeedFollower<>(store, KeyRange.ALL, scan, clock)
+            .startAt(store.lastChange())
+            .onGap(() -> outdated = true);
     this.keepsHealthy = store.pinCount() <= healthyMax;
+    if (!keepsHealthy) {
+      scan.limitedBy(new Pacer.Budget(clock));
+    }
+  }
+
+  /// Returns whether changes were missed, so that a new table is needed.
+  boolean isOutdated() {
+    return outdated;
   }
 
   HealthTable table() {
@@ -89,24 +95,28 @@ final class TableUpdater {
   /// Does a limited amount of work, and returns whether more is waiting.
   ///
   /// @param peers the peers whose replicas count now
-  /// @throws dev.pinfold.base.ProblemException `changes_gone` if a new table is needed
-  boolean step(Set<String> peers, Topology next, Throttle throttle) {
+  boolean step(Set<String> peers, Topology next, Pacer pacer) {
     if (!next.equals(topology)) {
       adopt(next);
     }
     if (!peers.equals(counted)) {
       if (!keepsHealthy) {
-        counted.stream()
-            .filter(peer -> !peers.contains(peer))
-            .forEach(peer -> departed.put(peer, Optional.empty()));
+        counted.stream().filter(peer -> !peers.contains(peer)).forEach(this::depart);
       }
       counted = peers;
       needsPass = true;
     }
-    judgeLeaves(throttle);
-    boolean behind = followFeed();
-    listDepartedPeer(throttle);
-    boolean unscanned = scan();
+    judgeLeaves(pacer);
+    boolean behind = follower.follow(this::update);
+    if (outdated) {
+      return true;
+    }
+    listDepartedPeer(pacer);
+    boolean unscanned = follower.scan(pins -> pins.forEach(this::put));
+    scanned = scanned || scan.hasEnded();
+    if (damage != null) {
+      throw damage;
+    }
     if (keepsHealthy && table.count(PinHealth.HEALTHY) > healthyMax) {
       keepsHealthy = false;
       needsPass = true;
@@ -116,10 +126,12 @@ final class TableUpdater {
 
   /// Schedules the pins whose health a change of the topology can affect.
   private void adopt(Topology next) {
-    boolean omitsPins = !keepsHealthy && (scanned || scannedTo != null);
+    boolean omitsPins = !keepsHealthy && (scanned || !scan.position().isEmpty());
     needsPass = true;
     if (omitsPins) {
-      rescan |= !next.classes().equals(topology.classes());
+      if (!next.classes().equals(topology.classes())) {
+        follower.rescan();
+      }
       next.nodes()
           .forEach(
               (peer, node) -> {
@@ -128,9 +140,11 @@ final class TableUpdater {
                     || !old.tags().equals(node.tags())
                     || old.draining() != node.draining()
                     || old.degraded() != node.degraded()) {
-                  departed.put(peer, Optional.empty());
+                  depart(peer);
                   // Another place in a failure domain can improve the spread of such pins.
-                  rescan |= crowded && !node.draining();
+                  if (crowded && !node.draining()) {
+                    follower.rescan();
+                  }
                 }
               });
     }
@@ -138,7 +152,7 @@ final class TableUpdater {
   }
 
   /// A pass ends before the next one starts, so a flapping peer cannot starve the last leaves.
-  private void judgeLeaves(Throttle throttle) {
+  private void judgeLeaves(Pacer pacer) {
     if (nextLeaf < 0 && needsPass) {
       needsPass = false;
       nextLeaf = 0;
@@ -146,14 +160,13 @@ final class TableUpdater {
     for (int i = 0; i < LEAVES_PER_STEP && nextLeaf >= 0; i++) {
       table.updateLeaf(nextLeaf, row -> judge(row.cid(), row.replicas(), row));
       nextLeaf = nextLeaf + 1 < table.leaves() ? nextLeaf + 1 : -1;
-      throttle.pause();
+      pacer.pause();
     }
   }
 
-  private boolean followFeed() {
-    PinStore.Feed feed = store.changes(position, FEED_PAGE);
+  private void update(List<PinStore.PinChange> changes) {
     Map<Cid, PinStore.PinChange> latest = new LinkedHashMap<>();
-    feed.changes().forEach(change -> latest.put(change.cid(), change));
+    changes.forEach(change -> latest.put(change.cid(), change));
     List<Cid> unread = new ArrayList<>();
     for (PinStore.PinChange change : latest.values()) {
       Pin recent = store.recentPin(change);
@@ -170,76 +183,48 @@ final class TableUpdater {
           for (int i = 0; i < cids.size(); i++) {
             Pin pin = pins.get(i);
             if (pin == null) {
-              table.update(cids.get(i), _ -> null);
+              write(cids.get(i), _ -> null);
             } else {
               put(pin);
             }
           }
         });
-    // Commits without a pin also fill a page of the embedded store.
-    boolean full = feed.changes().size() >= FEED_PAGE || feed.last() - position == FEED_PAGE;
-    position = feed.last();
-    return full;
   }
 
-  private void listDepartedPeer(Throttle throttle) {
-    Map.Entry<String, Optional<Cid>> peer = departed.firstEntry();
-    if (peer == null) {
+  private void depart(String peer) {
+    departed.put(
+        peer, new Walk<>(store, Listing.placed(store, KeyRange.ALL, peer), PEER_PAGE, clock));
+  }
+
+  private void listDepartedPeer(Pacer pacer) {
+    if (departed.isEmpty()) {
       return;
     }
-    PinStore.PinPage page =
-        throttle.read(
-            (after, max) -> store.placed(peer.getKey(), PinDigests.allBuckets(), after, max),
-            peer.getValue().orElse(null),
-            PEER_PAGE);
-    for (Pin pin : page.pins()) {
-      put(pin);
-      throttle.pause();
-    }
-    if (page.next() == null) {
-      departed.remove(peer.getKey());
-    } else {
-      departed.put(peer.getKey(), Optional.of(Cid.parse(page.next())));
+    Walk<Pin> walk = departed.firstEntry().getValue().pacedBy(pacer);
+    walk.step(
+        pins -> {
+          for (Pin pin : pins) {
+            put(pin);
+            pacer.pause();
+          }
+        });
+    if (walk.hasEnded()) {
+      departed.pollFirstEntry();
     }
   }
 
-  /// Returns whether the scan should continue at once. A long scan reads one page per step and then
-  /// rests, so that the other background tasks keep their pace.
-  private boolean scan() {
-    if (rescan && !scanning) {
-      rescan = false;
-      scanning = true;
-      scannedTo = null;
+  private void write(Cid cid, UnaryOperator<@Nullable Row> change) {
+    try {
+      table.update(cid, change);
+    } catch (RuntimeException e) {
+      damage = e;
+      throw e;
     }
-    long now = clock.millis();
-    if (Math.abs(now - scanWindow) >= 1_000) {
-      scanWindow = now;
-    }
-    if (!keepsHealthy && now - scanWindow >= SCAN_MILLIS) {
-      return false;
-    }
-    for (int read = 0; scanning && read < (keepsHealthy ? FEED_PAGE : 1); ) {
-      List<Pin> pins = store.page(scannedTo, scanPage);
-      int largest = 1;
-      for (Pin pin : pins) {
-        put(pin);
-        scannedTo = pin.cid();
-        largest = Math.max(largest, pin.heapBytes());
-      }
-      read += pins.size();
-      scanning = pins.size() == scanPage;
-      if (!scanning) {
-        scanned = true;
-      }
-      // The scan is in hash order, so one page predicts the size of the next.
-      scanPage = Math.clamp(MemoryPool.batchBytes() / largest, SCAN_PAGE_MIN, SCAN_PAGE_MAX);
-    }
-    return scanning;
   }
 
   private void put(Pin pin) {
     Replicas replicas = StorageHistory.replicasOf(pin, store).withoutTimes();
-    table.update(pin.cid(), before -> judge(pin.cid(), replicas, before));
+    write(pin.cid(), before -> judge(pin.cid(), replicas, before));
   }
 
   private @Nullable Row judge(Cid cid, Replicas replicas, @Nullable Row before) {

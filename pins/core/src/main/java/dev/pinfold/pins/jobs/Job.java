@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param exact false if counting stopped before `total` was complete
 /// @param restore the id of the store's last restore when the job started, or an empty string
 /// @param updated when the job last changed
-/// @param runner the server that holds the job's lease
+/// @param runner the server that has last changed the job
 /// @param reason why the job failed or the server stopped it, or null
 public record Job(
     String id,

@@ -11,7 +11,10 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
-import dev.pinfold.pins.requests.StoreFailures;
+import dev.pinfold.pins.background.KeyRange;
+import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.StoreFailures;
+import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.RequestSearch;
@@ -113,14 +116,15 @@ final class JobPage {
   }
 
   private @Nullable String failing(@Nullable String peer, @Nullable String cursor) {
-    PinStore.PinPage page =
-        peer == null
-            ? services.store().unsettled(FAILED, PINS, cursor)
-            : services.store().unsettled(peer, FAILED, PINS, cursor);
-    List<Cid> cids = page.pins().stream().map(Pin::cid).toList();
+    PinStore store = services.store();
+    Walk<Pin> walk =
+        new Walk<>(
+                store, Listing.unsettled(store, KeyRange.ALL, peer, FAILED), PINS, services.clock())
+            .resume(Objects.requireNonNullElse(cursor, ""));
+    List<Cid> cids = walk.next().stream().map(Pin::cid).toList();
     count(cids, services.pins().recover(cids, peer));
     // What fails again comes back to this list.
-    return job.progress().seen() >= job.total() ? null : page.next();
+    return job.progress().seen() >= job.total() || walk.hasEnded() ? null : walk.position();
   }
 
   private void touch(List<PinRequest> requests) {

@@ -1,16 +1,16 @@
 package dev.pinfold.pins.jobs;
 
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.base.Seldom;
-import dev.pinfold.base.Threads;
 import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.background.Lease;
+import dev.pinfold.pins.background.StoreFailures;
 import dev.pinfold.pins.records.RecordKind;
-import dev.pinfold.pins.requests.StoreFailures;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.state.StateJson;
@@ -21,9 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class Jobs implements AutoCloseable {
 
-  private static final System.Logger LOG = System.getLogger(Jobs.class.getName());
   private static final int COUNT_MAX = 100_000;
 
   /// Running jobs of one owner, and of all operators.
@@ -58,16 +54,15 @@ public final class Jobs implements AutoCloseable {
   private final Registry registry;
   private final Clock clock;
   private final String runner = UUID.randomUUID().toString();
-  private final Seldom seldom = new Seldom();
-  private final Semaphore news = new Semaphore(0);
-  private final Thread thread =
-      Thread.ofPlatform().name("jobs").daemon().unstarted(Threads.restarting(this::run));
-  private volatile boolean closed;
+  private final Lease<Lease.Plain> lease;
+  private final PeriodicTask task =
+      new PeriodicTask("jobs", () -> round() ? Duration.ZERO : LOOK_EVERY, LOOK_EVERY);
 
   public Jobs(Services services) {
     this.services = services;
     this.registry = services.registry();
     this.clock = services.clock();
+    this.lease = Lease.of(registry, "jobs", clock, LEASE);
   }
 
   /// Counts what a job would touch; of [Order.Failing] the placements, of which a pin may have
@@ -121,7 +116,7 @@ public final class Jobs implements AutoCloseable {
       }
       RecordKind.JOBS.put(registry, id, StateJson.write(job));
     }
-    news.release();
+    task.wake();
     return job;
   }
 
@@ -189,52 +184,31 @@ public final class Jobs implements AutoCloseable {
 
   /// Runs jobs on a thread of their own: a search may take longer than housekeeping can wait.
   public void start() {
-    thread.start();
-  }
-
-  private void run() {
-    try {
-      while (!closed) {
-        if (!attempt(this::round)
-            && news.tryAcquire(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
-          news.drainPermits();
-        }
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    task.start();
   }
 
   /// Does a page of each job.
   ///
   /// @return whether there may be more to do at once
   public boolean round() {
-    boolean more = false;
-    for (Job job : all()) {
-      more |= job.isRunning() && !closed && attempt(() -> step(job));
-    }
-    return more;
-  }
-
-  private boolean attempt(BooleanSupplier work) {
-    try {
-      return work.getAsBoolean();
-    } catch (RuntimeException e) {
-      seldom.say(
-          e.getClass().getName(),
-          more ->
-              LOG.log(
-                  System.Logger.Level.WARNING, "a job step failed and will be retried" + more, e));
+    List<Job> running = all().stream().filter(Job::isRunning).toList();
+    if (running.isEmpty()) {
+      lease.release();
       return false;
     }
+    boolean more = false;
+    for (Job job : running) {
+      more |=
+          !task.isStopped()
+              && lease.claim() != Lease.Claim.DENIED
+              && PeriodicTask.attempt("the job " + job.id(), () -> step(job));
+    }
+    return more;
   }
 
   private boolean step(Job job) {
     if (!job.restore().equals(restore())) {
       return fail(job, "the store was restored from a backup after the job started");
-    }
-    if (!job.runner().equals(runner)) {
-      return takeOver(job);
     }
     if (hasLostToken(job)) {
       String reason = "the token that started the job was revoked or has expired";
@@ -270,14 +244,6 @@ public final class Jobs implements AutoCloseable {
     return true;
   }
 
-  private boolean takeOver(Job job) {
-    if (Duration.between(job.updated(), clock.instant()).abs().compareTo(LEASE) < 0) {
-      return false;
-    }
-    update(job, now -> now.equals(job) ? now.with(now.progress(), runner, clock.instant()) : now);
-    return true;
-  }
-
   private boolean fail(Job job, String reason) {
     update(job, now -> now.ended(Job.State.FAILED, reason, clock.instant()));
     return false;
@@ -285,8 +251,6 @@ public final class Jobs implements AutoCloseable {
 
   @Override
   public void close() {
-    closed = true;
-    news.release();
-    Threads.join(thread);
+    task.finish();
   }
 }

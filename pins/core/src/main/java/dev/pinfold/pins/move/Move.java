@@ -300,6 +300,7 @@ public final class Move implements AutoCloseable {
     lock.lock();
     try {
       require(when);
+      RecordKind.clearOmitted(comes.registry());
       // There is a record per pin, so reads from now until the switch are not copied.
       bringRecords(
           List.of(RecordKind.PIN_ACCESS.storedName()), leaves.registry(), comes.registry());

@@ -115,14 +115,13 @@ public final class ModeChanges {
 
   Drain drain(String peer, @Nullable SweepRecord record, FleetState now) {
     PeerModes.Setting setting = now.setting(peer);
-    SweepRecord.Pass result = record == null ? null : record.result;
+    SweepRecord.Pass result = record == null ? null : record.result();
 
     DrainState state = DrainState.COPYING;
     if (result != null && isCurrent(result, peer, now)) {
-      if (result.obstacles.isEmpty()) {
-        state = result.keepers == 0 ? DrainState.COPYING : DrainState.SAFE;
-      } else if (!result.obstacles.containsKey(Obstacle.Reason.SLOW)
-          && result.fleet == now.fingerprint()) {
+      if (result.blocked().isEmpty()) {
+        state = result.keepers() == 0 ? DrainState.COPYING : DrainState.SAFE;
+      } else if (!result.has(Obstacle.Reason.SLOW) && result.fleet() == now.fingerprint()) {
         state = DrainState.BLOCKED;
       }
     }
@@ -147,7 +146,7 @@ public final class ModeChanges {
   /// Returns whether a pass still describes a drain: no other holder has failed, restarted or begun
   /// to drain, and the peer has neither gained a replica nor begun to release one.
   boolean isCurrent(SweepRecord.Pass pass, String peer, FleetState state) {
-    return pass.keepers == keepers(peer, state) && exposure(peer).isWithin(pass.exposure);
+    return pass.keepers() == keepers(peer, state) && exposure(peer).isWithin(pass.exposure());
   }
 
   /// Returns the [FleetState#keepers], or 0 while another server may still allocate to the peer.

@@ -2,7 +2,6 @@ package dev.pinfold.pins.reconcile;
 
 import dev.pinfold.model.Pin;
 import java.util.Locale;
-import java.util.Map;
 
 /// A group of pins that cannot proceed for one reason.
 ///
@@ -37,9 +36,5 @@ public record Obstacle(Reason reason, long pins, String example) {
 
   static Obstacle of(Reason reason, Pin pin, String details) {
     return new Obstacle(reason, 1, pin.cid() + (details.isEmpty() ? "" : " (" + details + ")"));
-  }
-
-  void addTo(Map<Reason, Obstacle> sums) {
-    sums.merge(reason, this, (old, _) -> new Obstacle(reason, old.pins + pins, old.example));
   }
 }

@@ -34,12 +34,9 @@ final class RebalanceMoves implements MoveFinder.Sink {
 
   private record Assignment(Command command, String to) {}
 
-  private final Sweep.Context context;
+  private final ReconcilerContext context;
   private final Map<Cid, Move> pending = new LinkedHashMap<>();
   private final List<Assignment> batch = new ArrayList<>();
-
-  /// The pins whose moves have failed permanently. They are not tried again in this run.
-  private final Set<Cid> abandoned;
 
   /// The bytes of the copies that each peer will retry, which its counters omit.
   private final Map<String, Long> failedBytes = new HashMap<>();
@@ -61,8 +58,7 @@ final class RebalanceMoves implements MoveFinder.Sink {
   boolean found;
 
   /// Continues the moves that are in flight, for example from before a failover.
-  RebalanceMoves(Sweep.Context context, Set<Cid> abandoned, FleetState state) {
-    this.abandoned = abandoned;
+  RebalanceMoves(ReconcilerContext context, FleetState state) {
     this.context = context;
     this.state = state;
     context.transfers().adopt(state);
@@ -129,11 +125,13 @@ final class RebalanceMoves implements MoveFinder.Sink {
       } else if (!pin.allocations().contains(move.from())) {
         finishedPins++;
         finishedBytes += move.bytes();
-      } else if (abandoned.size() < PENDING_MAX) {
-        abandoned.add(pin.cid());
+      } else {
+        // The target is no longer known, and a continuous rebalance would repeat the move at once.
+        context.pins().moveFailed(pin.cid(), "");
       }
     }
     ended.forEach(pending::remove);
+    context.pins().refresh(current);
   }
 
   /// Starts one batch of moves.
@@ -171,7 +169,7 @@ final class RebalanceMoves implements MoveFinder.Sink {
   }
 
   private boolean isBatchFull() {
-    return batch.size() >= Sweep.COPIES_PER_STEP
+    return batch.size() >= PinVisitor.COPIES_PER_STEP
         || batch.stream().map(Assignment::to).distinct().count()
             >= context.pacer().targetsPerStep();
   }
@@ -185,7 +183,7 @@ final class RebalanceMoves implements MoveFinder.Sink {
 
   @Override
   public boolean isMoving(Cid cid) {
-    return pending.containsKey(cid) || abandoned.contains(cid);
+    return pending.containsKey(cid) || context.pins().isBackingOff(cid);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.pinfold.pins.reconcile;
 
+import dev.pinfold.base.Interval;
+import dev.pinfold.base.SteadyClock;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Registry;
@@ -8,11 +10,10 @@ import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.records.RecordKind;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 public final class Rebalancer {
 
   private static final String ID = "rebalance";
-  private static final Duration TICK = Duration.ofMillis(900);
 
   /// New pins outdate the model of the peers.
   private static final Duration MODEL_AGE_MAX = Duration.ofSeconds(30);
@@ -41,20 +41,16 @@ public final class Rebalancer {
   /// @param exact false if the numbers are extrapolated, and `after` is only partly balanced
   public record Plan(long pins, long bytes, boolean exact, Balance before, Balance after) {}
 
-  private final Sweep.Context context;
+  private final ReconcilerContext context;
   private final Registry registry;
   private final Runnable wake;
-
-  /// The pins whose moves have failed since the last command. A continuous rebalance would
-  /// otherwise repeat them in each search.
-  private final Set<Cid> abandoned = new HashSet<>();
+  private final InstantSource timer;
+  private final Interval ticks;
+  private final Interval measurements;
 
   private volatile Rebalance job = Rebalance.decode(null);
   private @Nullable RebalanceMoves moves;
   private @Nullable MoveFinder finder;
-
-  private Instant ticked = Instant.EPOCH;
-  private Instant measured = Instant.EPOCH;
 
   /// The time since which pins have been under-replicated without an outage, or null.
   private @Nullable Instant lackingSince;
@@ -65,10 +61,13 @@ public final class Rebalancer {
   private int settledFleet;
   private long settledVisits;
 
-  Rebalancer(Sweep.Context context, Registry registry, Runnable wake) {
+  Rebalancer(ReconcilerContext context, Registry registry, Runnable wake) {
     this.context = context;
     this.registry = registry;
     this.wake = wake;
+    this.timer = SteadyClock.timer(context.clock());
+    this.ticks = new Interval(context.clock(), Duration.ofMillis(900));
+    this.measurements = new Interval(context.clock(), MODEL_AGE_MAX);
   }
 
   /// Reads the state of the last rebalance.
@@ -160,8 +159,8 @@ public final class Rebalancer {
   boolean isDue(FleetState state) {
     Rebalance stored = status();
     if (!stored.run().equals(job.run())) {
-      abandoned.clear();
-      ticked = Instant.EPOCH;
+      context.pins().forgetFailedMoves();
+      ticks.expire();
       finder = null;
     }
     job = stored;
@@ -171,8 +170,7 @@ public final class Rebalancer {
     discardMemory();
     Duration rest = MODEL_AGE_MAX.plusMillis(10 * settledVisits);
     if (!stored.continuous()
-        || (settledFleet == state.fingerprint()
-            && !Reconciler.hasElapsed(rest, settled, state.now()))) {
+        || (settledFleet == state.fingerprint() && timer.instant().isBefore(settled.plus(rest)))) {
       return false;
     }
     settle(state, settledVisits);
@@ -180,21 +178,20 @@ public final class Rebalancer {
   }
 
   private void settle(FleetState state, long visits) {
-    settled = state.now();
+    settled = timer.instant();
     settledFleet = state.fingerprint();
     settledVisits = visits;
   }
 
   /// @param repairing whether a repair or a drain is running
   Reconciler.Step step(FleetState state, boolean repairing) {
-    boolean tick = moves == null || Reconciler.hasElapsed(TICK, ticked, state.now());
+    boolean tick = ticks.take() || moves == null;
     if (moves == null) {
       context.fleet().refresh();
-      moves = new RebalanceMoves(context, abandoned, state);
+      moves = new RebalanceMoves(context, state);
     }
     RebalanceMoves current = moves;
     if (tick) {
-      ticked = state.now();
       tick(current, state, repairing);
     }
     MoveFinder search = finder;
@@ -224,11 +221,10 @@ public final class Rebalancer {
     } else if (search == null || search.isExhausted()) {
       finder = new MoveFinder(context.store());
       current.found = false;
-      measured = Instant.EPOCH;
+      measurements.expire();
     }
-    if (Reconciler.hasElapsed(MODEL_AGE_MAX, measured, state.now())) {
+    if (measurements.take()) {
       current.remeasure();
-      measured = state.now();
     }
 
     long remaining =
@@ -267,10 +263,10 @@ public final class Rebalancer {
         }
       }
     }
-    lackingSince = lacking ? Objects.requireNonNullElse(lackingSince, state.now()) : null;
+    lackingSince = lacking ? Objects.requireNonNullElse(lackingSince, timer.instant()) : null;
     // The missing replicas may be waiting for the space that the rebalance frees.
     if (lackingSince != null
-        && !Reconciler.hasElapsed(REPAIR_WAIT, lackingSince, state.now())
+        && timer.instant().isBefore(lackingSince.plus(REPAIR_WAIT))
         && !state.isShortOfSpace()) {
       return "pins are under-replicated; waiting up to "
           + REPAIR_WAIT.toMinutes()

@@ -1,27 +1,33 @@
 package dev.pinfold.pins.reconcile;
 
+import dev.pinfold.base.PeriodicTask;
+import dev.pinfold.base.SteadyClock;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.background.Lease;
+import dev.pinfold.pins.background.Pacer;
 import dev.pinfold.pins.health.HealthMonitor;
-import dev.pinfold.pins.health.Throttle;
+import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/// Runs the sweeps and the rebalance, most urgent work first. Work that waits for a transfer window
-/// lets other work pass. A sweep whose pins cannot proceed is parked until the fleet changes.
+/// Runs the sweeps, the queue of pins that they fill, and the rebalance. A sweep whose remaining
+/// pins
+/// cannot proceed is parked until the fleet changes.
 ///
 /// Thread-safe. It starts no thread, and makes progress only in [#step].
 public final class Reconciler {
@@ -29,8 +35,11 @@ public final class Reconciler {
   /// A page of a scan takes about as long as this many steps of a rebalance.
   private static final int REBALANCE_STEPS_PER_PAGE = 8;
 
-  /// Limits the pages in memory.
-  private static final int WAITING_MAX = 32;
+  /// The most sweeps that select pins at a time, which limits the queue.
+  private static final int SELECTING_MAX = 32;
+
+  /// Limits the delay of the other tasks on the same thread.
+  private static final long REST_NANOS_MAX = Duration.ofMillis(50).toNanos();
 
   /// The result of one step.
   public enum Step {
@@ -63,17 +72,22 @@ public final class Reconciler {
   private final Transfers transfers;
   private final ModeChanges modes;
   private final Rebalancer rebalancer;
-  private final ReconcilerLease lease;
-  private final Sweep.Context context;
-  private final Map<SweepId, Sweep> running = new HashMap<>();
-  private final Semaphore wakeUp = new Semaphore(0);
+  private final Lease<Lease.Plain> lease;
+  private final ReconcilerContext context;
+  private final PinVisitor visitor;
+  private final InstantSource timer;
+  private final Map<SweepId, Sweep> running = new LinkedHashMap<>();
   private final Pacer pacer;
 
   /// The steps in which the rebalance has started copies since a scan last had its turn.
   private int rebalanceSteps;
 
+  /// The timeline to which the state in memory belongs; null before the first step.
+  private @Nullable String timeline;
+
+  private volatile long restNanos;
+  private volatile Runnable onWake = () -> {};
   private volatile boolean repairing;
-  private volatile boolean switched;
   private volatile boolean confirming;
   private volatile int pending;
   private volatile List<ModeChanges.Drain> drains = List.of();
@@ -85,30 +99,33 @@ public final class Reconciler {
       Arrivals arrivals,
       HealthMonitor health,
       Registry registry,
-      Fleet fleet) {
+      Fleet fleet,
+      Pacer pacer,
+      InstantSource clock) {
     this.fleet = fleet;
+    this.pacer = pacer;
+    this.timer = SteadyClock.timer(clock);
     this.queue = new SweepQueue(registry, fleet);
     this.triggers = new SweepTriggers(store, registry, fleet, queue);
-    this.transfers = new Transfers(store, fleet);
+    this.transfers = new Transfers(store, fleet, timer);
     this.modes =
         new ModeChanges(store, new PendingUploads(store, registry), fleet, queue, this::wake);
-    this.pacer = new Pacer(writer::requestNanos, System.nanoTime());
     this.context =
-        new Sweep.Context(
+        new ReconcilerContext(
             store,
             health,
             writer,
             arrivals,
             fleet,
             queue,
+            new PinQueue(timer),
             transfers,
             modes,
             pacer,
-            new Throttle(pacer::isLoaded),
-            new FailedMoves());
+            clock);
+    this.visitor = new PinVisitor(context);
     this.rebalancer = new Rebalancer(context, registry, this::wake);
-    this.lease =
-        new ReconcilerLease(registry, "holder", Duration.ofSeconds(6), this::discardMemory);
+    this.lease = Lease.of(registry, "holder", clock, Duration.ofSeconds(6)).preempt();
   }
 
   public SweepTriggers triggers() {
@@ -145,11 +162,6 @@ public final class Reconciler {
         fleet.limits());
   }
 
-  /// Restarts all sweeps, because the new store lists a peer's pins in another order.
-  public void storeSwitched() {
-    switched = true;
-  }
-
   /// Frees the window of a fetch that has ended.
   public void reported(String peer, Cid cid) {
     if (transfers.reported(peer, cid)) {
@@ -159,7 +171,7 @@ public final class Reconciler {
 
   /// Records a failed fetch after which its pin has released the peer.
   public void moveFailed(String peer, Cid cid) {
-    context.failedMoves().add(cid, peer, fleet.now());
+    context.pins().moveFailed(cid, peer);
   }
 
   /// Lets a drain that waits for a peer's sync continue.
@@ -169,51 +181,48 @@ public final class Reconciler {
     }
   }
 
-  /// Ends the current or next call of [#await].
-  public void wake() {
-    if (wakeUp.availablePermits() == 0) {
-      wakeUp.release();
-    }
+  /// Sets the action that requests an early step.
+  public void onWake(Runnable action) {
+    onWake = action;
   }
 
-  /// Waits until a step may find new work, and returns false after the timeout.
-  public boolean await(Duration timeout) throws InterruptedException {
-    return timeout.isPositive()
-        ? wakeUp.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)
-        : wakeUp.tryAcquire();
+  private void wake() {
+    onWake.run();
   }
 
   /// Does a limited amount of work, rests in proportion to it, and returns whether more is ready.
   public boolean step() {
-    long rest = pacer.takeRest();
-    if (rest > 0) {
-      LockSupport.parkNanos(rest);
-      return true;
+    boolean more = true;
+    if (restNanos == 0) {
+      long start = System.nanoTime();
+      Step step = advance();
+      Pacer.Work work =
+          switch (step) {
+            // Each finished copy causes a step, even if no window has opened.
+            case IDLE -> transfers.count() > 0 ? Pacer.Work.SCAN : Pacer.Work.URGENT;
+            case SCANNED -> Pacer.Work.SCAN;
+            case COPIED -> repairing ? Pacer.Work.REPAIR : Pacer.Work.MOVE;
+            case BUSY -> Pacer.Work.URGENT;
+          };
+      restNanos = pacer.restAfter(work, start, System.nanoTime()).toNanos();
+      more = step != Step.IDLE;
     }
-    long start = System.nanoTime();
-    Step step = advance();
-    // Each finished copy causes a step, even if no window has opened.
-    Step paced = step == Step.IDLE && transfers.count() > 0 ? Step.SCANNED : step;
-    pacer.record(paced, repairing, start, System.nanoTime());
-    LockSupport.parkNanos(pacer.takeRest());
-    return step != Step.IDLE;
-  }
-
-  /// Runs a step of the health counts at the pace of the sweeps, and returns whether more is ready.
-  public boolean countHealth() {
-    return context.health().step(new Throttle(pacer::isLoaded));
+    long slice = Math.min(REST_NANOS_MAX, restNanos);
+    restNanos -= slice;
+    LockSupport.parkNanos(slice);
+    return more;
   }
 
   /// Does the work of [#step] without resting.
   public synchronized Step advance() {
-    lease.start();
-    if (switched) {
-      queue.all().forEach((id, record) -> queue.begin(id, record.cids));
+    String current = context.store().history();
+    if (!current.equals(timeline)) {
+      lease.observe();
       discardMemory();
-      switched = false;
+      timeline = current;
     }
     triggers.checkScans();
-    triggers.checkMisplaced(context.health().counts().misplacedSince(), context.failedMoves());
+    triggers.checkMisplaced(context.health().counts().of(PinHealth.MISPLACED) > 0, timer.instant());
     Map<SweepId, SweepRecord> all = queue.all();
     if (queue.mergeJoined(all)) {
       all = queue.all();
@@ -221,81 +230,86 @@ public final class Reconciler {
     FleetState state = fleet.state();
     transfers.refresh(state);
     List<Map.Entry<SweepId, SweepRecord>> ready = select(all, state);
+    context.pins().refresh(state);
     boolean rebalancing = rebalancer.isDue(state);
-    if (ready.isEmpty() && !rebalancing) {
+    if (ready.isEmpty() && !rebalancing && !context.pins().hasWork()) {
       return Step.IDLE;
     }
-    if (!lease.acquire(state.now())) {
+    Lease.Claim claim = lease.claim();
+    if (claim != Lease.Claim.KEPT) {
       discardMemory();
+    }
+    if (claim == Lease.Claim.DENIED) {
+      context.pins().cancelVisits();
       return Step.IDLE;
     }
-
     boolean skipScans = rebalancing && rebalanceSteps > 0;
-    Step swept =
-        sweep(
-            ready.stream()
-                .filter(each -> !skipScans || !each.getKey().isScan() || each.getKey().isUrgent())
-                .toList());
-    repairing = ready.stream().anyMatch(each -> rank(each) == 0 && each.getValue().result == null);
+    repairing =
+        ready.stream().anyMatch(each -> rank(each) == 0 && each.getValue().result() == null);
+    Step swept = sweep(ready, skipScans);
     Step balanced = rebalancing ? rebalancer.step(fleet.state(), repairing) : Step.IDLE;
     rebalanceSteps = balanced == Step.COPIED ? (rebalanceSteps + 1) % REBALANCE_STEPS_PER_PAGE : 0;
     return Collections.max(List.of(swept, balanced, skipScans ? Step.SCANNED : Step.IDLE));
   }
 
   private void discardMemory() {
-    running.clear();
+    List.copyOf(running.keySet()).forEach(this::unload);
     transfers.clear();
     rebalancer.discardMemory();
+  }
+
+  private void unload(SweepId id) {
+    Sweep sweep = running.remove(id);
+    if (sweep != null) {
+      context.pins().drop(sweep);
+    }
   }
 
   /// Returns the sweeps that have work, in order, and publishes the totals.
   private List<Map.Entry<SweepId, SweepRecord>> select(
       Map<SweepId, SweepRecord> all, FleetState state) {
-    running
-        .entrySet()
-        .removeIf(
-            each -> {
-              SweepRecord stored = all.get(each.getKey());
-              return stored == null || !stored.run.equals(each.getValue().record().run);
-            });
-    running.forEach(
-        (id, sweep) -> {
-          if (sweep.isLoaded()) {
-            all.put(id, sweep.record());
-          }
-        });
-    all.forEach(this::lowerExposure);
+    for (Sweep sweep : List.copyOf(running.values())) {
+      SweepRecord stored = all.get(sweep.id);
+      if (stored == null || !stored.run().equals(sweep.run())) {
+        unload(sweep.id);
+      }
+    }
+    all.replaceAll(this::lowerExposure);
     List<Map.Entry<SweepId, SweepRecord>> ready =
         all.entrySet().stream()
             .filter(each -> isReady(each.getKey(), each.getValue(), state))
             .sorted(
                 Comparator.comparingInt(Reconciler::rank)
                     .thenComparingInt(
-                        each -> Math.max(Urgency.LAST_REPLICA, each.getValue().level)))
+                        each -> Math.max(Urgency.LAST_REPLICA, each.getValue().level())))
             .toList();
-    Map<Obstacle.Reason, Obstacle> sums = new EnumMap<>(Obstacle.Reason.class);
-    all.values().forEach(record -> record.obstacles().forEach(each -> each.addTo(sums)));
-    obstacles = List.copyOf(sums.values());
+    Map<String, SweepRecord.Blocked> sums = new HashMap<>();
+    all.values()
+        .forEach(record -> record.obstacles().forEach(each -> SweepRecord.Blocked.add(sums, each)));
+    obstacles = SweepRecord.Blocked.list(sums);
     pending = ready.size();
     drains =
         all.entrySet().stream()
             .filter(each -> each.getKey().isDrain() && state.isDraining(each.getKey().target()))
             .map(each -> modes.drain(each.getKey().target(), each.getValue(), state))
             .toList();
-    confirming = ready.stream().anyMatch(each -> each.getValue().level == Urgency.CONFIRMATION);
+    confirming = ready.stream().anyMatch(each -> each.getValue().level() == Urgency.CONFIRMATION);
     return ready;
   }
 
   /// Records the unpins of a parked drain, which would otherwise hide later changes of its pins.
-  private void lowerExposure(SweepId id, SweepRecord record) {
-    SweepRecord.Pass result = record.result;
-    if (id.isDrain() && record.parked && result != null) {
-      Exposure now = modes.exposure(id.target());
-      if (now.isWithin(result.exposure) && !now.equals(result.exposure)) {
-        result.exposure = now;
-        context.queue().save(id, record);
-      }
+  private SweepRecord lowerExposure(SweepId id, SweepRecord record) {
+    SweepRecord.Pass result = record.result();
+    if (!id.isDrain() || !record.parked() || result == null) {
+      return record;
     }
+    Exposure now = modes.exposure(id.target());
+    if (!now.isWithin(result.exposure()) || now.equals(result.exposure())) {
+      return record;
+    }
+    SweepRecord lowered = record.withResult(result.with(now));
+    queue.save(id, lowered);
+    return lowered;
   }
 
   /// Repairs and drains wait neither for routine visits nor for a scan of all pins.
@@ -307,57 +321,78 @@ public final class Reconciler {
   }
 
   private boolean isReady(SweepId id, SweepRecord record, FleetState state) {
-    SweepRecord.Pass result = record.result;
-    return !record.parked
+    SweepRecord.Pass result = record.result();
+    return !record.parked()
         || result == null
-        || result.fleet != state.fingerprint()
+        || result.fleet() != state.fingerprint()
         || (id.isDrain() && !modes.isCurrent(result, id.target(), state))
-        || hasElapsed(retryDelay(id, result), result.ended, state.now());
+        || hasElapsed(retryDelay(id, result), result.ended(), state.now());
   }
 
   /// A change of a pin can also remove its obstacle. The delay grows with the cost of a pass.
   private Duration retryDelay(SweepId id, SweepRecord.Pass result) {
-    if (result.obstacles.containsKey(Obstacle.Reason.SLOW)) {
+    if (result.has(Obstacle.Reason.SLOW)) {
       // Most of the pins that a drain has visited have left its peer since.
       long pins =
           id.isDrain()
               ? context.store().placementCounts(id.target()).values().stream()
                   .mapToLong(Long::longValue)
                   .sum()
-              : result.visited;
+              : result.visited();
       return Duration.ofSeconds(3).plusMillis(pins);
     }
-    return Duration.ofSeconds(id.isDrain() && !result.obstacles.isEmpty() ? 20 : 600)
-        .plusMillis(10 * result.visited);
+    return Duration.ofSeconds(id.isDrain() && !result.blocked().isEmpty() ? 20 : 600)
+        .plusMillis(10 * result.visited());
   }
 
-  /// Continues the first sweep that does not have to wait.
-  private Step sweep(List<Map.Entry<SweepId, SweepRecord>> ready) {
-    ready.stream().skip(WAITING_MAX).map(Map.Entry::getKey).forEach(running::remove);
-    for (int i = 0; i < Math.min(ready.size(), WAITING_MAX); i++) {
-      SweepId id = ready.get(i).getKey();
-      // After an exception, the sweep resumes from its stored record.
-      Sweep sweep = running.remove(id);
-      if (sweep == null) {
-        // Another server may have started the sweep for a change that this one has not read yet.
-        fleet.refresh();
-        SweepRecord stored = queue.get(id);
-        if (stored == null) {
-          continue;
-        }
-        sweep = new Sweep(id, stored, context);
-      }
-      Step step = sweep.step(fleet.state());
-      running.put(id, sweep);
-      if (step != Step.IDLE) {
-        boolean hurry =
-            ready.stream()
-                .skip(i)
-                .anyMatch(each -> each.getKey().isUrgent() && each.getValue().result == null);
-        return step == Step.SCANNED && hurry ? Step.BUSY : step;
-      }
+  /// Selects one page, and visits the queue. A routine sweep selects only while the queue is idle.
+  private Step sweep(List<Map.Entry<SweepId, SweepRecord>> ready, boolean skipScans) {
+    ready.stream().skip(SELECTING_MAX).map(Map.Entry::getKey).forEach(this::unload);
+    Map<Boolean, List<SweepId>> byUrgency =
+        ready.stream()
+            .limit(SELECTING_MAX)
+            .filter(each -> !skipScans || rank(each) < 2 || each.getKey().isUrgent())
+            .collect(
+                Collectors.partitioningBy(
+                    each -> rank(each) == 0,
+                    Collectors.mapping(Map.Entry::getKey, Collectors.toList())));
+    boolean selected = selectPage(byUrgency.getOrDefault(true, List.of()));
+    Step step = visitor.step(fleet.state());
+    if (!selected && step == Step.IDLE && selectPage(byUrgency.getOrDefault(false, List.of()))) {
+      selected = true;
+      step = visitor.step(fleet.state());
     }
-    return Step.IDLE;
+    for (Sweep sweep : running.values()) {
+      selected |= sweep.settle(fleet.state());
+    }
+    if (step.compareTo(Step.SCANNED) > 0 || (step == Step.IDLE && !selected)) {
+      return step;
+    }
+    return ready.stream()
+            .anyMatch(each -> each.getKey().isUrgent() && each.getValue().result() == null)
+        ? Step.BUSY
+        : Step.SCANNED;
+  }
+
+  /// Continues the first sweep that does not have to wait, and returns whether there was one.
+  private boolean selectPage(List<SweepId> ids) {
+    return ids.stream()
+        .anyMatch(id -> PeriodicTask.attempt("the sweep " + id.stored(), () -> selectPage(id)));
+  }
+
+  private boolean selectPage(SweepId id) {
+    Sweep sweep = running.get(id);
+    if (sweep == null) {
+      // Another server may have started the sweep for a change that this one has not read yet.
+      fleet.refresh();
+      SweepRecord stored = queue.get(id);
+      if (stored == null) {
+        return false;
+      }
+      sweep = new Sweep(id, stored, context);
+      running.put(id, sweep);
+    }
+    return sweep.select(fleet.state());
   }
 
   /// Also returns true if `start` was recorded by a clock that was ahead by that much.

@@ -1,359 +1,244 @@
 package dev.pinfold.pins.reconcile;
 
-import dev.pinfold.base.ErrorCodes;
-import dev.pinfold.base.Problem;
-import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
-import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
-import dev.pinfold.pins.assessment.Assessment;
-import dev.pinfold.pins.assessment.ReplicaCheck;
-import dev.pinfold.pins.assessment.Standing;
-import dev.pinfold.pins.health.HealthMonitor;
-import dev.pinfold.pins.health.Throttle;
-import dev.pinfold.pins.requests.StoreFailures;
-import dev.pinfold.pins.work.Arrivals;
-import dev.pinfold.pins.work.PinWriter;
-import java.time.Duration;
+import dev.pinfold.pins.background.StoreFailures;
+import dev.pinfold.pins.background.Walk;
+import dev.pinfold.pins.reconcile.PinQueue.Entry;
+import dev.pinfold.pins.reconcile.SweepRecord.Blocked;
+import dev.pinfold.pins.reconcile.SweepRecord.Pass;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Deque;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A running sweep. It makes one pass over its pins for each [Urgency] that has work. A pass waits
-/// at its page until the pins of its level have started. Less urgent pins start only if a window is
-/// half empty, so the first repairs never wait for a whole pass.
+/// A running sweep. It selects pins for the [PinQueue], and ends when none of them is left there.
 ///
-/// The cursor is stored after each page. Repeating a page has no further effect. Not thread-safe.
+/// If the queue is full, the sweep waits only for the pins up to its *level* of [Urgency]. It skips
+/// the others, so that the most urgent pins are found first, and makes another pass for them.
+///
+/// Not thread-safe.
 final class Sweep {
 
-  /// Keeps the commits short, because requests wait behind them.
-  static final int COPIES_PER_STEP = 64;
+  final SweepId id;
 
-  /// Between reviews of the whole page, a step ends after this many pins that have to wait.
-  private static final int MISSES_MAX = 32;
+  private final ReconcilerContext context;
+  private final Walk<Pin> walk;
 
-  private static final Duration REVIEW = Duration.ofMillis(900);
+  /// The sweep's pins in the queue, each with its obstacle or null.
+  private final Map<Entry, @Nullable Obstacle> open = new LinkedHashMap<>();
 
-  /// The objects that all sweeps share.
-  record Context(
-      PinStore store,
-      HealthMonitor health,
-      PinWriter writer,
-      Arrivals arrivals,
-      Fleet fleet,
-      SweepQueue queue,
-      Transfers transfers,
-      ModeChanges modes,
-      Pacer pacer,
-      Throttle throttle,
-      FailedMoves failedMoves) {}
+  /// The obstacles of the pins that did not fit into the queue.
+  private final Map<String, Blocked> skipped = new HashMap<>();
 
-  private final SweepId id;
-  private final SweepRecord record;
-  private final Context context;
+  private SweepRecord stored;
+  private int level;
+  private int postponed;
+  private int fleet;
+  private int keepers;
+  private long visited;
 
-  /// The pins of the page that wait for a window.
-  private final Deque<Pin> waiting = new ArrayDeque<>();
+  /// Whether the sweep was parked during this pass.
+  private boolean parked;
 
-  /// The pins of the page that must be read again.
-  private final List<Cid> outdated = new ArrayList<>();
+  /// The size of `open` at the last save.
+  private int blockedEntries;
 
-  /// The requests of one step to the peers on which a drain relies.
-  private final Map<ReplicaCheck, List<Pin>> checks = new LinkedHashMap<>();
+  private boolean changed;
 
-  private final Set<String> unsynced = new TreeSet<>();
-  private boolean loaded;
-  private @Nullable String next;
-  private Instant reviewed = Instant.EPOCH;
-
-  Sweep(SweepId id, SweepRecord record, Context context) {
+  /// Continues a sweep at its stored position.
+  Sweep(SweepId id, SweepRecord stored, ReconcilerContext context) {
     this.id = id;
-    this.record = record;
+    this.stored = stored;
     this.context = context;
+    this.walk =
+        new Walk<>(context.store(), id.listing(context, stored.cids()), Walk.PAGE, context.clock())
+            .pacedBy(context.pacer());
+    Pass pass = stored.pass();
+    if (pass == null || stored.parked() || walk.resume(stored.position()).position().isEmpty()) {
+      startPass(0, context.fleet().state());
+    } else {
+      level = stored.level();
+      postponed = stored.postponed();
+      fleet = pass.fleet();
+      keepers = pass.keepers();
+      visited = pass.visited();
+      skipped.putAll(pass.blocked());
+    }
   }
 
-  SweepRecord record() {
-    return record;
+  /// @param next the level, or 0 for that of a first pass
+  private void startPass(int next, FleetState state) {
+    boolean moving = isDraining(state) && state.isLive(id.target());
+    level = next > 0 ? next : moving ? Urgency.MOVE : Urgency.LAST_REPLICA;
+    postponed = 0;
+    fleet = state.fingerprint();
+    keepers = isDraining(state) ? context.modes().keepers(id.target(), state) : 0;
+    visited = 0;
+    parked = false;
+    changed = true;
+    skipped.clear();
+    walk.restart();
   }
 
-  /// Returns whether the sweep keeps a page in memory.
-  boolean isLoaded() {
-    return loaded;
+  String run() {
+    return stored.run();
   }
 
-  Reconciler.Step step(FleetState state) {
-    if (record.level == 0 || record.parked) {
-      startPass(
-          isDraining(state) && state.isLive(id.target()) ? Urgency.MOVE : Urgency.LAST_REPLICA,
-          state);
-    }
-    boolean review = !loaded || Reconciler.hasElapsed(REVIEW, reviewed, state.now());
-    if (!loaded && !load(state)) {
-      return Reconciler.Step.IDLE;
-    }
-    if (review) {
-      reviewed = state.now();
-    }
-    PinBatches.existing(context.store(), outdated).forEach(waiting::addFirst);
-    outdated.clear();
+  int level() {
+    return level;
+  }
 
-    List<Planner.Plan> plans = new ArrayList<>();
-    int copies = 0;
-    int misses = 0;
-    Set<String> targets = new HashSet<>();
-    for (int left = waiting.size();
-        left > 0
-            && copies < COPIES_PER_STEP
-            && targets.size() < context.pacer().targetsPerStep()
-            && (review || misses < MISSES_MAX);
-        left--) {
-      if (plans.isEmpty()) {
-        context.throttle().pause();
-      }
-      int before = waiting.size();
-      Planner.Plan plan = visit(waiting.removeFirst(), state);
-      if (plan != null) {
-        plans.add(plan);
-        copies += plan.copies().size();
-        targets.addAll(plan.copies());
-      } else if (waiting.size() == before) {
-        misses++;
-      }
-    }
-    boolean written = write(plans, state);
-    checks.forEach(context.fleet()::requestChecks);
-    unsynced.forEach(peer -> context.arrivals().requestSync(peer, state.now()));
-    checks.clear();
-    unsynced.clear();
-
-    if (waiting.isEmpty() && outdated.isEmpty()) {
-      finishPage(state);
-    } else if (!written) {
-      return Reconciler.Step.IDLE;
-    }
-    if (copies > 0) {
-      return Reconciler.Step.COPIED;
-    }
-    return written ? Reconciler.Step.BUSY : Reconciler.Step.SCANNED;
+  boolean isUrgent() {
+    return id.isUrgent();
   }
 
   /// After a drain is cancelled, its sweep visits the peer's pins once more and ends.
-  private boolean isDraining(FleetState state) {
+  boolean isDraining(FleetState state) {
     return id.isDrain() && state.isDraining(id.target());
   }
 
-  private void startPass(int level, FleetState state) {
-    record.level = level;
-    record.postponed = 0;
-    record.parked = false;
-    record.pass = new SweepRecord.Pass();
-    record.pass.fleet = state.fingerprint();
-    // The pins before a cursor that an earlier release stored have not been checked for a drain.
-    record.pass.keepers =
-        isDraining(state) && record.cursor.isEmpty()
-            ? context.modes().keepers(id.target(), state)
-            : 0;
+  List<Entry> entries() {
+    return List.copyOf(open.keySet());
   }
 
-  /// Reads the next page, and returns false if it must be retried later.
-  private boolean load(FleetState state) {
-    PinStore.PinPage page = id.read(context.store(), context.health(), context.throttle(), record);
+  /// Records a pin that stays in the queue.
+  void note(Entry entry, @Nullable Obstacle obstacle) {
+    open.put(entry, obstacle);
+    changed = true;
+  }
+
+  void forget(Entry entry) {
+    open.remove(entry);
+    changed = true;
+  }
+
+  /// Leaves a pin to a pass after the next change of the fleet, or after a while.
+  void skip(Obstacle obstacle) {
+    Blocked.add(skipped, obstacle);
+  }
+
+  /// Leaves a pin to the next pass.
+  void postpone(int urgency) {
+    postponed = postponed == 0 ? urgency : Math.min(postponed, urgency);
+  }
+
+  private Stream<Entry> unblocked() {
+    return open.entrySet().stream().filter(each -> each.getValue() == null).map(Map.Entry::getKey);
+  }
+
+  /// Adds the next page to the queue, and returns false if the sweep has to wait.
+  boolean select(FleetState state) {
+    if (stored.parked() && parked) {
+      // The queue retries its own entries.
+      if (id.isDrain() || !skipped.isEmpty()) {
+        startPass(0, state);
+      }
+      changed = true;
+    }
+    if (walk.isDone()
+        || unblocked().anyMatch(entry -> entry.fresh)
+        || unblocked().filter(entry -> entry.urgency <= level).count() >= Walk.PAGE) {
+      return false;
+    }
+    boolean ended = walk.hasEnded();
+    changed = true;
+    return walk.step(pins -> enqueue(pins, state)) || walk.hasEnded() != ended;
+  }
+
+  private void enqueue(List<Pin> page, FleetState state) {
+    PinStore store = context.store();
     // The sweep may be of another server, for a peer that has joined there.
     context.fleet().gracePeriod().refresh();
     List<Submission> corrections =
-        page.pins().stream()
-            .flatMap(pin -> Stream.ofNullable(Planner.correction(id, pin, context.store(), state)))
+        page.stream()
+            .flatMap(pin -> Stream.ofNullable(Planner.correction(id, pin, store, state)))
             .map(Submission::of)
             .toList();
-    List<Pin> pins = page.pins();
+    List<Pin> pins = page;
     if (!corrections.isEmpty()) {
-      if (context.writer().apply(corrections).stream().anyMatch(Sweep::isOpen)) {
+      StoreFailures.requireSettled(context.writer().apply(corrections));
+      pins = PinBatches.existing(store, page.stream().map(Pin::cid).toList());
+    }
+    for (Pin pin : pins) {
+      if (id.equals(SweepId.MISPLACED)) {
+        List<PinEvent> history = store.events(pin.cid(), PinImage.EVENTS_MAX);
+        context.pins().addFailedMoves(pin.cid(), history, state.now());
+      }
+      if (Planner.concerns(id, pin)) {
+        context.pins().add(pin, this, state);
+      }
+    }
+    visited += page.size();
+  }
+
+  /// Starts the next pass, parks the sweep or ends it, and stores its progress.
+  ///
+  /// @return whether it has ended or started another pass
+  boolean settle(FleetState state) {
+    if (!changed) {
+      return false;
+    }
+    int waiting = unblocked().mapToInt(entry -> entry.urgency).min().orElse(0);
+    Map<String, Blocked> blocked = new HashMap<>(skipped);
+    open.values().stream().filter(Objects::nonNull).forEach(each -> Blocked.add(blocked, each));
+    boolean complete = walk.isDone() && waiting == 0;
+    boolean again = walk.isDone() && postponed > 0;
+    if (parked && (id.isDrain() || !skipped.isEmpty())) {
+      // Such a result comes only from a whole pass, which starts early if the queue has progressed.
+      again = waiting > 0 || postponed > 0 || open.size() < blockedEntries;
+      if (!again) {
+        changed = false;
         return false;
       }
-      pins = PinBatches.existing(context.store(), pins.stream().map(Pin::cid).toList());
     }
-    if (id.equals(SweepId.MISPLACED)) {
-      for (Pin pin : pins) {
-        context
-            .failedMoves()
-            .addFromHistory(pin.cid(), context.store().events(pin.cid(), PinImage.EVENTS_MAX));
-      }
+    if (again) {
+      startPass(postponed, state);
+    } else if (complete && blocked.isEmpty() && !isDraining(state)) {
+      context.sweeps().finish(id, stored.run());
+      changed = false;
+      return true;
+    } else if (walk.isDone()) {
+      level = Math.max(level, waiting);
     }
-    pins.stream()
-        .filter(pin -> Planner.concerns(id, pin))
-        .collect(
-            Collectors.groupingBy(
-                pin -> Urgency.of(state.assess(pin)), TreeMap::new, Collectors.toList()))
-        .values()
-        .forEach(waiting::addAll);
-    record.pass.visited += page.pins().size();
-    next = page.next();
-    loaded = true;
-    return true;
+    save(complete && !again ? result(blocked, state) : null);
+    changed = false;
+    return again;
   }
 
-  /// Returns the change to write. Otherwise the pin needs none, or is recorded for later.
-  private Planner.@Nullable Plan visit(Pin pin, FleetState state) {
-    if (isDraining(state) && DrainRule.needsInterruption(pin, id.target(), state)) {
-      return Planner.interruption(pin, id.target(), state.candidates());
-    }
-    Transfers transfers = context.transfers();
-    // A peer that has rejoined keeps its placements, or nothing would ever unpin them.
-    String removed =
-        id.reason() == SweepId.Reason.REMOVED && state.find(id.target()) == null
-            ? id.target()
-            : null;
-    Assessment assessment = state.assess(pin);
-    int urgency = Urgency.of(assessment);
-    boolean last = urgency == Urgency.LAST_REPLICA || assessment.peers(Standing.LIVE).size() == 1;
-    boolean urgent = urgency <= record.level && urgency < Urgency.MOVE;
-    boolean suspended = removed == null && !last && isSuspended(pin, state);
-    Predicate<String> busy = _ -> suspended;
-    if (!suspended && Planner.isLimited(pin)) {
-      transfers.adopt(state);
-      busy = transfers.busy(pin, urgent, state);
-    }
-
-    // As a busy peer, the target of a failed move is chosen only if no other is as good.
-    boolean move = urgency == Urgency.MOVE && removed == null && Planner.canMove(pin);
-    // A pin on all peers is not misplaced while it lacks one, so no visit would follow a backoff.
-    Predicate<String> failed =
-        peer ->
-            move
-                && context.failedMoves().contains(pin.cid(), peer)
-                && !assessment.topology().isRequired(assessment.replicas().requirements(), peer);
-    Predicate<String> backingOff =
-        failed.and(peer -> context.failedMoves().isBackingOff(pin.cid(), peer, state.now()));
-    Planner.Plan plan =
-        Planner.plan(pin, removed, busy.or(failed), state.candidates(), state.now());
-    if (!plan.writes() && plan.awaited().stream().anyMatch(failed)) {
-      plan = Planner.plan(pin, removed, busy.or(backingOff), state.candidates(), state.now());
-    }
-    if (plan.writes()) {
-      plan.copies().forEach(target -> transfers.start(pin, target, state));
-      return plan;
-    }
-    if (plan.awaited().stream().allMatch(backingOff)) {
-      conclude(pin, state);
-    } else if (suspended) {
-      note(Obstacle.of(Obstacle.Reason.SUSPENDED, pin, ""));
-    } else if (urgency > record.level) {
-      postpone(urgency);
-    } else if (plan.awaited().stream().allMatch(transfers.stalled(pin, urgent, state))) {
-      note(Obstacle.of(Obstacle.Reason.SLOW, pin, Collections.min(plan.awaited())));
-    } else {
-      waiting.addLast(pin);
-    }
-    return null;
+  private Pass result(Map<String, Blocked> blocked, FleetState state) {
+    int judged = id.isDrain() || !skipped.isEmpty() ? fleet : state.fingerprint();
+    return new Pass(judged, keepers, 0, 0, visited, state.now(), blocked)
+        .with(id.isDrain() ? context.modes().exposure(id.target()) : Exposure.NONE);
   }
 
-  private static boolean isSuspended(Pin pin, FleetState state) {
-    return pin.allocations().stream()
-        .anyMatch(peer -> state.suspended().contains(peer) && state.isLost(peer));
-  }
-
-  /// Returns whether any pin has changed, by this write or by another one.
-  private boolean write(List<Planner.Plan> plans, FleetState state) {
-    // An empty batch still records the peers that the allocators lacked.
-    List<Outcome> outcomes =
-        context.writer().apply(plans.stream().map(plan -> Submission.of(plan.command())).toList());
-    for (int i = 0; i < plans.size(); i++) {
-      Planner.Plan plan = plans.get(i);
-      Cid cid = plan.command().cid();
-      Outcome outcome = outcomes.get(i);
-      if (outcome instanceof Outcome.Refused) {
-        plan.copies().forEach(target -> context.transfers().cancel(cid, target, state));
-      }
-      if (outcome instanceof Outcome.Done(Pin pin, _, _) && pin != null && !plan.deferred()) {
-        conclude(pin, state);
-      } else if (isOpen(outcome) || plan.deferred() || id.isDrain()) {
-        outdated.add(cid);
-      }
+  /// @param result null unless the sweep is parked now
+  private void save(@Nullable Pass result) {
+    // A successor has none of the entries, and needs another pass to find them.
+    int lost = open.isEmpty() ? postponed : postponed == 0 ? level : Math.min(level, postponed);
+    SweepRecord next =
+        new SweepRecord(
+            stored.run(),
+            stored.cids(),
+            walk.position(),
+            level,
+            lost,
+            result != null,
+            new Pass(fleet, keepers, 0, 0, visited, Instant.EPOCH, Map.copyOf(skipped)),
+            result == null ? stored.result() : result);
+    if (!next.equals(stored)) {
+      context.sweeps().save(id, next);
+      stored = next;
     }
-    return outcomes.stream().anyMatch(each -> each instanceof Outcome.Done || isConflict(each));
-  }
-
-  private static boolean isConflict(Outcome outcome) {
-    return outcome instanceof Outcome.Refused(Problem problem)
-        && problem.code().equals(ErrorCodes.VERSION_CONFLICT);
-  }
-
-  /// Returns whether a change has yet to be made: it met contention or a failure of the store, or
-  /// its outcome is unknown.
-  private static boolean isOpen(Outcome outcome) {
-    return switch (outcome) {
-      case Outcome.Done _, Outcome.Stale _ -> false;
-      case Outcome.Refused(Problem problem) ->
-          StoreFailures.isRetryable(problem) || isConflict(outcome);
-      case Outcome.Unknown _ -> true;
-    };
-  }
-
-  /// Records what a pin still lacks after the allocator has done all that it can.
-  private void conclude(Pin pin, FleetState state) {
-    if (isDraining(state)) {
-      DrainRule.Dependency dependency = DrainRule.judge(pin, id.target(), state);
-      if (dependency == null) {
-        return;
-      }
-      unsynced.addAll(dependency.unsynced());
-      dependency
-          .checks()
-          .forEach(check -> checks.computeIfAbsent(check, _ -> new ArrayList<>()).add(pin));
-      if (!dependency.awaited()) {
-        note(dependency.obstacle());
-      } else if (record.level < Urgency.CONFIRMATION) {
-        postpone(Urgency.CONFIRMATION);
-      } else {
-        outdated.add(pin.cid());
-      }
-    } else if (id.reason() == SweepId.Reason.LOST
-        && state.isLost(id.target())
-        && !state.assess(pin).hasAssignedMinimum(peer -> !state.isLost(peer))) {
-      note(Obstacle.of(Obstacle.Reason.NO_TARGET, pin, ""));
-    }
-  }
-
-  private void note(Obstacle obstacle) {
-    obstacle.addTo(record.pass.obstacles);
-  }
-
-  private void postpone(int urgency) {
-    record.postponed = record.postponed == 0 ? urgency : Math.min(record.postponed, urgency);
-  }
-
-  private void finishPage(FleetState state) {
-    loaded = false;
-    record.cursor = Objects.requireNonNullElse(next, "");
-    if (next == null && record.postponed > 0) {
-      startPass(record.postponed, state);
-    } else if (next == null) {
-      if (record.pass.obstacles.isEmpty() && !isDraining(state)) {
-        context.queue().finish(id, record);
-        return;
-      }
-      record.pass.ended = state.now();
-      record.pass.exposure = id.isDrain() ? context.modes().exposure(id.target()) : Exposure.NONE;
-      record.result = record.pass;
-      record.parked = true;
-    }
-    context.queue().save(id, record);
+    parked |= result != null;
+    blockedEntries = open.size();
   }
 }

@@ -2,30 +2,26 @@ package dev.pinfold.pins.reconcile;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
-import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
-import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.background.KeyRange;
+import dev.pinfold.pins.background.Listing;
 import dev.pinfold.pins.health.PinHealth;
-import dev.pinfold.pins.health.Throttle;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The id of a sweep's record, which determines the pins that it visits.
 ///
-/// Earlier releases reject an unknown reason, but scan all pins for an unknown subject. New kinds
-/// of sweeps therefore use subjects with a space, which no peer id contains.
+/// A subject that is not a peer contains a space, which no peer id does.
 record SweepId(Reason reason, String subject) {
 
   private static final String DRAIN = "drain ";
 
   private static final String OWNER = "owner ";
   private static final String LISTED = "listed ";
-  private static final int PAGE = 500;
 
   /// Peers that some pin needed are available again.
   static final SweepId RETURNED = new SweepId(Reason.SHORT, "");
@@ -108,46 +104,28 @@ record SweepId(Reason reason, String subject) {
     };
   }
 
-  /// Reads the page after the record's cursor.
-  PinStore.PinPage read(
-      PinStore store, HealthMonitor health, Throttle throttle, SweepRecord record) {
+  /// Returns the selector: a list, an owner, a peer or all pins.
+  ///
+  /// @param cids see [SweepRecord#cids]
+  Listing<Pin> listing(ReconcilerContext context, String cids) {
+    PinStore store = context.store();
+    Listing<Cid> listed;
     if (isListed()) {
-      List<Cid> cids =
-          Stream.of(record.cids.split(" ", -1))
-              .filter(cid -> !cid.isEmpty())
-              .map(Cid::parse)
-              .toList();
-      return new PinStore.PinPage(PinBatches.existing(store, cids), null);
+      List<Cid> all =
+          Stream.of(cids.split(" ", -1)).filter(cid -> !cid.isEmpty()).map(Cid::parse).toList();
+      listed = (_, _) -> new Listing.Page<>(all, null);
+    } else if (equals(MISPLACED)) {
+      listed = context.health().listing(PinHealth.MISPLACED);
+    } else if (subject.startsWith(OWNER)) {
+      listed =
+          Listing.requests(store, KeyRange.ALL, RequestQuery.of(Integer.parseInt(target())))
+              .map(requests -> requests.stream().map(PinRequest::cid).distinct().toList());
+    } else if (isScan()) {
+      return Listing.pins(store, KeyRange.ALL)
+          .map(pins -> pins.stream().map(Pin::abridged).toList());
+    } else {
+      return Listing.placed(store, KeyRange.ALL, target());
     }
-    String token = record.cursor.isEmpty() ? null : record.cursor;
-
-    if (subject.startsWith(OWNER)) {
-      PinStore.RequestPage page =
-          store.requests(RequestQuery.of(Integer.parseInt(target())), PAGE, token);
-      List<Cid> cids = page.requests().stream().map(PinRequest::cid).distinct().toList();
-      return new PinStore.PinPage(PinBatches.existing(store, cids), page.next());
-    }
-
-    Cid after = token == null ? null : Cid.parse(token);
-    if (equals(MISPLACED)) {
-      if (health.counts().of(PinHealth.MISPLACED) == 0) {
-        return new PinStore.PinPage(List.of(), null);
-      }
-      HealthMonitor.Page page = health.list(PinHealth.MISPLACED, after, PAGE);
-      Cid next = page.next();
-      return new PinStore.PinPage(
-          PinBatches.existing(store, page.cids()), next == null ? null : next.toString());
-    }
-    return throttle.read((from, max) -> page(store, from, max), after, PAGE);
-  }
-
-  private PinStore.PinPage page(PinStore store, @Nullable Cid after, int max) {
-    if (!isScan()) {
-      return store.placed(target(), PinDigests.allBuckets(), after, max);
-    }
-    List<Pin> pins = PinBatches.page(store, after, max);
-    boolean more = !pins.isEmpty() && !store.page(pins.getLast().cid(), 1).isEmpty();
-    return new PinStore.PinPage(
-        pins.stream().map(Pin::abridged).toList(), more ? pins.getLast().cid().toString() : null);
+    return listed.map(page -> PinBatches.existing(store, page));
   }
 }

@@ -2,6 +2,7 @@ package dev.pinfold.pins.reconcile;
 
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The sweeps in the registry. Any server can add one. Thread-safe.
 final class SweepQueue {
+
+  private static final RecordTable<SweepRecord> SWEEPS =
+      RecordTable.of(RecordKind.SWEEPS, SweepRecord.class);
 
   private static final int SWEEPS_MAX = 20_000;
 
@@ -34,9 +38,7 @@ final class SweepQueue {
 
   /// @param cids see [SweepRecord#cids]
   void begin(SweepId id, String cids) {
-    SweepRecord record = new SweepRecord(UUID.randomUUID().toString());
-    record.cids = cids;
-    RecordKind.SWEEPS.put(registry, id.stored(), record.encode(id));
+    SWEEPS.put(registry, id.stored(), SweepRecord.start(cids));
   }
 
   /// Starts a sweep now, and restarts it once all servers know its cause. Until then, they can
@@ -65,37 +67,27 @@ final class SweepQueue {
   }
 
   @Nullable SweepRecord get(SweepId id) {
-    byte[] stored = RecordKind.SWEEPS.get(registry, id.stored());
-    return stored == null ? null : SweepRecord.decode(id, stored);
+    return SWEEPS.get(registry, id.stored());
   }
 
   /// Returns all sweeps in the order of their ids.
   Map<SweepId, SweepRecord> all() {
     Map<SweepId, SweepRecord> all = new LinkedHashMap<>();
-    RecordKind.SWEEPS
-        .list(registry, "", SWEEPS_MAX)
-        .forEach(
-            (key, stored) -> {
-              SweepId id = SweepId.parse(key);
-              all.put(id, SweepRecord.decode(id, stored));
-            });
+    SWEEPS.list(registry, "", SWEEPS_MAX).forEach((id, sweep) -> all.put(SweepId.parse(id), sweep));
     return all;
   }
 
   void save(SweepId id, SweepRecord record) {
-    replace(id, record.run, record.encode(id));
+    replace(id, record.run(), record);
   }
 
-  void finish(SweepId id, SweepRecord record) {
-    replace(id, record.run, null);
+  void finish(SweepId id, String run) {
+    replace(id, run, null);
   }
 
   /// A sweep that was restarted meanwhile keeps its new position.
-  private void replace(SweepId id, String run, byte @Nullable [] next) {
-    RecordKind.SWEEPS.update(
-        registry,
-        id.stored(),
-        stored -> stored != null && SweepRecord.decode(id, stored).run.equals(run) ? next : stored);
+  private void replace(SweepId id, String run, @Nullable SweepRecord next) {
+    SWEEPS.replaceIf(registry, id.stored(), stored -> stored.run().equals(run), next);
   }
 
   /// Replaces the sweeps of several new peers by one, and returns whether it did. A running merged
@@ -106,13 +98,13 @@ final class SweepQueue {
     if (joined.size() < 2
         || all.entrySet().stream()
             .anyMatch(
-                each -> each.getKey().subject().startsWith(MERGED) && !each.getValue().parked)) {
+                each -> each.getKey().subject().startsWith(MERGED) && !each.getValue().parked())) {
       return false;
     }
 
     // The id is new, because another server may be about to remove the previous merged sweep.
     begin(new SweepId(SweepId.Reason.JOINED, MERGED + UUID.randomUUID()));
-    joined.forEach(id -> RecordKind.SWEEPS.remove(registry, id.stored()));
+    joined.forEach(id -> SWEEPS.remove(registry, id.stored()));
     return true;
   }
 }

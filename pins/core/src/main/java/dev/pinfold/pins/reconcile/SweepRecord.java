@@ -1,128 +1,95 @@
 package dev.pinfold.pins.reconcile;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pinfold.pins.records.RecordJson;
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import java.time.Instant;
-import java.util.EnumMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// The stored progress of a sweep. Not thread-safe.
-final class SweepRecord {
+/// The stored progress of a sweep.
+///
+/// @param run changes when the sweep is restarted
+/// @param cids the pins of a [listed][SweepId#isListed] sweep, separated by spaces
+/// @param position see [dev.pinfold.pins.background.Walk#position]
+/// @param level the [Urgency] up to which this pass waits for each pin; 0 before the first pass
+/// @param postponed the most urgent level that needs another pass, or 0
+/// @param parked whether all remaining pins have an obstacle
+/// @param pass the findings of this pass about the pins that are not in the [PinQueue]
+/// @param result the findings when the sweep was last parked
+record SweepRecord(
+    String run,
+    String cids,
+    String position,
+    int level,
+    int postponed,
+    boolean parked,
+    @Nullable Pass pass,
+    @Nullable Pass result) {
 
   /// The findings of one pass over the sweep's pins.
-  static final class Pass {
-    /// The [FleetState#fingerprint] at the start.
-    int fleet;
+  ///
+  /// @param fleet the [FleetState#fingerprint] for which they hold
+  /// @param keepers for a drain, the [FleetState#keepers] at the start
+  /// @param held with `leaving`, the [Exposure] of a drain at the end, or a lower one since
+  /// @param blocked by the [word][Obstacle.Reason#word] of their reason
+  record Pass(
+      int fleet,
+      int keepers,
+      long held,
+      long leaving,
+      long visited,
+      Instant ended,
+      @JsonAnyGetter @JsonAnySetter Map<String, Blocked> blocked) {
 
-    /// For a drain, the [FleetState#keepers] at the start.
-    int keepers;
-
-    /// For a drain, the peer's placements at the end, or fewer ones that it has had since.
-    Exposure exposure = Exposure.NONE;
-
-    long visited;
-    Instant ended = Instant.EPOCH;
-    final Map<Obstacle.Reason, Obstacle> obstacles = new EnumMap<>(Obstacle.Reason.class);
-
-    private void write(ObjectNode json) {
-      json.put("fleet", fleet)
-          .put("keepers", keepers)
-          .put("held", exposure.held())
-          .put("leaving", exposure.leaving())
-          .put("visited", visited)
-          .put("ended", ended.toEpochMilli());
-      obstacles.forEach(
-          (reason, obstacle) ->
-              json.putObject(reason.word())
-                  .put("pins", obstacle.pins())
-                  .put("example", obstacle.example()));
+    Exposure exposure() {
+      return new Exposure(held, leaving);
     }
 
-    private static Pass read(JsonNode json) {
-      Pass pass = new Pass();
-      pass.fleet = json.path("fleet").asInt();
-      pass.keepers = json.path("keepers").asInt();
-      pass.exposure = new Exposure(json.path("held").asLong(), json.path("leaving").asLong());
-      pass.visited = json.path("visited").asLong();
-      pass.ended = Instant.ofEpochMilli(json.path("ended").asLong());
-      for (Obstacle.Reason reason : Obstacle.Reason.values()) {
-        JsonNode found = json.get(reason.word());
-        if (found != null) {
-          new Obstacle(reason, found.path("pins").asLong(), found.path("example").asText())
-              .addTo(pass.obstacles);
-        }
-      }
-      return pass;
+    Pass with(Exposure exposure) {
+      return new Pass(fleet, keepers, exposure.held(), exposure.leaving(), visited, ended, blocked);
+    }
+
+    boolean has(Obstacle.Reason reason) {
+      return blocked.containsKey(reason.word());
     }
   }
 
-  /// Changes when the sweep is restarted.
-  final String run;
+  /// The pins that have one kind of obstacle.
+  record Blocked(long pins, String example) {
 
-  /// The CIDs of a [listed][SweepId#isListed] sweep, separated by spaces.
-  String cids = "";
+    static void add(Map<String, Blocked> sums, Obstacle obstacle) {
+      sums.merge(
+          obstacle.reason().word(),
+          new Blocked(obstacle.pins(), obstacle.example()),
+          (old, more) -> new Blocked(old.pins + more.pins, old.example));
+    }
 
-  String cursor = "";
+    static List<Obstacle> list(Map<String, Blocked> sums) {
+      List<Obstacle> obstacles = new ArrayList<>();
+      for (Obstacle.Reason reason : Obstacle.Reason.values()) {
+        Blocked sum = sums.get(reason.word());
+        if (sum != null) {
+          obstacles.add(new Obstacle(reason, sum.pins, sum.example));
+        }
+      }
+      return obstacles;
+    }
+  }
 
-  /// The [Urgency] up to which this pass waits for each pin; 0 before the first pass.
-  int level;
+  static SweepRecord start(String cids) {
+    return new SweepRecord(UUID.randomUUID().toString(), cids, "", 0, 0, false, null, null);
+  }
 
-  /// The most urgent level that this pass has left to a later one, or 0.
-  int postponed;
-
-  Pass pass = new Pass();
-
-  /// Whether the sweep waits for a change of the fleet.
-  boolean parked;
-
-  /// The pass after which the sweep was last parked.
-  @Nullable Pass result;
-
-  SweepRecord(String run) {
-    this.run = run;
+  SweepRecord withResult(Pass next) {
+    return new SweepRecord(run, cids, position, level, postponed, parked, pass, next);
   }
 
   /// Returns the obstacles of the last complete pass, or else those found so far.
   List<Obstacle> obstacles() {
-    return List.copyOf(Objects.requireNonNullElse(result, pass).obstacles.values());
-  }
-
-  byte[] encode(SweepId id) {
-    // Earlier releases scan all pins from `after`, so no other cursor may be stored there.
-    ObjectNode json =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("run", run)
-            .put("after", id.isScan() ? cursor : "")
-            .put("placed", id.isScan() ? "" : cursor)
-            .put("level", level)
-            .put("postponed", postponed)
-            .put("parked", parked);
-    if (!cids.isEmpty()) {
-      json.put("cids", cids);
-    }
-    pass.write(json.putObject("pass"));
-    if (result != null) {
-      result.write(json.putObject("result"));
-    }
-    return RecordJson.write(json);
-  }
-
-  static SweepRecord decode(SweepId id, byte[] stored) {
-    JsonNode json = RecordJson.read(stored);
-    SweepRecord record = new SweepRecord(json.path("run").asText());
-    record.cursor = json.path(id.isScan() ? "after" : "placed").asText();
-    record.cids = json.path("cids").asText();
-    record.level = json.path("level").asInt();
-    record.postponed = json.path("postponed").asInt();
-    record.parked = json.path("parked").asBoolean();
-    record.pass = Pass.read(json.path("pass"));
-    record.result = json.has("result") ? Pass.read(json.path("result")) : null;
-    return record;
+    Pass known = result == null ? pass : result;
+    return known == null ? List.of() : Blocked.list(known.blocked());
   }
 }

@@ -7,10 +7,12 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class SweepTriggers {
 
   private static final String RULES_VERSION = "2";
+  private static final long REVISIT_SECONDS_MIN = Duration.ofMinutes(10).toSeconds();
+  private static final long REVISIT_SECONDS_MAX = Duration.ofHours(6).toSeconds();
   private static final byte[] MARK = "{}".getBytes(StandardCharsets.UTF_8);
 
   private final PinStore store;
@@ -35,7 +39,10 @@ public final class SweepTriggers {
   /// Whether the pins are known to follow the rules of this version.
   private volatile boolean current;
 
-  private final RevisitSchedule revisits = new RevisitSchedule();
+  /// The times by the monotonic timer since which pins are misplaced, and of their next visit.
+  private @Nullable Instant misplacedSince;
+
+  private Instant revisit = Instant.MAX;
 
   SweepTriggers(PinStore store, Registry registry, Fleet fleet, SweepQueue queue) {
     this.store = store;
@@ -156,8 +163,7 @@ public final class SweepTriggers {
   /// Starts the scans of all pins that are due.
   void checkScans() {
     // One sweep serves all peers that are back. Those that return meanwhile get the next one.
-    SweepRecord running = queue.get(SweepId.RETURNED);
-    if ((running == null || running.parked) && fleet.takeReturned()) {
+    if (isIdle(SweepId.RETURNED) && fleet.takeReturned()) {
       queue.beginTwice(SweepId.RETURNED);
     }
     if (!current) {
@@ -192,15 +198,26 @@ public final class SweepTriggers {
   }
 
   /// Revisits the pins that stay misplaced, at intervals that double. No event marks the end of a
-  /// failed fetch that has sent a replica to a worse failure domain.
+  /// failed fetch that has sent a replica to a worse failure domain. One thread calls this method.
   ///
-  /// @param since the time since which some pin has been misplaced, or null
-  void checkMisplaced(@Nullable Instant since, FailedMoves failedMoves) {
-    if (since != null
-        && revisits.advance(since, fleet.now(), failedMoves)
-        && queue.get(SweepId.MISPLACED) == null) {
-      queue.begin(SweepId.MISPLACED);
+  /// @param now by the monotonic timer
+  void checkMisplaced(boolean any, Instant now) {
+    Instant since = misplacedSince;
+    misplacedSince = any ? Objects.requireNonNullElse(since, now) : null;
+    if (any && since == null) {
+      revisit = now.plusSeconds(REVISIT_SECONDS_MIN);
+    } else if (any && !now.isBefore(revisit)) {
+      if (isIdle(SweepId.MISPLACED)) {
+        queue.begin(SweepId.MISPLACED);
+      }
+      long waited = Duration.between(since, now).toSeconds();
+      revisit = now.plusSeconds(Math.min(waited, REVISIT_SECONDS_MAX));
     }
+  }
+
+  private boolean isIdle(SweepId id) {
+    SweepRecord sweep = queue.get(id);
+    return sweep == null || sweep.parked();
   }
 
   /// Records that no pin needs a sweep for the rules of this version.

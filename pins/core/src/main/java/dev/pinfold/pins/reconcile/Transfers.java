@@ -11,6 +11,7 @@ import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.work.WorkGroup;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -60,6 +61,7 @@ final class Transfers {
 
   private final PinStore store;
   private final Fleet fleet;
+  private final InstantSource timer;
   private final Map<Key, Transfer> running = new ConcurrentHashMap<>();
   private final Set<Key> reported = ConcurrentHashMap.newKeySet();
   private final Map<String, Window> incoming = new HashMap<>();
@@ -71,9 +73,14 @@ final class Transfers {
   private Instant polled = Instant.EPOCH;
   private boolean adopted;
 
-  Transfers(PinStore store, Fleet fleet) {
+  Transfers(PinStore store, Fleet fleet, InstantSource timer) {
+    this.timer = timer;
     this.store = store;
     this.fleet = fleet;
+  }
+
+  private boolean hasElapsed(Duration time, Instant start) {
+    return !timer.instant().isBefore(start.plus(time));
   }
 
   int count() {
@@ -132,10 +139,10 @@ final class Transfers {
   void refresh(FleetState state) {
     for (Key key : List.copyOf(reported)) {
       reported.remove(key);
-      end(key, state);
+      end(key);
     }
-    if (Reconciler.hasElapsed(POLL, polled, state.now())) {
-      polled = state.now();
+    if (hasElapsed(POLL, polled)) {
+      polled = timer.instant();
       incoming.forEach((peer, window) -> poll(peer, window, state));
       searching.forEach((peer, window) -> poll(peer, window, state));
       Stream.of(incoming, outgoing, searching)
@@ -144,9 +151,8 @@ final class Transfers {
   }
 
   private void poll(String peer, Window window, FleetState state) {
-    boolean overdue = Reconciler.hasElapsed(REREAD, window.reread, state.now());
-    if (window.copies.isEmpty()
-        || (!overdue && !Reconciler.hasElapsed(POLL, window.progressed, state.now()))) {
+    boolean overdue = hasElapsed(REREAD, window.reread);
+    if (window.copies.isEmpty() || (!overdue && !hasElapsed(POLL, window.progressed))) {
       return;
     }
     Map<PlacementStatus, Long> counts = store.placementCounts(peer);
@@ -155,11 +161,11 @@ final class Transfers {
       List<@Nullable Pin> pins = PinBatches.abridged(store, keys.stream().map(Key::cid).toList());
       for (int i = 0; i < keys.size(); i++) {
         if (!isRunning(pins.get(i), peer, state)) {
-          end(keys.get(i), state);
+          end(keys.get(i));
         }
       }
       window.counts = counts;
-      window.reread = state.now();
+      window.reread = timer.instant();
     }
   }
 
@@ -176,7 +182,7 @@ final class Transfers {
   /// Counts a copy for its target and for the least busy source.
   void start(Pin pin, String target, FleetState state) {
     Key key = new Key(target, pin.cid());
-    end(key, state);
+    end(key);
     List<Window> windows = new ArrayList<>();
     state.sources(pin).stream()
         .map(source -> outgoing.computeIfAbsent(source, _ -> new Window()))
@@ -186,8 +192,8 @@ final class Transfers {
         (windows.isEmpty() ? searching : incoming).computeIfAbsent(target, _ -> new Window()));
     for (Window window : windows) {
       if (window.copies.isEmpty()) {
-        window.progressed = state.now();
-        window.reread = state.now();
+        window.progressed = timer.instant();
+        window.reread = timer.instant();
       }
       window.copies.add(key);
       window.bytes += pin.size();
@@ -204,18 +210,18 @@ final class Transfers {
   /// Stops counting a copy whose assignment was rejected, unless another sweep has made it.
   void cancel(Cid cid, String target, FleetState state) {
     if (!isRunning(store.pin(cid), target, state)) {
-      end(new Key(target, cid), state);
+      end(new Key(target, cid));
     }
   }
 
-  private void end(Key key, FleetState state) {
+  private void end(Key key) {
     Transfer transfer = running.remove(key);
     if (transfer != null) {
 
       for (Window window : transfer.windows()) {
         window.copies.remove(key);
         window.bytes -= transfer.bytes();
-        window.progressed = state.now();
+        window.progressed = timer.instant();
       }
     }
   }
@@ -229,8 +235,7 @@ final class Transfers {
 
   /// Selects the [#busy] peers that have made no progress for [#STALL].
   Predicate<String> stalled(Pin pin, boolean urgent, FleetState state) {
-    return full(
-        pin, urgent, state, window -> Reconciler.hasElapsed(STALL, window.progressed, state.now()));
+    return full(pin, urgent, state, window -> hasElapsed(STALL, window.progressed));
   }
 
   private Predicate<String> full(

@@ -117,9 +117,9 @@ public enum RecordKind {
       Transfer.omitted("Without the record, a peer above the watermark collects once more.")),
   PEER_RECOUNTS(
       "peer-recounts", Transfer.omitted("It corrects the counters of this particular store.")),
-  PIN_ACCESS_CLEANUP(
-      "pin-access-cleanup",
-      Transfer.omitted("It is a position in the change feed of this particular store.")),
+  FEED_POSITIONS(
+      "feed-positions",
+      Transfer.omitted("They are positions in the change feed of this particular store.")),
   TIER_DUE("tier-due", Transfer.omitted("One scan of the pins rebuilds the index.")),
   TIER_PROGRESS(
       "tier-progress",
@@ -172,6 +172,23 @@ public enum RecordKind {
   /// Returns why the records need not be copied, or null if they are exported.
   public @Nullable String omission() {
     return transfer.omission();
+  }
+
+  /// Deletes the records that a store has derived or cached while it last served, before it serves
+  /// again. They are not copied, so they describe none of the changes since.
+  public static void clearOmitted(Registry registry) {
+    for (RecordKind kind : values()) {
+      String after = "";
+      while (!kind.isExported() && kind != MOVES) {
+        SortedMap<String, byte[]> page = kind.list(registry, after, Registry.PAGE);
+        if (page.isEmpty()) {
+          break;
+        }
+        ConcurrentWrites.runAll(
+            page.keySet().stream().<Runnable>map(id -> () -> kind.remove(registry, id)).toList());
+        after = page.lastKey();
+      }
+    }
   }
 
   /// See [Registry#get].

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +119,16 @@ public final class RecordTable<T> {
               T changed = change.apply(orDefault(old));
               return changed.equals(orDefault(null)) ? null : changed;
             }));
+  }
+
+  /// Replaces or removes an existing record if it meets a condition. Unknown fields are dropped, as
+  /// they must be if they describe the progress that `next` supersedes.
+  public void replaceIf(Registry registry, String id, Predicate<T> condition, @Nullable T next) {
+    byte[] json = next == null ? null : encode(next);
+    registry.update(
+        kind.storedName(),
+        id,
+        stored -> stored != null && condition.test(decode(stored)) ? json : stored);
   }
 
   /// Removes a record, and returns whether it existed.

@@ -2,6 +2,8 @@ package dev.pinfold.pins.requests;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Interval;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.model.Charges;
 import dev.pinfold.model.Cid;
@@ -20,6 +22,9 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.background.KeyRange;
+import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.names.NameRecords;
 import dev.pinfold.pins.work.EvidenceRequests;
 import dev.pinfold.pins.work.PinWriter;
@@ -75,6 +80,8 @@ public final class Retentions {
   private final Consumer<Cid> measureRoot;
   private final NameRecords names;
   private final Clock clock;
+  private final Interval passes;
+  private final Walk<PinRequest> pass;
 
   /// Retention ids by their successor's CID. An evicted entry only delays a release until the pass.
   private final ConcurrentMap<Cid, Set<RequestId>> watched =
@@ -87,11 +94,6 @@ public final class Retentions {
 
   /// Retentions to check in the next step.
   private final Set<RequestId> due = ConcurrentHashMap.newKeySet();
-
-  private Instant passStarted = Instant.EPOCH;
-
-  /// The token of the next page of the current pass, or null between passes.
-  private @Nullable String cursor;
 
   /// @param measureRoot receives the pins whose block size, which the pass also lists, is unknown
   public Retentions(
@@ -109,6 +111,9 @@ public final class Retentions {
     this.confirmed = confirmed;
     this.store = store;
     this.clock = clock;
+    this.passes = new Interval(clock, PASS_INTERVAL);
+    this.pass = new Walk<>(store, Listing.requests(store, KeyRange.ALL, ALL), PAGE, clock);
+    pass.end();
   }
 
   /// Retains the root of `replaced`, and the roots that were retained for it, for `successor`.
@@ -415,33 +420,27 @@ public final class Retentions {
   public synchronized boolean step() {
     List<RequestId> ids = due.stream().limit(PAGE).toList();
     ids.forEach(due::remove);
-    release(stored(ids));
-    List<PinRequest> page = nextPage();
+    if (pass.hasEnded()
+        && passes.take()
+        && store.requestCounts(ALL.owner()).values().stream().anyMatch(count -> count > 0)) {
+      pass.restart();
+    }
+    PeriodicTask.attempt(
+        "the scheduled checks",
+        () -> {
+          release(stored(ids));
+          return true;
+        });
+    pass.step(this::review);
+    return ids.size() == PAGE;
+  }
+
+  private void review(List<PinRequest> page) {
     release(page.stream().filter(each -> !each.id().isBlockSize()).toList());
     page.stream()
         .filter(each -> each.id().isBlockSize() && each.id().blockBytes() == 0)
         .map(PinRequest::cid)
         .forEach(measureRoot);
-    return ids.size() == PAGE;
-  }
-
-  private List<PinRequest> nextPage() {
-    String token = cursor;
-    // A failure ends the pass, because a token is invalid after a move to another store.
-    cursor = null;
-    if (token == null) {
-      Instant now = clock.instant();
-      if (Duration.between(passStarted, now).abs().compareTo(PASS_INTERVAL) < 0) {
-        return List.of();
-      }
-      passStarted = now;
-      if (store.requestCounts(ALL.owner()).values().stream().allMatch(count -> count == 0)) {
-        return List.of();
-      }
-    }
-    PinStore.RequestPage page = store.requests(ALL, PAGE, token);
-    cursor = page.next();
-    return page.requests();
   }
 
   /// Releases the retentions that are no longer needed. The next pass retries a failed release.

@@ -1,6 +1,7 @@
 package dev.pinfold.pins.service;
 
 import dev.pinfold.model.Placement;
+import dev.pinfold.pins.reconcile.SweepTriggers;
 import java.lang.System.Logger;
 import java.time.Clock;
 import java.time.Duration;
@@ -19,13 +20,13 @@ public final class ClockWatch {
 
   private final Peers peers;
   private final PeerWork work;
-  private final Sweeps sweeps;
+  private final SweepTriggers sweeps;
   private final Clock clock;
   private final Duration gap;
   private Instant last;
 
   public ClockWatch(
-      Peers peers, PeerWork work, Sweeps sweeps, ServiceSettings settings, Clock clock) {
+      Peers peers, PeerWork work, SweepTriggers sweeps, ServiceSettings settings, Clock clock) {
     this.peers = peers;
     this.work = work;
     this.sweeps = sweeps;
@@ -46,7 +47,7 @@ public final class ClockWatch {
       LOG.log(Logger.Level.WARNING, "the clock was set back from {0} to {1}", last, now);
       peers.clockSetBack();
       work.clockSetBack();
-      sweeps.reconciler().triggers().clockSetBack(now);
+      sweeps.clockSetBack(now);
     } else if (last.plus(gap).isBefore(now)) {
       LOG.log(
           Logger.Level.WARNING,

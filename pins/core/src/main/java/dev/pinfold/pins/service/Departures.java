@@ -1,16 +1,20 @@
 package dev.pinfold.pins.service;
 
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Interval;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
-import dev.pinfold.pins.PinStore.RequestPage;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.background.KeyRange;
+import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.egress.OwnerGateways;
 import dev.pinfold.pins.records.RecordCache;
@@ -19,7 +23,6 @@ import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +48,6 @@ public final class Departures {
   /// How long it may take until nobody acts for an owner any more, on other servers either.
   private static final Duration GRACE = RecordCache.TTL.multipliedBy(2);
 
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
-
   private final PinStore store;
   private final PinWriter writer;
   private final Retentions retentions;
@@ -57,24 +58,30 @@ public final class Departures {
   private final Clock clock;
   private final List<Consumer<Owner>> cleanups = new CopyOnWriteArrayList<>();
 
-  /// By owner, where its next page begins: the list from its beginning would have to step over all
-  /// that has gone.
-  private final Map<String, @Nullable String> tokens = new HashMap<>();
+  /// The walks through the requests, by owner.
+  private final Map<String, Walk<PinRequest>> walks = new HashMap<>();
 
-  /// While idle, the time of the next check for removals that another server started.
-  private Instant next = Instant.MIN;
+  /// While idle, the interval between the checks for removals that another server has started.
+  private final Interval polls;
 
-  public Departures(PinService service, Owners owners, Registry registry, Clock clock) {
-    PinService.Wiring wiring = service.wiring();
-    this.store = wiring.store();
-    this.writer = wiring.writer();
-    this.classes = wiring.classes();
-    this.retentions = wiring.retentions();
-    this.byteQuotas = wiring.byteQuotas();
+  Departures(
+      PinStore store,
+      PinWriter writer,
+      OwnerClasses classes,
+      Retentions retentions,
+      ByteQuotas byteQuotas,
+      Owners owners,
+      Registry registry,
+      Clock clock) {
+    this.store = store;
+    this.writer = writer;
+    this.classes = classes;
+    this.retentions = retentions;
+    this.byteQuotas = byteQuotas;
     this.owners = owners;
     this.registry = registry;
     this.clock = clock;
-    cleanups.add(wiring.quotaFailures()::removeAll);
+    this.polls = new Interval(clock, Duration.ofSeconds(10));
   }
 
   /// Registers an idempotent action that deletes an owner's records. It runs when a removal begins,
@@ -192,7 +199,7 @@ public final class Departures {
     Departure departure = new Departure(owner.name(), to, clock.instant(), requests);
     RecordKind.DEPARTURES.put(registry, owner.name(), departure.encode());
     owners.leave(owner.name());
-    next = Instant.MIN;
+    polls.expire();
     cleanups.forEach(cleanup -> cleanup.accept(owner));
     return departure;
   }
@@ -209,28 +216,17 @@ public final class Departures {
 
   // ---- the work
 
-  /// Goes a step on with each owner.
-  ///
-  /// @return whether there is more that can be done at once
+  /// Processes one page of each owner, and returns whether more can follow at once.
   public synchronized boolean step() {
-    Instant now = clock.instant();
-    if (now.isBefore(next) && !next.isAfter(now.plus(LOOK_EVERY))) {
+    if (!polls.take()) {
       return false;
     }
     List<Departure> all = all();
-    next = all.isEmpty() ? now.plus(LOOK_EVERY) : Instant.MIN;
+    walks.keySet().retainAll(all.stream().map(Departure::owner).toList());
     boolean more = false;
-    ProblemException failure = null;
     for (Departure departure : all) {
-      try {
-        more |= step(departure);
-      } catch (ProblemException e) {
-        // The others go on.
-        failure = e;
-      }
-    }
-    if (failure != null) {
-      throw failure;
+      polls.expire();
+      more |= PeriodicTask.attempt("the owner " + departure.owner(), () -> step(departure));
     }
     return more;
   }
@@ -246,18 +242,21 @@ public final class Departures {
       // The server ended between the two records.
       owners.leave(name);
     }
-    String token = tokens.get(name);
-    RequestPage page = store.requests(RequestQuery.of(owner.number()), PAGE, token);
-    if (!page.requests().isEmpty()) {
-      boolean isDone = isDone(writer.apply(commands(departure, owner, page.requests())));
-      if (isDone) {
-        tokens.put(name, page.next());
+    RequestQuery query = RequestQuery.of(owner.number());
+    Walk<PinRequest> walk =
+        walks.computeIfAbsent(
+            name,
+            _ -> new Walk<>(store, Listing.requests(store, KeyRange.ALL, query), PAGE, clock));
+    if (!walk.isDone()) {
+      if (departure.to() != null) {
+        // The receiver may have become public since the hand-over began.
+        checkRestriction(owner, owners.require(departure.to()));
       }
-      return isDone;
+      return walk.step(page -> process(departure, owner, page)) || walk.isDone();
     }
-    if (token != null) {
-      // Some may have come since the first page.
-      tokens.remove(name);
+    if (!store.requests(query, 1, null).requests().isEmpty()) {
+      // Another server has created them since the first page.
+      walk.restart();
       return true;
     }
     // The removal may have begun while the clock was ahead.
@@ -269,7 +268,6 @@ public final class Departures {
     classes.depart(owner.number(), heir == null ? null : heir.number());
     owners.remove(name);
     RecordKind.DEPARTURES.remove(registry, name);
-    tokens.remove(name);
     return false;
   }
 
@@ -289,10 +287,7 @@ public final class Departures {
                           null)))
           .toList();
     }
-    Owner receiver = owners.require(to);
-    // The receiver may have become public since the hand-over began.
-    checkRestriction(owner, receiver);
-    int heir = receiver.number();
+    int heir = owners.require(to).number();
     Outcome failure = retentions.handOver(requests, heir);
     if (failure != null) {
       failure.orThrow();
@@ -302,24 +297,13 @@ public final class Departures {
         .toList();
   }
 
-  /// Whether nothing has to be tried again. What has gone meanwhile is done.
-  private static boolean isDone(List<Outcome> outcomes) {
-    for (Outcome outcome : outcomes) {
-      switch (outcome) {
-        case Outcome.Done _, Outcome.Stale _ -> {}
-        case Outcome.Refused(Problem problem) -> {
-          if (problem.kind() == Problem.Kind.BUSY) {
-            return false;
-          }
-          if (!problem.code().equals(ErrorCodes.NOT_PINNED)) {
-            throw new ProblemException(problem);
-          }
-        }
-        case Outcome.Unknown _ -> {
-          return false;
-        }
+  /// A request that is already gone needs no change.
+  private void process(Departure departure, Owner owner, List<PinRequest> requests) {
+    for (Outcome outcome : writer.apply(commands(departure, owner, requests))) {
+      if (!(outcome instanceof Outcome.Refused(Problem problem))
+          || !problem.code().equals(ErrorCodes.NOT_PINNED)) {
+        outcome.orThrow();
       }
     }
-    return true;
   }
 }

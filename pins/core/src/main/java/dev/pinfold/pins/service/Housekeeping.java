@@ -1,32 +1,29 @@
 package dev.pinfold.pins.service;
 
-import dev.pinfold.base.ProblemException;
-import dev.pinfold.base.Seldom;
-import dev.pinfold.base.Threads;
+import dev.pinfold.base.Interval;
+import dev.pinfold.base.PeriodicTask;
+import dev.pinfold.base.TaskRunner;
 import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
-import java.lang.System.Logger;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.classes.ClassChanges;
+import dev.pinfold.pins.classes.PolicyWatch;
+import dev.pinfold.pins.clock.ConfirmedClock;
+import dev.pinfold.pins.egress.AccessCleanup;
+import dev.pinfold.pins.reconcile.SweepTriggers;
+import dev.pinfold.pins.tiers.TierSchedule;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
-/// Runs the periodic background tasks: it expires requests, deletes old operations, reads the
-/// heartbeats that other servers received, releases replaced roots, and reallocates pins when peers
-/// join or leave.
-///
-/// It uses one thread. Any failure of a step is logged and the step is retried in the next round,
-/// because these tasks must run for as long as the server does.
+/// Lists the background tasks of a store that do short steps, and runs them in turn on one thread.
 public final class Housekeeping implements AutoCloseable {
 
-  private static final Logger LOG = System.getLogger(Housekeeping.class.getName());
   /// They are in memory together, with their metadata.
   private static final int EXPIRE_MAX = 100;
 
@@ -40,19 +37,11 @@ public final class Housekeeping implements AutoCloseable {
 
   private static final Duration ROUND = Duration.ofSeconds(1);
 
-  private final PinService service;
+  private final Services services;
   private final PinStore store;
   private final Peers peers;
-  private final Sweeps sweeps;
-  private final BooleanSupplier reconcile;
-
-  /// Each task runs one step, and returns whether it has more work.
-  private final List<BooleanSupplier> tasks;
-
-  private final ServiceSettings settings;
-  private final Clock clock;
-  private final Thread thread;
-  private Instant refreshed;
+  private final Interval refreshes;
+  private final TaskRunner runner;
 
   /// All operations before this time have been deleted.
   private Instant forgotten = Instant.EPOCH;
@@ -60,120 +49,116 @@ public final class Housekeeping implements AutoCloseable {
   /// The last peer whose queue was counted; empty to begin.
   private String counted = "";
 
-  private final Seldom seldom = new Seldom();
-  private final CountDownLatch closing = new CountDownLatch(1);
-
-  /// Creates the background task without additional steps.
-  public Housekeeping(
-      PinService service, Peers peers, Sweeps sweeps, ServiceSettings settings, Clock clock) {
-    this(service, peers, sweeps, settings, clock, new BooleanSupplier[0]);
+  Housekeeping(Services services) {
+    this.services = services;
+    this.store = services.store();
+    this.peers = services.peers();
+    Registry registry = services.registry();
+    Clock clock = services.clock();
+    ConfirmedClock confirmed = services.confirmedClock();
+    PeerWork work = services.work();
+    SweepTriggers sweeps = services.reconciler().triggers();
+    // Peers are persisted at every second heartbeat, so no live one seems to be down.
+    this.refreshes = new Interval(clock, services.settings().heartbeat().dividedBy(2));
+    refreshes.restart();
+    PeriodicTask reconciler = task("reconciler", services.reconciler()::step);
+    services.reconciler().onWake(reconciler::wake);
+    this.runner =
+        new TaskRunner(
+            "housekeeping",
+            List.of(
+                task(
+                    "clock-jumps",
+                    new ClockWatch(peers, work, sweeps, services.settings(), clock)::step),
+                task("audit-retention", () -> services.audit().forget(confirmed.now())),
+                task(
+                    "session-expiry",
+                    () -> confirmed.isConfirmed() && services.sessions().forget()),
+                task("restore-mark", work.restoreMark()::step),
+                task("size-disputes", work.sizeDisputes()::step),
+                task("disk-space", work.space()::step),
+                task("space-estimates", work.estimates()::step),
+                task("owner-removals", services.departures()::step),
+                task(
+                    "class-changes",
+                    new ClassChanges(
+                            services.classes(),
+                            registry,
+                            store,
+                            services.writer(),
+                            peers::candidates,
+                            sweeps::visitOwner,
+                            peers::olderWrite,
+                            clock)
+                        ::step),
+                task(
+                    "placement-policy",
+                    new PolicyWatch(
+                            registry,
+                            services.settings().allocateBy(),
+                            peers::topology,
+                            sweeps::visitAll)
+                        ::step),
+                task("class-alerts", services.classAlerts()::step),
+                task(
+                    "tiers",
+                    new TierSchedule(services.tierChanges(), store, registry, clock)::step),
+                task("access-cleanup", new AccessCleanup(store, registry, clock)::step),
+                task("metrics-history", services.history()::step),
+                task("pin-health", () -> services.health().step(services.pacer())),
+                task("confirmed-clock", confirmed::step),
+                task("request-expiry", () -> services.pins().expire(EXPIRE_MAX) == EXPIRE_MAX),
+                task("peer-states", this::checkPeers),
+                task("queue-lengths", this::countQueues),
+                task("retentions", services.retentions()::step),
+                reconciler,
+                task("operation-retention", this::deleteOldOperations)));
   }
 
-  /// @param others further work, which comes first, a step at a time; each says whether there is
-  ///     more of it
-  public Housekeeping(
-      PinService service,
-      Peers peers,
-      Sweeps sweeps,
-      ServiceSettings settings,
-      Clock clock,
-      BooleanSupplier... others) {
-    this.service = service;
-    PinService.Wiring wiring = service.wiring();
-    this.store = wiring.store();
-    this.peers = peers;
-    this.refreshed = clock.instant();
-    this.sweeps = sweeps;
-    this.reconcile = sweeps::step;
-    this.settings = settings;
-    this.clock = clock;
-    Stream<BooleanSupplier> own =
-        Stream.of(
-            service.confirmedClock()::step,
-            this::expireRequests,
-            this::findLostPeers,
-            this::countQueues,
-            wiring.retentions()::step,
-            reconcile,
-            this::deleteOldOperations);
-    this.tasks = Stream.concat(Stream.of(others), own).toList();
-    this.thread =
-        Thread.ofPlatform().name("housekeeping").daemon().unstarted(Threads.restarting(this::run));
+  /// @param step does a limited amount of work, and returns whether more is ready
+  private PeriodicTask task(String name, BooleanSupplier step) {
+    return new PeriodicTask(
+        name,
+        () -> Actor.SERVER.call(step::getAsBoolean) ? Duration.ZERO : untilNextRound(),
+        ROUND);
+  }
+
+  /// All idle tasks run at the start of a round, so the thread wakes only once for them. A remote
+  /// store is polled less often, but often enough to see the heartbeats of live peers.
+  private Duration untilNextRound() {
+    Duration idle =
+        Collections.min(
+            List.of(store.idlePollInterval(), services.settings().heartbeat().dividedBy(3)));
+    long round =
+        (idle.compareTo(ROUND) <= 0 || services.reconciler().isBusy() ? ROUND : idle).toNanos();
+    return Duration.ofNanos(round - Math.floorMod(System.nanoTime(), round));
   }
 
   public void start() {
-    thread.start();
+    runner.start(Thread.ofPlatform().daemon(), Duration.ZERO);
   }
 
-  private void run() {
-    while (closing.getCount() > 0) {
-      long start = System.nanoTime();
-      List<BooleanSupplier> unfinished = advance(tasks);
-      Duration round = roundLength();
-
-      // Finished tasks wait for the next round. Polling them can cost far more than a step of a
-      // sweep, because an index scan has to skip the entries that were recently deleted.
-      while (closing.getCount() > 0 && System.nanoTime() - start < round.toNanos()) {
-        Duration wait =
-            unfinished.isEmpty() ? round.minusNanos(System.nanoTime() - start) : Duration.ZERO;
-        // A finished transfer is replaced at once.
-        if (!unfinished.contains(reconcile) && awaitReconciler(wait)) {
-          unfinished.add(reconcile);
-        }
-        unfinished = advance(unfinished);
-      }
-    }
-  }
-
-  /// A remote store is polled less often, but often enough to see the heartbeats of live peers.
-  private Duration roundLength() {
-    Duration idle =
-        Collections.min(List.of(store.idlePollInterval(), settings.heartbeat().dividedBy(3)));
-    return idle.compareTo(ROUND) <= 0 || sweeps.reconciler().isBusy() ? ROUND : idle;
-  }
-
-  /// Does some of the work that is due.
-  ///
-  /// @return whether there is more
+  /// Runs one step of each task on the calling thread, and returns whether one has more work.
   public boolean round() {
-    return !advance(tasks).isEmpty();
+    return runner.runOnce();
   }
 
-  /// Runs one step of each task, and returns the tasks that have more work.
-  private List<BooleanSupplier> advance(List<BooleanSupplier> due) {
-    List<BooleanSupplier> unfinished = new ArrayList<>();
-    for (BooleanSupplier task : due) {
-      if (step(task)) {
-        unfinished.add(task);
-      }
-    }
-    return unfinished;
-  }
-
-  private boolean expireRequests() {
-    return service.expire(EXPIRE_MAX) == EXPIRE_MAX;
-  }
-
-  private boolean findLostPeers() {
-    Instant now = clock.instant();
-    // Peers are persisted at every second heartbeat, so with this interval a live one is not taken
-    // for down.
-    if (now.isBefore(refreshed)
-        || !now.isBefore(refreshed.plus(settings.heartbeat().dividedBy(2)))) {
-      refreshed = now;
+  private boolean checkPeers() {
+    SweepTriggers sweeps = services.reconciler().triggers();
+    if (refreshes.take()) {
       peers.poll();
       sweeps.repeatDue();
     }
-    sweeps.findLost();
+    sweeps.checkPeers();
     return false;
   }
 
   private boolean deleteOldOperations() {
-    Instant now = service.confirmedClock().now();
+    Instant now = services.confirmedClock().now();
     if (now == null) {
       return false;
     }
-    Instant before = now.minus(settings.operationsKept());
+    Instant before = now.minus(services.settings().operationsKept());
     Duration interval = store.idlePollInterval().multipliedBy(FORGET_INTERVALS);
     if (Duration.between(forgotten, before).abs().compareTo(interval) < 0) {
       return false;
@@ -198,42 +183,8 @@ public final class Housekeeping implements AutoCloseable {
     return false;
   }
 
-  /// A failed step keeps neither the others nor later rounds from being done. For want of memory
-  /// even the log may fail.
-  private boolean step(BooleanSupplier step) {
-    try {
-      return Actor.SERVER.call(step::getAsBoolean);
-    } catch (RuntimeException | Error e) {
-      try {
-        String kind = e instanceof ProblemException known ? known.problem().code() : e.toString();
-        seldom.say(
-            kind,
-            more ->
-                LOG.log(Logger.Level.WARNING, "housekeeping failed and will be retried" + more, e));
-      } catch (OutOfMemoryError _) {
-        // The next round tells it, if it fails too.
-      }
-      return false;
-    }
-  }
-
-  private boolean awaitReconciler(Duration timeout) {
-    try {
-      return sweeps.reconciler().await(timeout) && closing.getCount() > 0;
-    } catch (InterruptedException _) {
-      closing.countDown();
-      return false;
-    }
-  }
-
   @Override
   public void close() {
-    closing.countDown();
-    sweeps.reconciler().wake();
-    try {
-      thread.join();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    runner.close();
   }
 }

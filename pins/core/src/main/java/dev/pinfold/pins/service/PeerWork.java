@@ -41,7 +41,8 @@ import dev.pinfold.pins.work.OutsideWork;
 import dev.pinfold.pins.work.PinWriter;
 import dev.pinfold.pins.work.RecentWork;
 import dev.pinfold.pins.work.ReportFilter;
-import dev.pinfold.pins.work.UnpinGate;
+import dev.pinfold.pins.work.SurplusGate;
+import dev.pinfold.pins.work.WorkGates;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,7 +54,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,56 +91,39 @@ public final class PeerWork {
   private volatile @Nullable BackupTransfers backup;
   private volatile OriginPolicy originPolicy = OriginPolicy.PUBLIC;
 
-  public PeerWork(
-      PinService service,
+  PeerWork(
+      PinStore store,
+      PinWriter writer,
+      Arrivals arrivals,
       Peers peers,
-      Sweeps sweeps,
+      DeniedWork denied,
+      FleetSpace space,
+      SpaceEstimates estimates,
+      SizeDisputes sizeDisputes,
+      FetchLimits fetchLimits,
+      RootMeasurements roots,
+      Retentions retentions,
+      Reconciler reconciler,
       RestoreMark mark,
       ServiceSettings settings,
       Clock clock) {
-    PinService.Wiring wiring = service.wiring();
-    this.store = wiring.store();
-    this.writer = wiring.writer();
-    this.arrivals = wiring.arrivals();
+    this.store = store;
+    this.writer = writer;
+    this.arrivals = arrivals;
     this.peers = peers;
-    this.leases = new Leases(settings.lease());
-    IntConsumer onExceeded = wiring.byteQuotas()::report;
-    this.sizeDisputes =
-        new SizeDisputes(
-            writer,
-            store,
-            peers.registry(),
-            peers::isAvailable,
-            new PinRecovery(service, peers)::verify,
-            onExceeded,
-            clock);
-    this.fetchLimits =
-        new FetchLimits(
-            writer,
-            store,
-            wiring.byteLimits(),
-            sizeDisputes,
-            onExceeded,
-            wiring.retentions(),
-            clock);
-    this.roots = wiring.roots();
-    this.retentions = wiring.retentions();
-    this.settings = settings;
-    this.reconciler = sweeps.reconciler();
+    this.denied = denied;
+    this.space = space;
+    this.estimates = estimates;
+    this.sizeDisputes = sizeDisputes;
+    this.fetchLimits = fetchLimits;
+    this.roots = roots;
+    this.retentions = retentions;
+    this.reconciler = reconciler;
     this.mark = mark;
-    this.space =
-        new FleetSpace(peers.fleet(mark), store, writer, peers.registry(), wiring.health(), clock);
-    this.outside = new OutsideWork(peers::confirmations);
-    this.estimates =
-        new SpaceEstimates(
-            store,
-            writer,
-            peers.registry(),
-            peers.fleet(mark),
-            reconciler.triggers()::visitAll,
-            clock);
-    this.denied = new DeniedWork(store, service::isDenied);
+    this.settings = settings;
     this.clock = clock;
+    this.leases = new Leases(settings.lease());
+    this.outside = new OutsideWork(peers::confirmations);
     this.filter = new ReportFilter(store, this::mayHaveLeftovers);
   }
 
@@ -321,13 +304,12 @@ public final class PeerWork {
         return List.of();
       }
       Instant now = clock.instant();
-      UnpinGate gate = gate(peer, now);
+      WorkGates gates = gates(peer, now);
       List<Pin> work =
-          queue.select(new FairQueue.Poll(turn, wanted, perGroup, !mark.holdsUnpins(), gate, now));
-      gate.finish();
+          queue.select(new FairQueue.Poll(turn, wanted, perGroup, !mark.holdsUnpins(), gates, now));
+      gates.finish();
       if (!work.isEmpty()) {
-        return outside.allowed(
-            peer, denied.allowed(peer, work, this::acknowledge), this::acknowledge);
+        return gates.withoutFailed(work, this::acknowledge);
       }
       if (!queue.hasMore()) {
         // Asking the store costs a seek over the queue's deleted entries, so it is done only after
@@ -341,15 +323,31 @@ public final class PeerWork {
     }
   }
 
-  private UnpinGate gate(String peer, Instant now) {
-    return new UnpinGate(
-        writer,
-        arrivals,
-        peers::confirmations,
-        pin -> peers.sharesDaemon(peer) || outside.awaitsHeartbeat(peer, pin),
-        (check, pins) -> peers.checks().requestUnlessPending(check, pins, now),
+  /// Returns the gates that all work for a peer has to pass, in order.
+  private WorkGates gates(String peer, Instant now) {
+    return new WorkGates(
         peer,
-        now);
+        List.of(
+            WorkGates.withholding(pin -> mark.holdsUnpins() && isUnpin(peer, pin)),
+            WorkGates.withholding(_ -> peers.sharesDaemon(peer)),
+            WorkGates.withholding(
+                pin ->
+                    PlacementRules.fetchesWithUnknownTags(
+                        pin, peer, peers.confirmations().topology())),
+            pin -> denied.judge(peer, pin),
+            pin -> outside.judge(peer, pin),
+            new SurplusGate(
+                writer,
+                arrivals,
+                peers::confirmations,
+                (check, pins) -> peers.checks().requestUnlessPending(check, pins, now),
+                peer,
+                now)));
+  }
+
+  private static boolean isUnpin(String peer, Pin pin) {
+    Placement placement = pin.placements().get(peer);
+    return placement != null && placement.status().intent() == PinIntent.RELEASED;
   }
 
   private boolean canUnblock(String peer) {
@@ -432,8 +430,6 @@ public final class PeerWork {
 
   /// Wakes all waiting agents, because the new store may receive work without notifying them.
   public void storeSwitched() {
-    reconciler.storeSwitched();
-    space.storeSwitched();
     queues.values().forEach(FairQueue::rereadHead);
     arrivals.arriveForAll();
   }
@@ -480,34 +476,28 @@ public final class PeerWork {
         .forEach(roomy::add);
     arrivals.arrive(roomy);
     return IntStream.range(0, told.size())
-        .mapToObj(
-            i ->
-                withoutUnsafeAction(told.get(i), withoutUncheckedPin(told.get(i), outcomes.get(i))))
+        .mapToObj(i -> gated(told.get(i), outcomes.get(i)))
         .toList();
   }
 
-  /// Removes the action from a stale outcome, which the agent would execute immediately, if it is a
-  /// denied fetch, a suspended unpin, or an unpin that has to pass the [UnpinGate]. Epoch 0 means
-  /// no action.
-  private Outcome withoutUnsafeAction(Command.Acknowledge report, Outcome outcome) {
-    if (outcome instanceof Outcome.Stale && report.error().equals(PinRules.DENIED)) {
-      return new Outcome.Stale(PinIntent.RELEASED, 0);
-    }
-    if (!(outcome instanceof Outcome.Stale(PinIntent now, long epoch))
-        || now != PinIntent.RELEASED
-        || epoch == 0) {
+  /// Keeps the action of a stale outcome only if it is an unpin that passes the gates, which ends a
+  /// running fetch at once. A pin needs instructions that only a work item has. Epoch 0 means no
+  /// action.
+  private Outcome gated(Command.Acknowledge report, Outcome outcome) {
+    if (!(outcome instanceof Outcome.Stale(PinIntent now, long epoch)) || epoch == 0) {
       return outcome;
     }
-    Pin pin = store.pin(report.cid());
+    Pin pin =
+        now == PinIntent.RELEASED && !report.error().equals(PinRules.DENIED)
+            ? store.pin(report.cid())
+            : null;
     Placement placement = pin == null ? null : pin.placements().get(report.peer());
-    boolean safe =
-        pin != null
+    return pin != null
             && placement != null
             && placement.epoch() == epoch
-            && !mark.holdsUnpins()
-            && !peers.sharesDaemon(report.peer())
-            && !SurplusRule.isLeaving(pin, report.peer());
-    return safe ? outcome : new Outcome.Stale(now, 0);
+            && gates(report.peer(), clock.instant()).admit(pin)
+        ? outcome
+        : new Outcome.Stale(now, 0);
   }
 
   /// A failure for lack of space counts too, or the move would be retried without a backoff.
@@ -524,26 +514,6 @@ public final class PeerWork {
             ? pin.placements().get(report.peer())
             : null;
     return placement != null && SizeRules.awaitsSize(placement);
-  }
-
-  /// Removes a pin from a stale outcome if it would not be handed out as work, or needs
-  /// instructions that only a work item can carry.
-  private Outcome withoutUncheckedPin(Command.Acknowledge report, Outcome outcome) {
-    Pin pin =
-        outcome instanceof Outcome.Stale(PinIntent now, _) && now == PinIntent.HELD
-            ? store.pin(report.cid())
-            : null;
-    Placement placement = pin == null ? null : pin.placements().get(report.peer());
-    return pin != null
-            && placement != null
-            && !placement.status().isSettled()
-            && (placement.due() == null
-                || !gate(report.peer(), clock.instant()).admits(pin)
-                || outside.isOutside(report.peer(), pin)
-                || DirectRules.isNarrowing(pin)
-                || bytesMax(pin) != ByteQuotas.UNLIMITED)
-        ? new Outcome.Stale(PinIntent.HELD, 0)
-        : outcome;
   }
 
   /// Returns the pins placed on a peer, in a stable order and without their metadata.

@@ -27,11 +27,10 @@ public final class PinRecovery {
   private final Arrivals arrivals;
   private final Peers peers;
 
-  public PinRecovery(PinService service, Peers peers) {
+  PinRecovery(PinService service, PinStore store, Arrivals arrivals, Peers peers) {
     this.service = service;
-    PinService.Wiring wiring = service.wiring();
-    this.store = wiring.store();
-    this.arrivals = wiring.arrivals();
+    this.store = store;
+    this.arrivals = arrivals;
     this.peers = peers;
   }
 

@@ -22,18 +22,11 @@ import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
-import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.allocation.Allocators;
-import dev.pinfold.pins.classes.ClassAlerts;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.clock.ConfirmedClock;
-import dev.pinfold.pins.health.HealthMonitor;
-import dev.pinfold.pins.names.NameRecords;
-import dev.pinfold.pins.quotas.ByteLimits;
 import dev.pinfold.pins.quotas.Quotas;
-import dev.pinfold.pins.quotas.RootMeasurements;
-import dev.pinfold.pins.quotas.UploadReservations;
 import dev.pinfold.pins.requests.PresetRequests;
 import dev.pinfold.pins.requests.RequestIds;
 import dev.pinfold.pins.requests.Retentions;
@@ -42,10 +35,8 @@ import dev.pinfold.pins.rules.ActorRules;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.rules.Texts;
-import dev.pinfold.pins.work.Arrivals;
 import dev.pinfold.pins.work.EvidenceRequests;
 import dev.pinfold.pins.work.PinWriter;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -78,95 +69,41 @@ public final class PinService {
   private final EvidenceRequests evidence;
   private final ShardedContent sharded;
   private final ConfirmedClock confirmedClock;
-  private final Wiring wiring;
-  private final QuotaEvents quotaEvents = new QuotaEvents();
+  private final QuotaEvents quotaEvents;
   private volatile @Nullable ContentFilter filter;
 
-  public PinService(
-      PinStore store, Peers peers, ServiceSettings settings, Clock clock, SecureRandom random) {
-    this.store = store;
-    this.peers = peers;
-    this.clock = clock;
-    this.ids = new RequestIds(clock, random);
-    this.specs = new SpecRules(settings.replicationMin(), settings.replicationMax());
-    Registry registry = peers.registry();
-    this.confirmedClock =
-        new ConfirmedClock(registry, clock, peers.lastSeen(), settings.heartbeat().multipliedBy(3));
-    UploadReservations uploads = new UploadReservations(registry);
-    this.quotas = new Quotas(store, uploads);
-    ByteLimits limits = new ByteLimits(registry, store, clock);
-    this.classes = new OwnerClasses(registry, peers::classes, specs, clock);
-    Arrivals arrivals = new Arrivals();
-    this.writer = new PinWriter(store, arrivals, peers::allocator, peers::recordMissing);
-    RootMeasurements roots =
-        new RootMeasurements(
-            writer,
-            store,
-            peers::isAvailable,
-            (peer, pin) -> {
-              peers.checks().request(peer, pin.cid(), pin.mode());
-              arrivals.requestHeartbeat(peer);
-            },
-            clock);
-    this.evidence =
-        new EvidenceRequests(
-            arrivals,
-            peers::confirmations,
-            (check, pins) -> peers.checks().requestUnlessPending(check, pins, clock.instant()),
-            clock);
-    this.retentions =
-        new Retentions(
-            writer,
-            store,
-            evidence,
-            peers::confirmations,
-            roots::request,
-            new NameRecords(registry),
-            clock);
-    this.byteQuotas =
-        new ByteQuotas(limits, uploads, registry, store, quotaEvents, writer, retentions);
-    writer.listen(retentions::pinChanged);
-    this.sharded = new ShardedContent(writer, store, this::releaseExactly);
-    this.wiring =
-        new Wiring(
-            store,
-            writer,
-            arrivals,
-            retentions,
-            new Presets(),
-            roots,
-            limits,
-            uploads,
-            byteQuotas,
-            new QuotaFailures(registry, clock),
-            quotaEvents,
-            classes,
-            new ClassAlerts(registry, store, peers::candidates, settings.replicationMin(), clock),
-            new HealthMonitor(
-                store, () -> peers.confirmations().counted(), peers::topology, clock));
-  }
-
-  /// The objects that all services of one store share.
-  record Wiring(
+  PinService(
       PinStore store,
       PinWriter writer,
-      Arrivals arrivals,
-      Retentions retentions,
-      PresetRequests presets,
-      RootMeasurements roots,
-      ByteLimits byteLimits,
-      UploadReservations uploadReservations,
-      ByteQuotas byteQuotas,
-      QuotaFailures quotaFailures,
-      QuotaEvents quotaEvents,
+      Peers peers,
+      RequestIds ids,
+      SpecRules specs,
       OwnerClasses classes,
-      ClassAlerts classAlerts,
-      HealthMonitor health) {}
+      Quotas quotas,
+      ByteQuotas byteQuotas,
+      QuotaEvents quotaEvents,
+      Retentions retentions,
+      EvidenceRequests evidence,
+      ConfirmedClock confirmedClock,
+      Clock clock) {
+    this.store = store;
+    this.writer = writer;
+    this.peers = peers;
+    this.ids = ids;
+    this.specs = specs;
+    this.classes = classes;
+    this.quotas = quotas;
+    this.byteQuotas = byteQuotas;
+    this.quotaEvents = quotaEvents;
+    this.retentions = retentions;
+    this.evidence = evidence;
+    this.confirmedClock = confirmedClock;
+    this.clock = clock;
+    this.sharded = new ShardedContent(writer, store, this::releaseExactly);
+  }
 
-  /// Returns the shared objects. Only [Services] and the public constructors of the other services
-  /// call this method, because their released signatures have no parameters for these objects.
-  Wiring wiring() {
-    return wiring;
+  PresetRequests presets() {
+    return new Presets();
   }
 
   /// Returns the clock by which everything in this store expires.

@@ -3,41 +3,73 @@ package dev.pinfold.pins.service;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.background.Pacer;
 import dev.pinfold.pins.classes.ClassAlerts;
-import dev.pinfold.pins.classes.ClassChanges;
 import dev.pinfold.pins.classes.OwnerClasses;
-import dev.pinfold.pins.classes.PolicyWatch;
 import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.names.NameRecords;
+import dev.pinfold.pins.quotas.ByteLimits;
+import dev.pinfold.pins.quotas.FetchLimits;
+import dev.pinfold.pins.quotas.Quotas;
+import dev.pinfold.pins.quotas.RootMeasurements;
+import dev.pinfold.pins.quotas.SizeDisputes;
 import dev.pinfold.pins.quotas.UploadReservations;
+import dev.pinfold.pins.reconcile.Reconciler;
 import dev.pinfold.pins.requests.PresetRequests;
+import dev.pinfold.pins.requests.RequestIds;
+import dev.pinfold.pins.requests.Retentions;
+import dev.pinfold.pins.requests.SpecRules;
+import dev.pinfold.pins.space.FleetSpace;
+import dev.pinfold.pins.space.SpaceEstimates;
 import dev.pinfold.pins.tiers.TierChanges;
-import dev.pinfold.pins.tiers.TierSchedule;
+import dev.pinfold.pins.work.Arrivals;
+import dev.pinfold.pins.work.DeniedWork;
+import dev.pinfold.pins.work.EvidenceRequests;
+import dev.pinfold.pins.work.PinWriter;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 
-/// The services of one store, wired together. None of them starts a thread.
+/// The services of one store. [#over] is the only place that wires them together, and none of them
+/// starts a thread.
+///
+/// @param store for reading; all changes pass through `writer`
+/// @param confirmedClock the clock by which everything in the store expires
 public record Services(
-    PinService pins,
-    RequestSearch search,
-    Owners owners,
-    Departures departures,
-    Sessions sessions,
-    Peers peers,
-    PeerWork work,
-    Sweeps sweeps,
-    GarbageCollections collections,
-    AuditLog audit,
-    History history,
+    PinStore store,
     Registry registry,
     ServiceSettings settings,
-    Clock clock) {
+    Clock clock,
+    ConfirmedClock confirmedClock,
+    PinWriter writer,
+    Arrivals arrivals,
+    Pacer pacer,
+    Owners owners,
+    Peers peers,
+    OwnerClasses classes,
+    ClassAlerts classAlerts,
+    UploadReservations uploadReservations,
+    ByteQuotas byteQuotas,
+    QuotaFailures quotaFailures,
+    QuotaEvents quotaEvents,
+    Retentions retentions,
+    HealthMonitor health,
+    PinService pins,
+    PinRecovery recovery,
+    Reconciler reconciler,
+    PeerWork work,
+    RequestSearch search,
+    Departures departures,
+    Sessions sessions,
+    GarbageCollections collections,
+    AuditLog audit,
+    History history) {
 
-  /// Makes them.
+  /// Creates the services.
   ///
-  /// @param cache keeps owners and tokens
-  /// @param eventsKept how long it is kept who changed what
+  /// @param cache caches owners and tokens
+  /// @param eventsKept the retention of the audit log
   public static Services over(
       PinStore store,
       Registry registry,
@@ -48,118 +80,145 @@ public record Services(
       SecureRandom random) {
     Owners owners = new Owners(registry, cache, clock, random);
     Peers peers = new Peers(registry, settings, clock);
-    PinService pins = new PinService(store, peers, settings, clock, random);
-    Sweeps sweeps = new Sweeps(pins, peers, registry);
+    ConfirmedClock confirmed =
+        new ConfirmedClock(registry, clock, peers.lastSeen(), settings.heartbeat().multipliedBy(3));
+    Arrivals arrivals = new Arrivals();
+    PinWriter writer = new PinWriter(store, arrivals, peers::allocator, peers::recordMissing);
+    Pacer pacer = new Pacer(writer::requestNanos, System.nanoTime());
+
+    // The side of the owners.
+    SpecRules specs = new SpecRules(settings.replicationMin(), settings.replicationMax());
+    OwnerClasses classes = new OwnerClasses(registry, peers::classes, specs, clock);
+    RootMeasurements roots =
+        new RootMeasurements(
+            writer,
+            store,
+            peers::isAvailable,
+            (peer, pin) -> {
+              peers.checks().request(peer, pin.cid(), pin.mode());
+              arrivals.requestHeartbeat(peer);
+            },
+            clock);
+    EvidenceRequests evidence =
+        new EvidenceRequests(
+            arrivals,
+            peers::confirmations,
+            (check, pins) -> peers.checks().requestUnlessPending(check, pins, clock.instant()),
+            clock);
+    Retentions retentions =
+        new Retentions(
+            writer,
+            store,
+            evidence,
+            peers::confirmations,
+            roots::request,
+            new NameRecords(registry),
+            clock);
+    writer.listen(retentions::pinChanged);
+    UploadReservations uploads = new UploadReservations(registry);
+    ByteLimits limits = new ByteLimits(registry, store, clock);
+    QuotaEvents quotaEvents = new QuotaEvents();
+    QuotaFailures quotaFailures = new QuotaFailures(registry, clock);
+    ByteQuotas byteQuotas =
+        new ByteQuotas(limits, uploads, registry, store, quotaEvents, writer, retentions);
+    PinService pins =
+        new PinService(
+            store,
+            writer,
+            peers,
+            new RequestIds(clock, random),
+            specs,
+            classes,
+            new Quotas(store, uploads),
+            byteQuotas,
+            quotaEvents,
+            retentions,
+            evidence,
+            confirmed,
+            clock);
+    PinRecovery recovery = new PinRecovery(pins, store, arrivals, peers);
+    Departures departures =
+        new Departures(store, writer, classes, retentions, byteQuotas, owners, registry, clock);
+    departures.onRemoval(quotaFailures::removeAll);
+
+    // The side of the peers.
+    RestoreMark mark = new RestoreMark(registry);
+    HealthMonitor health =
+        new HealthMonitor(store, () -> peers.confirmations().counted(), peers::topology, clock);
+    Reconciler reconciler =
+        new Reconciler(
+            store, writer, arrivals, health, registry, new PeerFleet(peers, store), pacer, clock);
+    SizeDisputes disputes =
+        new SizeDisputes(
+            writer,
+            store,
+            registry,
+            peers::isAvailable,
+            recovery::verify,
+            byteQuotas::report,
+            clock);
+    PeerWork work =
+        new PeerWork(
+            store,
+            writer,
+            arrivals,
+            peers,
+            new DeniedWork(store, pins::isDenied),
+            new FleetSpace(peers.fleet(mark), store, writer, registry, health, clock),
+            new SpaceEstimates(
+                store, writer, registry, peers.fleet(mark), reconciler.triggers()::visitAll, clock),
+            disputes,
+            new FetchLimits(writer, store, limits, disputes, byteQuotas::report, retentions, clock),
+            roots,
+            retentions,
+            reconciler,
+            mark,
+            settings,
+            clock);
     return new Services(
-        pins,
-        new RequestSearch(store, owners),
-        owners,
-        new Departures(pins, owners, registry, clock),
-        new Sessions(registry, owners.tokens(), clock, random),
-        peers,
-        new PeerWork(pins, peers, sweeps, new RestoreMark(registry), settings, clock),
-        sweeps,
-        new GarbageCollections(registry, clock, pins.wiring().arrivals()::requestHeartbeat),
-        new AuditLog(registry, eventsKept, clock, random),
-        new History(store, pins.wiring().writer(), clock),
+        store,
         registry,
         settings,
-        clock);
-  }
-
-  /// The store, for reading.
-  public PinStore store() {
-    return pins.wiring().store();
-  }
-
-  /// Returns the clock by which everything in this store expires.
-  public ConfirmedClock confirmedClock() {
-    return pins.confirmedClock();
-  }
-
-  /// Returns the owners' limits on stored bytes.
-  public ByteQuotas byteQuotas() {
-    return pins.wiring().byteQuotas();
-  }
-
-  /// Returns the quota that unfinished resumable uploads have reserved.
-  public UploadReservations uploadReservations() {
-    return pins.wiring().uploadReservations();
-  }
-
-  /// Returns the requests that were removed because of a byte quota.
-  public QuotaFailures quotaFailures() {
-    return pins.wiring().quotaFailures();
-  }
-
-  /// Returns the channel for reporting exceeded quotas.
-  public QuotaEvents quotaEvents() {
-    return pins.wiring().quotaEvents();
-  }
-
-  /// Returns the owners' storage classes.
-  public OwnerClasses classes() {
-    return pins.wiring().classes();
+        clock,
+        confirmed,
+        writer,
+        arrivals,
+        pacer,
+        owners,
+        peers,
+        classes,
+        new ClassAlerts(registry, store, peers::candidates, settings.replicationMin(), clock),
+        uploads,
+        byteQuotas,
+        quotaFailures,
+        quotaEvents,
+        retentions,
+        health,
+        pins,
+        recovery,
+        reconciler,
+        work,
+        new RequestSearch(store, owners),
+        departures,
+        new Sessions(registry, owners.tokens(), clock, random),
+        new GarbageCollections(registry, clock, arrivals::requestHeartbeat),
+        new AuditLog(registry, eventsKept, clock, random),
+        new History(store, writer, clock));
   }
 
   /// Returns the internal service that creates the requests of tracked names.
   public PresetRequests presetRequests() {
-    return pins.wiring().presets();
+    return pins.presets();
   }
 
   /// Returns the service that moves requests between tiers.
   public TierChanges tierChanges() {
     return new TierChanges(
-        classes(),
-        store(),
-        registry,
-        pins.wiring().writer(),
-        peers::candidates,
-        sweeps.reconciler().triggers(),
-        clock);
+        classes, store, registry, writer, peers::candidates, reconciler.triggers(), clock);
   }
 
-  /// Returns the alerts about storage classes and failure domains.
-  public ClassAlerts classAlerts() {
-    return pins.wiring().classAlerts();
-  }
-
-  /// Returns the health of the pins. [#housekeeping] keeps its counts current.
-  public HealthMonitor health() {
-    return pins.wiring().health();
-  }
-
-  /// Makes what does their periodic work, not yet started.
+  /// Creates the background tasks, without starting them.
   public Housekeeping housekeeping() {
-    return new Housekeeping(
-        pins,
-        peers,
-        sweeps,
-        settings,
-        clock,
-        new ClockWatch(peers, work, sweeps, settings, clock)::step,
-        () -> audit.forget(confirmedClock().now()),
-        () -> confirmedClock().isConfirmed() && sessions.forget(),
-        work.restoreMark()::step,
-        work.sizeDisputes()::step,
-        work.space()::step,
-        work.estimates()::step,
-        departures::step,
-        new ClassChanges(
-                classes(),
-                registry,
-                store(),
-                pins.wiring().writer(),
-                peers::candidates,
-                sweeps::visitOwner,
-                peers::olderWrite,
-                clock)
-            ::step,
-        new PolicyWatch(registry, settings.allocateBy(), peers::topology, sweeps::visitAll, clock)
-            ::step,
-        classAlerts()::step,
-        new TierSchedule(tierChanges(), store(), registry, clock)::step,
-        history::step,
-        sweeps.reconciler()::countHealth);
+    return new Housekeeping(this);
   }
 }

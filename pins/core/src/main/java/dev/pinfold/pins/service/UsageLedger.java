@@ -336,8 +336,9 @@ public final class UsageLedger {
     AtomicReference<Instant> lastRun = new AtomicReference<>(Instant.EPOCH);
     PeriodicTask task =
         new PeriodicTask(
-            Thread.ofPlatform().name("usage-ledger").daemon(),
+            "usage-ledger",
             () -> {
+              // By the wall clock, so that the ledger observes each of its jumps.
               Instant now = clock.instant();
               if (Duration.between(lastRun.get(), now).abs().compareTo(INTERVAL) >= 0) {
                 closeDays(stopped::get);
@@ -345,15 +346,11 @@ public final class UsageLedger {
               }
               return CLOCK_POLL;
             },
-            failure -> {
-              LOG.log(Logger.Level.WARNING, "cannot update the usage ledger; retrying", failure);
-              return INTERVAL;
-            });
+            INTERVAL);
     task.start();
     return () -> {
       stopped.set(true);
-      task.stop();
-      task.join();
+      task.finish();
     };
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.space;
 
+import dev.pinfold.base.Interval;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The disk space of all peers, and its background work. Thread-safe.
 public final class FleetSpace {
-  private static final Duration CHECK_EVERY = Duration.ofMinutes(1);
 
   /// A forecast beyond this number of days is omitted.
   private static final int HORIZON_DAYS = 3_650;
@@ -48,13 +48,14 @@ public final class FleetSpace {
   public record Forecast(long bytesPerDay, @Nullable Instant full) {}
 
   private final Fleet fleet;
+  private final PinStore store;
   private final Clock clock;
+  private final Interval checks;
   private final Recounts recounts;
   private final WaitingPins waiting;
   private final GrowthHistory growth;
   private final CollectionScheduler collections;
-  private Instant checked = Instant.EPOCH;
-  private volatile boolean switched;
+  private String timeline = "";
 
   public FleetSpace(
       Fleet fleet,
@@ -64,9 +65,11 @@ public final class FleetSpace {
       HealthMonitor health,
       Clock clock) {
     this.fleet = fleet;
+    this.store = store;
     this.clock = clock;
+    this.checks = new Interval(clock, Duration.ofMinutes(1));
     this.recounts = new Recounts(store, registry, fleet.spaces(), clock);
-    this.waiting = new WaitingPins(store, writer, fleet);
+    this.waiting = new WaitingPins(store, writer, fleet, clock);
     this.growth = new GrowthHistory(registry, clock);
     this.collections = new CollectionScheduler(store, registry, fleet, health, clock);
   }
@@ -75,27 +78,22 @@ public final class FleetSpace {
     return collections;
   }
 
-  /// Discards the running recount and the corrections, which belong to the previous store.
-  public void storeSwitched() {
-    switched = true;
-  }
-
   /// Runs a step of the background work, and returns whether there is more.
   public synchronized boolean step() {
     List<String> peers = fleet.peers().get();
-    Instant now = clock.instant();
-    if (switched) {
-      switched = false;
+    if (!timeline.equals(store.history())) {
+      // The running recount and the corrections belong to the previous store.
+      timeline = store.history();
       recounts.cancel();
-      checked = Instant.EPOCH;
+      checks.expire();
     }
-    if (Duration.between(checked, now).abs().compareTo(CHECK_EVERY) >= 0) {
+    if (checks.isDue()) {
       recounts.check(peers, fleet.olderWrite().get());
       long used = total(PeerSpace::usedBytes);
       if (used > 0) {
         growth.record(used);
       }
-      checked = now;
+      checks.restart();
     }
     collections.announceRefusals(peers);
     waiting.check(peers);

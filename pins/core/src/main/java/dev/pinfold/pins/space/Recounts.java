@@ -3,11 +3,13 @@ package dev.pinfold.pins.space;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pinfold.model.Cid;
-import dev.pinfold.model.PinDigests;
+import dev.pinfold.model.Pin;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.background.KeyRange;
+import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
@@ -40,10 +42,11 @@ final class Recounts {
     final String peer;
     final PeerBytes before;
     final long uncounted;
+    final Walk<Pin> walk;
     PeerBytes found = PeerBytes.NONE;
-    @Nullable Cid after;
 
-    Scan(String peer, PeerBytes before, long uncounted) {
+    Scan(String peer, PeerBytes before, long uncounted, Walk<Pin> walk) {
+      this.walk = walk;
       this.peer = peer;
       this.before = before;
       this.uncounted = uncounted;
@@ -125,17 +128,17 @@ final class Recounts {
         return false;
       }
       String peer = due.iterator().next();
-      scan = new Scan(peer, store.peerBytes(peer), uncounted);
+      scan =
+          new Scan(
+              peer,
+              store.peerBytes(peer),
+              uncounted,
+              new Walk<>(store, Listing.placed(store, KeyRange.ALL, peer), PAGE, clock));
     }
-    PinStore.PinPage page = store.placed(scan.peer, PinDigests.allBuckets(), scan.after, PAGE);
-    PeerBytes found = scan.found.plus(PeerBytes.of(scan.peer, page.pins()));
-    String next = page.next();
-    if (next == null) {
-      finish(scan, found);
+    scan.found = scan.found.plus(PeerBytes.of(scan.peer, scan.walk.next()));
+    if (scan.walk.hasEnded()) {
+      finish(scan, scan.found);
       scan = null;
-    } else {
-      scan.found = found;
-      scan.after = Cid.parse(next);
     }
     return true;
   }

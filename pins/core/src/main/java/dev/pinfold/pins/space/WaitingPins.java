@@ -9,20 +9,24 @@ import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.assessment.Assessment;
 import dev.pinfold.pins.assessment.Cause;
 import dev.pinfold.pins.assessment.Replicas;
+import dev.pinfold.pins.background.KeyRange;
+import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.work.PinWriter;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Requeues the placements that wait for their peer's disk when it has more space, or accepts
 /// writes again. Without this, they would wait for their backoff. Used by one thread.
 final class WaitingPins {
-  private static final int PAGE = 500;
 
   /// The most disk space that an agent needs for the root block that declares a pin's size.
   private static final long ROOT_BYTES = 2 << 20;
@@ -30,14 +34,16 @@ final class WaitingPins {
   private final PinStore store;
   private final PinWriter writer;
   private final FleetSpace.Fleet fleet;
+  private final Clock clock;
 
   /// The lowest free space of each peer since its placements were last requeued.
   private final Map<String, Long> lowest = new HashMap<>();
 
-  private final Set<String> due = new LinkedHashSet<>();
-  private @Nullable String token;
+  /// The peers whose placements are being requeued, in order.
+  private final SequencedMap<String, Walk<Pin>> due = new LinkedHashMap<>();
 
-  WaitingPins(PinStore store, PinWriter writer, FleetSpace.Fleet fleet) {
+  WaitingPins(PinStore store, PinWriter writer, FleetSpace.Fleet fleet, Clock clock) {
+    this.clock = clock;
     this.store = store;
     this.writer = writer;
     this.fleet = fleet;
@@ -52,7 +58,9 @@ final class WaitingPins {
       long low = lowest.getOrDefault(peer, 0L);
       boolean gained = free - low > space.capacityBytes() / 100;
       if (gained && store.placementCounts(peer).getOrDefault(PlacementStatus.FAILED, 0L) > 0) {
-        due.add(peer);
+        Listing<Pin> failed =
+            Listing.unsettled(store, KeyRange.ALL, peer, Set.of(PlacementStatus.FAILED));
+        due.putIfAbsent(peer, new Walk<>(store, failed, Walk.PAGE, clock));
       }
       lowest.put(peer, gained ? free : Math.clamp(free, 0, low));
     }
@@ -63,24 +71,23 @@ final class WaitingPins {
     if (due.isEmpty()) {
       return;
     }
-    String peer = due.iterator().next();
+    String peer = due.firstEntry().getKey();
+    Walk<Pin> walk = due.firstEntry().getValue();
     PeerSpace space = fleet.spaces().apply(peer);
-    // After a failure the scan restarts, because the token may belong to another store.
-    String from = token;
-    token = null;
-    PinStore.PinPage page = store.unsettled(peer, Set.of(PlacementStatus.FAILED), PAGE, from);
-    List<Pin> waiting =
-        page.pins().stream().filter(pin -> isWaiting(pin.placements().get(peer))).toList();
+    walk.step(page -> requeue(peer, space, page));
+    if (walk.hasEnded() || space.isFull()) {
+      due.remove(peer);
+    }
+  }
+
+  private void requeue(String peer, PeerSpace space, List<Pin> page) {
+    List<Pin> waiting = page.stream().filter(pin -> isWaiting(pin.placements().get(peer))).toList();
     List<Submission> retries =
         reserveSpace(waiting, space).stream()
             .map(pin -> Submission.of(new Command.Recover(pin.cid(), peer)))
             .toList();
     if (!retries.isEmpty()) {
       writer.apply(retries);
-    }
-    token = space.isFull() ? null : page.next();
-    if (token == null) {
-      due.remove(peer);
     }
   }
 

@@ -1,17 +1,18 @@
 package dev.pinfold.pins.tiers;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.background.FeedFollower;
+import dev.pinfold.pins.background.KeyRange;
+import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -24,9 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// thread calls [#step].
 public final class TierSchedule {
 
-  private static final String ID = "feed";
   private static final int PAGE = 200;
-  private static final int CHANGES_MAX = 1_000;
 
   /// A smaller error of a clock only delays demotions by that much.
   private static final Duration SKEW_MAX = Duration.ofMinutes(5);
@@ -38,12 +37,21 @@ public final class TierSchedule {
   private static final Duration PAUSE_MAX = Duration.ofMinutes(10);
   private static final Duration GAP_MIN = Duration.ofMinutes(1);
 
+  /// The last time by which a server has added entries to the index.
+  record LastUse(Instant time) {}
+
+  private static final RecordTable<LastUse> LAST_USE =
+      RecordTable.of(RecordKind.TIER_PROGRESS, LastUse.class);
+  private static final String LAST_USE_ID = "feed";
+
   private final TierChanges changes;
   private final PinStore store;
+  private final FeedFollower<Pin> follower;
   private final Registry registry;
   private final DueIndex index;
   private final Clock clock;
   private @Nullable Instant stepped;
+  private Instant recorded = Instant.EPOCH;
   private Instant pausedUntil = Instant.EPOCH;
 
   public TierSchedule(TierChanges changes, PinStore store, Registry registry, Clock clock) {
@@ -52,6 +60,8 @@ public final class TierSchedule {
     this.registry = registry;
     this.index = new DueIndex(registry);
     this.clock = clock;
+    Walk<Pin> scan = new Walk<>(store, Listing.pins(store, KeyRange.ALL), PAGE, clock);
+    this.follower = new FeedFollower<>(store, KeyRange.ALL, scan, clock);
   }
 
   /// Does a limited amount of work, and returns whether more is waiting.
@@ -67,8 +77,24 @@ public final class TierSchedule {
         now.isBefore(earliest) || now.isBefore(pausedUntil) || changes.hasBacklog()
             ? List.of()
             : index.due(now, PAGE);
-    boolean more = follow(now, !due.isEmpty());
+    checkClock(now);
+    boolean more =
+        follower.step(
+            registry,
+            "tiers",
+            page ->
+                schedule(
+                    PinBatches.existing(
+                        store,
+                        page.stream()
+                            .filter(change -> !change.removed())
+                            .map(PinStore.PinChange::cid)
+                            .distinct()
+                            .toList()),
+                    now),
+            page -> schedule(page, now));
     if (!due.isEmpty()) {
+      recordUse(now);
       changes.apply(due.stream().map(DueIndex.Entry::cid).distinct().toList(), now);
       index.remove(due);
     }
@@ -82,63 +108,25 @@ public final class TierSchedule {
     }
   }
 
-  /// Schedules one page of the feed and of the scan, and returns whether more is waiting.
-  ///
-  /// @param reviewing whether the caller is about to add entries by this clock
-  private boolean follow(Instant now, boolean reviewing) {
-    byte[] stored = RecordKind.TIER_PROGRESS.get(registry, ID);
-    ObjectNode progress = RecordJson.readOrEmpty(stored);
-    long position = progress.path("after").asLong(-1);
-    PinStore.Feed feed = PinBatches.changesAfter(store, position, CHANGES_MAX);
-    if (feed == null) {
-      save(stored, progress.put("after", store.lastChange()).put("scan", ""), now);
-      return true;
+  /// Scans all pins again if entries were added by a clock that was ahead.
+  private void checkClock(Instant now) {
+    LastUse last = LAST_USE.get(registry, LAST_USE_ID);
+    if (last != null && last.time().isAfter(now.plus(SKEW_MAX))) {
+      follower.rescan();
     }
-    boolean setBack = progress.path("time").asLong() > now.plus(SKEW_MAX).toEpochMilli();
-    // A running scan is not restarted, so that it ends even if the servers' clocks disagree.
-    if (setBack) {
-      progress.put(progress.has("scan") ? "repeat" : "scan", "");
-    }
-    changes.schedule(
-        PinBatches.existing(
-            store,
-            feed.changes().stream()
-                .filter(change -> !change.removed())
-                .map(PinStore.PinChange::cid)
-                .distinct()
-                .toList()));
-    boolean scanning = progress.has("scan");
-    if (scanning) {
-      scan(progress);
-    }
-    // Saving is itself a commit, which must not cause the next save.
-    if (scanning
-        || reviewing
-        || !feed.changes().isEmpty()
-        || feed.last() - position >= CHANGES_MAX / 2) {
-      save(stored, progress.put("after", feed.last()), now);
-    }
-    return (scanning && !progress.has("repeat"))
-        || feed.changes().size() >= CHANGES_MAX
-        || (feed.last() - position >= CHANGES_MAX && feed.last() < store.lastChange());
+    recorded = last == null ? Instant.EPOCH : last.time();
   }
 
-  private void scan(ObjectNode progress) {
-    String after = progress.path("scan").asText();
-    List<Pin> pins = PinBatches.page(store, after.isEmpty() ? null : Cid.parse(after), PAGE);
+  /// Records the time by which entries are about to be added, unless a similar one is stored.
+  private void recordUse(Instant now) {
+    if (Duration.between(recorded, now).abs().compareTo(GAP_MIN) > 0) {
+      LAST_USE.update(registry, LAST_USE_ID, _ -> new LastUse(now));
+      recorded = now;
+    }
+  }
+
+  private void schedule(List<Pin> pins, Instant now) {
+    recordUse(now);
     changes.schedule(pins);
-    if (!pins.isEmpty()) {
-      progress.put("scan", pins.getLast().cid().toString());
-    } else if (progress.remove("repeat") != null) {
-      progress.put("scan", "");
-    } else {
-      progress.remove("scan");
-    }
-  }
-
-  private void save(byte @Nullable [] expected, ObjectNode progress, Instant now) {
-    byte[] next = RecordJson.write(progress.put("time", now.toEpochMilli()));
-    RecordKind.TIER_PROGRESS.update(
-        registry, ID, stored -> Arrays.equals(stored, expected) ? next : stored);
   }
 }

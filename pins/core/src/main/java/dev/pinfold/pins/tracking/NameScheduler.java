@@ -3,13 +3,13 @@ package dev.pinfold.pins.tracking;
 import dev.pinfold.base.Backoff;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
+import dev.pinfold.pins.background.Lease;
 import dev.pinfold.pins.names.NameError;
 import dev.pinfold.pins.names.NameRecords;
 import dev.pinfold.pins.names.Resolution;
 import dev.pinfold.pins.names.TrackedName;
 import dev.pinfold.pins.names.TrackedName.Removal;
 import dev.pinfold.pins.names.Versions;
-import dev.pinfold.pins.reconcile.ReconcilerLease;
 import dev.pinfold.pins.records.Marker;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
@@ -93,7 +93,7 @@ public final class NameScheduler {
   private final BooleanSupplier shared;
   private final Executor executor;
   private final RandomGenerator random;
-  private final ReconcilerLease lease;
+  private final Lease<Lease.Plain> lease;
   private final Seldom seldom = new Seldom();
 
   // Guarded by this object.
@@ -132,7 +132,7 @@ public final class NameScheduler {
     this.executor = executor;
     this.random = random;
     this.queue = new DueQueue(limits.concurrency());
-    this.lease = new ReconcilerLease(services.registry(), "tracked-names", LEASE_TERM, () -> {});
+    this.lease = Lease.of(services.registry(), "tracked-names", services.clock(), LEASE_TERM);
     this.lastReading = services.clock().millis();
   }
 
@@ -169,7 +169,7 @@ public final class NameScheduler {
     if (now() >= leaseAt) {
       leased = false;
       try {
-        leased = !records.page("", 1).isEmpty() && lease.acquire(services.clock().instant());
+        leased = !records.page("", 1).isEmpty() && lease.claim() != Lease.Claim.DENIED;
       } finally {
         leaseAt = now() + LEASE_POLL.toMillis();
       }

@@ -10,10 +10,7 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.rules.PinRules;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,22 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// pin is still repaired, so that a mistaken rule loses no content before the operator purges it.
 public record DeniedWork(PinStore store, Predicate<Cid> denied) {
 
-  /// Returns the work that a peer may start, and passes a failure for each other item to `fail`.
-  public List<Pin> allowed(String peer, List<Pin> work, Consumer<List<Command.Acknowledge>> fail) {
-    List<Pin> allowed = new ArrayList<>(work.size());
-    List<Command.Acknowledge> failures = new ArrayList<>();
-    for (Pin pin : work) {
-      if (isWaiting(pin, peer) && denied.test(pin.cid())) {
-        long epoch = Objects.requireNonNull(pin.placements().get(peer)).epoch();
-        failures.add(failure(pin.cid(), peer, epoch));
-      } else {
-        allowed.add(pin);
-      }
-    }
-    if (!failures.isEmpty()) {
-      fail.accept(failures);
-    }
-    return allowed;
+  /// Fails the work on a denied pin.
+  public WorkGates.@Nullable Verdict judge(String peer, Pin pin) {
+    return isWaiting(pin, peer) && denied.test(pin.cid())
+        ? new WorkGates.Verdict(PinRules.DENIED)
+        : null;
   }
 
   /// Turns the reports on denied fetches that were already running into failures.

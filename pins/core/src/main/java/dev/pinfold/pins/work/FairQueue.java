@@ -59,9 +59,9 @@ public final class FairQueue {
   ///
   /// @param turn see [Leases#turn]
   /// @param perGroup the maximum number of leases of one group
-  /// @param unpins whether unpins may be handed out
+  /// @param unpins false if the gates withhold all unpins, so that they need not be read
   public record Poll(
-      long turn, int max, int perGroup, boolean unpins, UnpinGate gate, Instant now) {}
+      long turn, int max, int perGroup, boolean unpins, WorkGates gates, Instant now) {}
 
   private final String peer;
   private final PinStore store;
@@ -83,7 +83,7 @@ public final class FairQueue {
   /// The earliest future due time that a scan has seen. Becoming due changes no count.
   private Instant nextDue = Instant.MAX;
 
-  /// Whether the last read left unpins to the [UnpinGate], whose verdict can change at any time.
+  /// Whether the last read left unpins to the [WorkGates], whose verdict can change at any time.
   private boolean unpinsWithheld;
 
   /// @param mostUrgent returns the group of a pin's most urgent request
@@ -189,7 +189,7 @@ public final class FairQueue {
       takeAll(released, poll, selected);
       unpinsWithheld = released.stream().anyMatch(needed);
       unpinsRead = poll.now();
-      unpinDelay = poll.gate().retryDelay();
+      unpinDelay = poll.gates().retryDelay();
     }
     int before = selected.size();
     int limit =
@@ -221,7 +221,7 @@ public final class FairQueue {
   private void take(Pin pin, WorkGroup group, boolean again, Poll poll, List<Pin> selected) {
     if (selected.size() < poll.max()
         && free(group, poll) > 0
-        && poll.gate().admits(pin)
+        && poll.gates().admit(pin)
         && leases.take(peer, poll.turn(), pin, group, again, poll.now())) {
       selected.add(pin);
       if (leases.count(peer, group) >= poll.perGroup()) {

@@ -39,9 +39,7 @@ final class FormatConversion implements AutoCloseable {
   FormatConversion(Database database, PeerAliases aliases) {
     this.database = database;
     this.aliases = aliases;
-    this.task =
-        new PeriodicTask(
-            Thread.ofPlatform().name("format conversion").daemon(), this::convert, this::failed);
+    this.task = new PeriodicTask("format-conversion", this::convert, RETRY);
   }
 
   /// Switches the store to format 5 if necessary. It must be called before the first command.
@@ -180,13 +178,6 @@ final class FormatConversion implements AutoCloseable {
     if (task.isStopped()) {
       throw new CancellationException();
     }
-  }
-
-  private Duration failed(Exception failure) {
-    if (!task.isStopped()) {
-      LOG.log(Logger.Level.WARNING, "converting the pin store failed and will be retried", failure);
-    }
-    return RETRY;
   }
 
   /// Stops the conversion, which resumes after a restart.

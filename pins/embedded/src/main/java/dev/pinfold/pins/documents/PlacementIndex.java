@@ -50,9 +50,7 @@ final class PlacementIndex implements AutoCloseable {
   PlacementIndex(Database database, PeerAliases aliases) {
     this.aliases = aliases;
     this.database = database;
-    this.build =
-        new PeriodicTask(
-            Thread.ofPlatform().name("placement index").daemon(), this::build, this::failed);
+    this.build = new PeriodicTask("placement-index", this::build, RETRY);
   }
 
   /// Returns whether the index is complete, and starts its build otherwise.
@@ -81,16 +79,6 @@ final class PlacementIndex implements AutoCloseable {
     LOG.log(Logger.Level.INFO, "the index of pins by peer is complete");
     build.stop();
     return Duration.ZERO;
-  }
-
-  private Duration failed(Exception failure) {
-    if (!build.isStopped()) {
-      LOG.log(
-          Logger.Level.WARNING,
-          "building the index of pins by peer failed and will be retried",
-          failure);
-    }
-    return RETRY;
   }
 
   /// See [dev.pinfold.pins.PinStore#placed].

@@ -50,7 +50,7 @@ class ClockWatchTest {
   private void pass(Duration time) {
     stage.clock.advance(time);
     step();
-    stage.sweeps.findLost();
+    stage.sweeps.checkPeers();
     stage.sweep();
   }
 

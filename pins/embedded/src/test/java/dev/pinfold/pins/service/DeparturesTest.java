@@ -50,7 +50,7 @@ class DeparturesTest {
   }
 
   private Departures departures() {
-    return new Departures(stage.service, stage.owners, stage.registry, stage.clock);
+    return stage.servicesOn(stage.store, stage.registry).departures();
   }
 
   private void want(Owner owner, int from, int to) {

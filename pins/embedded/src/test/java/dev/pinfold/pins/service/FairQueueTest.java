@@ -21,7 +21,7 @@ import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.work.FairQueue;
 import dev.pinfold.pins.work.Leases;
 import dev.pinfold.pins.work.RecentWork;
-import dev.pinfold.pins.work.UnpinGate;
+import dev.pinfold.pins.work.WorkGates;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -181,15 +181,7 @@ final class FairQueueTest {
   private List<Cid> select(FairQueue queue, Leases leases, Instant now)
       throws InterruptedException {
     Thread.sleep(100);
-    UnpinGate gate =
-        new UnpinGate(
-            stage.service.wiring().writer(),
-            stage.service.wiring().arrivals(),
-            stage.peers::confirmations,
-            _ -> false,
-            (_, _) -> {},
-            "a",
-            now);
+    WorkGates gate = new WorkGates("a", List.of());
     return queue.select(new FairQueue.Poll(leases.turn("a"), 100, 2, true, gate, now)).stream()
         .map(Pin::cid)
         .toList();
@@ -260,7 +252,7 @@ final class FairQueueTest {
     stage.work.acknowledge(List.of(report(cid, Observation.PINNED, "", 1234)));
     assertEquals(1234, stage.pin(cid).size());
     assertEquals("", stage.pin(cid).placements().get("a").waitReason());
-    assertEquals(1, stage.service.wiring().writer().pinned(), "the size is not a second pin");
+    assertEquals(1, stage.services.writer().pinned(), "the size is not a second pin");
   }
 
   @Test
@@ -268,7 +260,7 @@ final class FairQueueTest {
     Cid cid = want(alice, 0, 1).getFirst();
     finish(poll());
     assertNull(stage.work.takeChecks("a"));
-    PinRecovery recovery = new PinRecovery(stage.service, stage.peers);
+    PinRecovery recovery = stage.services.recovery();
     CompletableFuture<Pin> recovered =
         CompletableFuture.supplyAsync(() -> recovery.recover(cid, null));
 

@@ -120,7 +120,7 @@ class FleetSpaceTest {
   }
 
   private void settle() {
-    while (stage.work.space().step() || stage.service.wiring().health().step()) {
+    while (stage.work.space().step() || stage.services.health().step()) {
       // Each step is one page.
     }
   }
@@ -307,8 +307,8 @@ class FleetSpaceTest {
     want(1);
     report("a", "", 500);
     assertNull(offered("b"));
-    stage.sweeps.reconciler().modes().set("a", PeerMode.DRAINING);
-    while (stage.sweeps.reconciler().step()) {
+    stage.reconciler.modes().set("a", PeerMode.DRAINING);
+    while (stage.reconciler.step()) {
       // Each step is one page.
     }
     assertNotNull(offered("b"));
@@ -449,7 +449,7 @@ class FleetSpaceTest {
 
   private Set<Cid> protectedOn(String peer) {
     settle();
-    ProtectedPins list = new ProtectedPins(stage.store, stage.service.wiring().health());
+    ProtectedPins list = new ProtectedPins(stage.store, stage.services.health());
     Set<Cid> cids = new HashSet<>();
     String after = null;
     do {
@@ -464,7 +464,7 @@ class FleetSpaceTest {
   @ValueSource(booleans = {true, false})
   void unfinishedPinsAreProtectedExceptWhereTheyDoNotFit(boolean countHealth) {
     if (!countHealth) {
-      stage.service.wiring().health().disable();
+      stage.services.health().disable();
     }
     used("a", 0);
     used("b", 0);

@@ -20,9 +20,9 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.PinPage;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.background.Pacer;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
-import dev.pinfold.pins.health.Throttle;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,6 +56,11 @@ class HealthMonitorTest {
   private int listings;
 
   private final class ObservedStore extends ForwardingPinStore {
+    @Override
+    public String history() {
+      return history;
+    }
+
     @Override
     protected PinStore delegate() {
       return stage.store;
@@ -120,7 +125,7 @@ class HealthMonitorTest {
     commands.replaceAll(want -> Submission.of(new Command.Verify(want.command().cid(), "a", true)));
     stage.store.apply(commands).forEach(Outcome::orThrow);
     monitor = new HealthMonitor(new ObservedStore(), () -> counted, () -> topology, stage.clock);
-    monitor.configure(directory, cached, () -> history);
+    monitor.configure(directory, cached);
     assertEquals(pins, count(PinHealth.HEALTHY));
   }
 
@@ -183,7 +188,9 @@ class HealthMonitorTest {
   void step_throttled_countsEveryPinOfALostPeer(long cached) {
     start(PINS, cached);
     counted = Set.of("b");
-    while (monitor.step(new Throttle(() -> true))) {
+    Pacer loaded = new Pacer(() -> Long.MAX_VALUE, 0);
+    loaded.restAfter(Pacer.Work.URGENT, 0, Duration.ofSeconds(1).toNanos());
+    while (monitor.step(loaded)) {
       assertFalse(monitor.counts().current());
     }
     assertEquals(PINS, monitor.counts().of(PinHealth.UNAVAILABLE));
@@ -232,14 +239,14 @@ class HealthMonitorTest {
 
   @Test
   void scanOfAnUncachedStoreRestsAndIsNotCurrent() {
-    start(40, 0);
+    start(PINS, 0);
     monitor.close();
     assertTrue(monitor.step());
     stage.clock.advance(Duration.ofMillis(200));
     assertFalse(monitor.step());
     assertFalse(monitor.counts().current());
     stage.clock.advance(Duration.ofMillis(800));
-    assertEquals(40, count(PinHealth.HEALTHY));
+    assertEquals(PINS, count(PinHealth.HEALTHY));
   }
 
   @Test

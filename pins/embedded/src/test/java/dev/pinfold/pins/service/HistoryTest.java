@@ -17,7 +17,7 @@ class HistoryTest {
   @Test
   void itKeepsAnHourAndADayWhateverTheClockDoes() {
     try (Stage stage = new Stage(directory)) {
-      History history = new History(stage.store, stage.service.wiring().writer(), stage.clock);
+      History history = new History(stage.store, stage.services.writer(), stage.clock);
       stage.alive("a");
       Owner alice = stage.owners.ensure("alice");
       for (int n = 0; n < 4; n++) {

@@ -10,17 +10,12 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.Registry;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -117,58 +112,6 @@ class HousekeepingTest {
   }
 
   @Test
-  void wantOfMemoryEndsNoMoreThanAStep() throws InterruptedException {
-    CountDownLatch again = new CountDownLatch(3);
-    BooleanSupplier failing =
-        () -> {
-          again.countDown();
-          throw new OutOfMemoryError("as if");
-        };
-    CountDownLatch others = new CountDownLatch(3);
-    try (Housekeeping housekeeping =
-        new Housekeeping(
-            stage.service,
-            stage.peers,
-            stage.sweeps,
-            Stage.SETTINGS,
-            stage.clock,
-            failing,
-            () -> {
-              others.countDown();
-              return true;
-            })) {
-      housekeeping.start();
-      assertTrue(again.await(20, TimeUnit.SECONDS), "it was tried once only");
-      assertTrue(others.await(20, TimeUnit.SECONDS), "other work was not done");
-    }
-  }
-
-  @Test
-  void longTaskDoesNotMakeIdleTasksPollAtEveryStep() throws InterruptedException {
-    CountDownLatch steps = new CountDownLatch(1_000);
-    AtomicInteger polls = new AtomicInteger();
-    try (Housekeeping housekeeping =
-        new Housekeeping(
-            stage.service,
-            stage.peers,
-            stage.sweeps,
-            Stage.SETTINGS,
-            stage.clock,
-            () -> {
-              polls.incrementAndGet();
-              return false;
-            },
-            () -> {
-              steps.countDown();
-              return steps.getCount() > 0;
-            })) {
-      housekeeping.start();
-      assertTrue(steps.await(20, TimeUnit.SECONDS), "the long task did not finish");
-    }
-    assertTrue(polls.get() < 100, "the idle task was polled " + polls + " times");
-  }
-
-  @Test
   void operationsAreForgottenInTheEnd() {
     Operation operation = new Operation(owner.number(), "op", new byte[] {1});
     Wish wish = new Wish(Stage.cid(1), PinSpec.DEFAULT, false, operation, null);
@@ -182,44 +125,23 @@ class HousekeepingTest {
     assertFalse(stage.service.want(owner, wish).repeated());
   }
 
-  /// A registry that has lost its disk.
-  private record Broken() implements Registry {
-    private static IllegalStateException gone() {
-      return new IllegalStateException("the disk is gone");
-    }
-
-    @Override
-    public byte @Nullable [] get(String kind, String id) {
-      throw gone();
-    }
-
-    @Override
-    public void put(String kind, String id, byte[] json) {
-      throw gone();
-    }
-
-    @Override
-    public byte @Nullable [] update(
-        String kind, String id, UnaryOperator<byte @Nullable []> change) {
-      throw gone();
-    }
-
-    @Override
-    public boolean remove(String kind, String id) {
-      throw gone();
-    }
-
-    @Override
-    public SortedMap<String, byte[]> list(String kind, String after, int max) {
-      throw gone();
-    }
+  /// Returns a registry that cannot list its sweeps.
+  private Registry withoutSweeps() {
+    return (Registry)
+        Proxy.newProxyInstance(
+            Registry.class.getClassLoader(),
+            new Class<?>[] {Registry.class},
+            (_, method, arguments) -> {
+              if (arguments[0].equals("sweeps")) {
+                throw new IllegalStateException("the disk is gone");
+              }
+              return method.invoke(stage.registry, arguments);
+            });
   }
 
   @Test
   void whatFailsKeepsNothingElseFromBeingDone() {
-    Sweeps broken = new Sweeps(stage.service, stage.peers, new Broken());
-    Housekeeping housekeeping =
-        new Housekeeping(stage.service, stage.peers, broken, Stage.SETTINGS, stage.clock);
+    Housekeeping housekeeping = stage.servicesOn(stage.store, withoutSweeps()).housekeeping();
     stage.want(owner, Stage.cid(1), until(Stage.START.plusSeconds(10)));
     stage.clock.advance(Duration.ofSeconds(10));
     assertFalse(housekeeping.round());

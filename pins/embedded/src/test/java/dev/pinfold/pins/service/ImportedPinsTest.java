@@ -20,7 +20,6 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.requests.ClusterDag;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -187,7 +186,7 @@ class ImportedPinsTest {
             return batch.stream().map(one -> left-- > 0 ? stage.store.apply(one) : lost).toList();
           }
         };
-    return new PinService(store, stage.peers, stage.settings, stage.clock, new SecureRandom());
+    return stage.servicesOn(store, stage.registry).pins();
   }
 
   @Test

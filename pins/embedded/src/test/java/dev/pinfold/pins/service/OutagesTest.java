@@ -59,7 +59,7 @@ class OutagesTest {
   }
 
   private void reallocate() {
-    stage.sweeps.findLost();
+    stage.sweeps.checkPeers();
     stage.sweep();
   }
 

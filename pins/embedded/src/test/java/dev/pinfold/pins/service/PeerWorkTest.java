@@ -181,11 +181,11 @@ class PeerWorkTest {
   void whoWaitsIsWokenByWhatIsTakenBack() throws Exception {
     want(0, 2);
     assertEquals(2, work(10).size());
-    long seen = stage.service.wiring().arrivals().count("a");
+    long seen = stage.services.arrivals().count("a");
     FutureTask<Boolean> waiting =
         new FutureTask<>(
             () -> {
-              stage.service.wiring().arrivals().await("a", seen, Duration.ofHours(1));
+              stage.services.arrivals().await("a", seen, Duration.ofHours(1));
               return true;
             });
     Thread.ofPlatform().start(waiting);
@@ -247,7 +247,7 @@ class PeerWorkTest {
   private Map<String, Long> arrivals() {
     Map<String, Long> counts = new TreeMap<>();
     for (Peer peer : stage.peers.all()) {
-      counts.put(peer.id(), stage.service.wiring().arrivals().count(peer.id()));
+      counts.put(peer.id(), stage.services.arrivals().count(peer.id()));
     }
     return counts;
   }
@@ -354,9 +354,8 @@ class PeerWorkTest {
     stage.work.acknowledge(pinned);
     stage.service.release(owner, withdrawals(0, 1));
     RestoreMark.set(stage.registry, stage.clock.instant());
-    RestoreMark mark = new RestoreMark(stage.registry);
-    PeerWork restored =
-        new PeerWork(stage.service, stage.peers, stage.sweeps, mark, stage.settings, stage.clock);
+    PeerWork restored = stage.servicesOn(stage.store, stage.registry).work();
+    RestoreMark mark = restored.restoreMark();
 
     assertEquals(
         List.of(Stage.cid(1)),

@@ -45,7 +45,7 @@ class ReplacedRootsTest {
   private void run() {
     for (int beat = 0; beat < 6; beat++) {
       stage.elapse(Duration.ofSeconds(10), PEER);
-      stage.service.wiring().retentions().step();
+      stage.services.retentions().step();
     }
   }
 
@@ -100,7 +100,7 @@ class ReplacedRootsTest {
   void widen_storedBlockHasNoSize_retainsTheBlock() {
     run();
     Owner owner = stage.owners.create("o", Quota.UNLIMITED);
-    stage.service.wiring().byteQuotas().set(owner, 100);
+    stage.services.byteQuotas().set(owner, 100);
     stage.want(owner, NEW, PinSpec.DEFAULT.toBuilder().mode(PinMode.DIRECT).build());
     stage
         .store
@@ -117,7 +117,7 @@ class ReplacedRootsTest {
     RequestId widened =
         Objects.requireNonNull(stage.want(owner, NEW, PinSpec.DEFAULT).request()).id();
 
-    assertTrue(stage.service.wiring().retentions().isSuccessor(NEW, widened));
+    assertTrue(stage.services.retentions().isSuccessor(NEW, widened));
   }
 
   @Test

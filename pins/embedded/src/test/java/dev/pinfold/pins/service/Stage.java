@@ -11,10 +11,13 @@ import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.HandClock;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.hosts.HostReport;
+import dev.pinfold.pins.reconcile.Reconciler;
+import dev.pinfold.pins.reconcile.SweepTriggers;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import java.nio.ByteBuffer;
@@ -49,7 +52,9 @@ final class Stage implements AutoCloseable {
   final Peers peers;
   final Owners owners;
   final PinService service;
-  final Sweeps sweeps;
+  final Services services;
+  final Reconciler reconciler;
+  final SweepTriggers sweeps;
   final PeerWork work;
   final Housekeeping housekeeping;
   private final Path directory;
@@ -75,12 +80,20 @@ final class Stage implements AutoCloseable {
     this.store =
         decorator.apply(new DocumentPinStore(database, new PinRules(RetryPolicy.DEFAULT), clock));
     this.registry = new DocumentRegistry(database);
-    this.peers = new Peers(registry, settings, clock);
-    this.owners = new Owners(registry, clock, new SecureRandom());
-    this.service = new PinService(store, peers, settings, clock, new SecureRandom());
-    this.sweeps = new Sweeps(service, peers, registry);
-    this.work = new PeerWork(service, peers, sweeps, new RestoreMark(registry), settings, clock);
-    this.housekeeping = new Housekeeping(service, peers, sweeps, settings, clock);
+    this.services = servicesOn(store, registry);
+    this.peers = services.peers();
+    this.owners = services.owners();
+    this.service = services.pins();
+    this.reconciler = services.reconciler();
+    this.sweeps = reconciler.triggers();
+    this.work = services.work();
+    this.housekeeping = services.housekeeping();
+  }
+
+  /// Returns the services of another server.
+  Services servicesOn(PinStore pins, Registry records) {
+    return Services.over(
+        pins, records, ReadCache.NONE, settings, Duration.ofDays(1), clock, new SecureRandom());
   }
 
   /// The same after a restart.
@@ -164,7 +177,7 @@ final class Stage implements AutoCloseable {
 
   /// Goes on with sweeps until there is nothing left to do.
   void sweep() {
-    while (sweeps.step()) {
+    while (reconciler.step()) {
       // Each step is one page.
     }
   }

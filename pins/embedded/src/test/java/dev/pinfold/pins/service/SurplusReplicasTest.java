@@ -86,7 +86,7 @@ class SurplusReplicasTest {
       for (String peer : peers) {
         stage.work.heartbeat(Stage.peer(peer, 100), report(0, stage.work.confirmationId(peer)));
       }
-      stage.sweeps.findLost();
+      stage.sweeps.checkPeers();
       stage.sweep();
     }
   }

@@ -22,7 +22,6 @@ import dev.pinfold.pins.move.Phase;
 import dev.pinfold.pins.reconcile.Reconciler;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -88,9 +87,9 @@ class SweepsTest {
     stage.alive("c");
     stage.sweep();
     assertEquals(PINS, placements("c", PlacementStatus.QUEUED));
-    assertFalse(stage.sweeps.step(), "there is nothing left to do");
+    assertFalse(stage.reconciler.step(), "there is nothing left to do");
     stage.alive("c");
-    assertFalse(stage.sweeps.step(), "nor if it tells again");
+    assertFalse(stage.reconciler.step(), "nor if it tells again");
   }
 
   @Test
@@ -135,7 +134,7 @@ class SweepsTest {
 
   /// Runs all sweeps, and returns the result of each page.
   private List<Reconciler.Step> pages() {
-    return Stream.generate(stage.sweeps.reconciler()::advance)
+    return Stream.generate(stage.reconciler::advance)
         .takeWhile(step -> step != Reconciler.Step.IDLE)
         .toList();
   }
@@ -149,17 +148,17 @@ class SweepsTest {
     for (String peer : List.of("c", "d", "e")) {
       assertEquals(PINS, placements(peer));
     }
-    assertEquals(0, stage.sweeps.pending());
+    assertEquals(0, stage.reconciler.pending());
   }
 
   @Test
   void peersThatJoinDuringASharedSweepGetThePinsThatItHasPassed() {
     want(0, PINS, Stage.everywhere());
     stage.alive("c", "d");
-    assertTrue(stage.sweeps.step());
+    assertTrue(stage.reconciler.step());
     stage.alive("e", "f");
-    assertTrue(stage.sweeps.step());
-    assertEquals(3, stage.sweeps.pending());
+    assertTrue(stage.reconciler.step());
+    assertEquals(3, stage.reconciler.pending());
 
     stage = stage.reopen();
     assertEquals(1 + 3, pages().size());
@@ -172,11 +171,11 @@ class SweepsTest {
   void aServerThatFinishesASharedSweepLateDoesNotEndTheNextOne() {
     want(0, PINS, Stage.everywhere());
     stage.alive("c", "d");
-    assertTrue(stage.sweeps.step());
+    assertTrue(stage.reconciler.step());
     String first = stage.registry.list("sweeps", "", 1).firstKey();
     stage.sweep();
     stage.alive("e", "f");
-    assertTrue(stage.sweeps.step());
+    assertTrue(stage.reconciler.step());
 
     stage.registry.remove("sweeps", first);
     stage.sweep();
@@ -187,7 +186,7 @@ class SweepsTest {
   void advance_repairDuringScan_runsTheRepairFirst() {
     want(0, PINS, some(1, 1));
     stage.alive("c");
-    assertEquals(Reconciler.Step.SCANNED, stage.sweeps.reconciler().advance());
+    assertEquals(Reconciler.Step.SCANNED, stage.reconciler.advance());
 
     stage.sweeps.removed("unknown");
     assertEquals(
@@ -196,13 +195,7 @@ class SweepsTest {
 
   @Test
   void repeatDue_pinFromAServerThatMissedAJoin_assignsTheNewPeer() {
-    PinService other =
-        new PinService(
-            stage.store,
-            new Peers(stage.registry, stage.settings, stage.clock),
-            stage.settings,
-            stage.clock,
-            new SecureRandom());
+    PinService other = stage.servicesOn(stage.store, stage.registry).pins();
     stage.alive("c");
     stage.sweep();
     other.want(owner, Wish.of(Stage.cid(1), Stage.everywhere(), true));
@@ -220,7 +213,7 @@ class SweepsTest {
     want(PINS, PINS + 10, some(2, 2).toBuilder().userAllocations(List.of("c", "d")).build());
     stage.sweep();
     stage.elapse(Duration.ofMinutes(6), "a", "b");
-    stage.sweeps.findLost();
+    stage.sweeps.checkPeers();
     assertEquals(2, pages().size(), "one page per lost peer");
     assertEquals(PINS + 20, placements("a") + placements("b"));
   }
@@ -228,7 +221,7 @@ class SweepsTest {
   @Test
   void aSweepIsNotThrottledAfterTheClockWasSetBack() {
     want(0, PINS, some(1, 1));
-    stage.sweeps.reconciler().triggers().clockSetBack(stage.clock.instant().plusSeconds(60));
+    stage.sweeps.clockSetBack(stage.clock.instant().plusSeconds(60));
     assertEquals(Collections.nCopies(3, Reconciler.Step.BUSY), pages());
   }
 
@@ -247,13 +240,13 @@ class SweepsTest {
   void aSharedSweepSkipsALostPeerUntilItReturns() {
     stage.clock.advance(Duration.ofMinutes(6));
     stage.alive("b");
-    stage.sweeps.findLost();
+    stage.sweeps.checkPeers();
     stage.sweep();
     stage.alive("c", "d");
     want(0, PINS, Stage.everywhere());
     assertEquals(Collections.nCopies(3, Reconciler.Step.SCANNED), pages());
     stage.alive("a");
-    stage.sweeps.findLost();
+    stage.sweeps.checkPeers();
     stage.sweep();
     assertEquals(PINS, placements("a"));
   }
@@ -312,9 +305,8 @@ class SweepsTest {
   void anotherServerWaitsAsLongAsTheOneWhereAPeerJoined() {
     imported("x", "y", "z");
     stage.peers.heartbeat(Stage.peer("x", 100), "session");
-    Peers peers = new Peers(stage.registry, Stage.SETTINGS, stage.clock);
-    Sweeps other = new Sweeps(stage.service, peers, stage.registry);
-    stage.sweeps.reconciler().triggers().joined("x");
+    Reconciler other = stage.servicesOn(stage.store, stage.registry).reconciler();
+    stage.sweeps.joined("x");
     assertTrue(other.step());
     assertEquals(4, placements("x"));
 
@@ -336,7 +328,7 @@ class SweepsTest {
     stage.alive("x");
     stage.sweep();
     assertEquals(10, placements("x"));
-    assertFalse(stage.sweeps.step());
+    assertFalse(stage.reconciler.step());
   }
 
   @Test
@@ -351,25 +343,26 @@ class SweepsTest {
   void aSweepGoesOnWhereARestartStoppedIt() {
     want(0, PINS, Stage.everywhere());
     stage.alive("c");
-    assertTrue(stage.sweeps.step());
+    assertTrue(stage.reconciler.step());
     long some = placements("c");
     assertTrue(some > 0 && some < PINS);
     stage = stage.reopen();
-    assertTrue(stage.sweeps.step());
+    assertTrue(stage.reconciler.step());
     assertTrue(placements("c") > some);
     stage.sweep();
     assertEquals(PINS, placements("c"));
   }
 
+  /// Such a cursor may belong to another store, whose pins are in another order.
   @Test
-  void advance_recordOfAnEarlierRelease_resumesAtItsCursor() {
+  void advance_recordOfAnEarlierRelease_visitsAllPins() {
     want(0, PINS, Stage.everywhere());
     stage.alive("c");
     String record =
         "{\"run\":\"1\",\"after\":\"%s\"}".formatted(stage.store.page(null, 1_000).getLast().cid());
     stage.registry.put("sweeps", "JOINED c", record.getBytes(StandardCharsets.UTF_8));
     stage.sweep();
-    assertEquals(PINS - 1_000, placements("c"));
+    assertEquals(PINS, placements("c"));
   }
 
   @Test
@@ -419,20 +412,20 @@ class SweepsTest {
     stage.clock.advance(Duration.ofMinutes(1));
     stage.sweep();
     assertEquals(PINS - had, placements("b"), "it still is");
-    assertFalse(stage.sweeps.step());
+    assertFalse(stage.reconciler.step());
     stage.alive("b");
     stage.sweep();
     assertEquals(PINS, placements("b"));
     stage.clock.advance(Duration.ofMinutes(1));
     stage.alive("b");
-    assertFalse(stage.sweeps.step(), "there is nothing left to do");
+    assertFalse(stage.reconciler.step(), "there is nothing left to do");
   }
 
   @Test
   void whatALostPeerHadGoesToWhoComesLater() {
     want(0, 10, some(2, 2));
     stage.elapse(Duration.ofMinutes(6), "b");
-    stage.sweeps.findLost();
+    stage.sweeps.checkPeers();
     stage.sweep();
     assertEquals(10, placements("a", PlacementStatus.QUEUED));
     stage.alive("c");
@@ -445,7 +438,7 @@ class SweepsTest {
     }
     assertEquals(10, placements("a", PlacementStatus.QUEUED));
     stage.alive("a", "b", "c");
-    stage.sweeps.findLost();
+    stage.sweeps.checkPeers();
     stage.sweep();
     assertEquals(10, placements("a", PlacementStatus.UNPIN_QUEUED), "others have it already");
   }
@@ -479,27 +472,27 @@ class SweepsTest {
     }
     stage.clock.advance(Duration.ofMinutes(4));
     stage.alive("b", "c");
-    stage.sweeps.findLost();
-    assertFalse(stage.sweeps.step(), "nobody is lost yet");
+    stage.sweeps.checkPeers();
+    assertFalse(stage.reconciler.step(), "nobody is lost yet");
     stage.clock.advance(Duration.ofMinutes(2));
     stage.alive("b", "c");
-    stage.sweeps.findLost();
+    stage.sweeps.checkPeers();
     stage.sweep();
     assertEquals(had, placements("a", PlacementStatus.PINNED), "it keeps what it has");
     for (int i = 0; i < 20; i++) {
       List<String> allocations = stage.pin(Stage.cid(i)).allocations();
       assertEquals(allocations.contains("a") ? 2 : 1, allocations.size());
     }
-    stage.sweeps.findLost();
-    assertFalse(stage.sweeps.step(), "it is lost once");
+    stage.sweeps.checkPeers();
+    assertFalse(stage.reconciler.step(), "it is lost once");
     stage = stage.reopen();
     stage.alive("b", "c");
-    stage.sweeps.findLost();
-    assertFalse(stage.sweeps.step(), "also after a restart");
+    stage.sweeps.checkPeers();
+    assertFalse(stage.reconciler.step(), "also after a restart");
     // It comes back with its data before the others have it.
     stage.work.heartbeat(Stage.peer("a", 100), "session");
     stage.alive("b", "c");
-    stage.sweeps.findLost();
+    stage.sweeps.checkPeers();
     stage.sweep();
     assertEquals(had, placements("a", PlacementStatus.PINNED));
     for (int i = 0; i < 20; i++) {
@@ -518,7 +511,7 @@ class SweepsTest {
     want(0, 10, some(2, 2));
     stage.clock.advance(Duration.ofMinutes(6));
     stage.alive("b");
-    stage.sweeps.findLost();
+    stage.sweeps.checkPeers();
     stage.sweep();
     assertEquals(10, placements("a", PlacementStatus.QUEUED));
     assertNull(stage.store.pin(Stage.cid(11)));
@@ -547,7 +540,7 @@ class SweepsTest {
       assertEquals(List.of("a"), to.pin(Stage.cid(1)).allocations());
 
       to.elapse(Duration.ofSeconds(20), "a", "b");
-      to.sweeps.findLost();
+      to.sweeps.checkPeers();
       to.sweep();
       assertEquals(List.of("a", "b"), to.pin(Stage.cid(1)).allocations());
     }

@@ -180,7 +180,7 @@ final class FakeHosts implements AutoCloseable {
   void until(BooleanSupplier condition) {
     long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
     for (int seconds = 0; !condition.getAsBoolean(); seconds++) {
-      Reconciler reconciler = services.sweeps().reconciler();
+      Reconciler reconciler = services.reconciler();
       assertTrue(
           seconds < 2 * SETTINGS.lease().toSeconds() || System.nanoTime() - end < 0,
           () -> reconciler.status() + " " + reconciler.rebalancer().status());
@@ -195,7 +195,7 @@ final class FakeHosts implements AutoCloseable {
       servers.forEach(
           (server, housekeeping) -> {
             housekeeping.round();
-            while (server.sweeps().reconciler().advance() != Reconciler.Step.IDLE) {
+            while (server.reconciler().advance() != Reconciler.Step.IDLE) {
               // Each step is one batch.
             }
           });

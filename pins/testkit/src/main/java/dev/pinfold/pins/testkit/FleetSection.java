@@ -41,7 +41,7 @@ abstract class FleetSection extends ContractSection {
   }
 
   Reconciler reconciler() {
-    return fleet.services.sweeps().reconciler();
+    return fleet.services.reconciler();
   }
 
   void set(PeerMode mode, String... peers) {

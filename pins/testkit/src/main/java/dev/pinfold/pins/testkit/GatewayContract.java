@@ -22,6 +22,7 @@ import dev.pinfold.pins.access.GatewayAccess;
 import dev.pinfold.pins.access.GatewayHost;
 import dev.pinfold.pins.access.ServicesReader;
 import dev.pinfold.pins.access.SignedLink;
+import dev.pinfold.pins.egress.AccessCleanup;
 import dev.pinfold.pins.egress.AccessCounts;
 import dev.pinfold.pins.egress.Egress;
 import dev.pinfold.pins.egress.EgressLedger;
@@ -366,7 +367,8 @@ abstract class GatewayContract extends ContractSection {
       if (store instanceof MovablePinStore movable) {
         movable.awaitSettled();
       }
-      while (counts.cleanUp(() -> false)) {
+      AccessCleanup cleanup = new AccessCleanup(store, registry, clock);
+      while (cleanup.step()) {
         // Each call reads one page.
       }
       assertEquals(0, counts.of(request.cid()).reads());

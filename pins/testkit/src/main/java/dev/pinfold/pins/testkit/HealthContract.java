@@ -99,7 +99,7 @@ abstract class HealthContract extends ContractSection {
   private HealthMonitor monitor(long cached) {
     HealthMonitor monitor =
         new HealthMonitor(store, () -> Set.copyOf(counted), () -> Topology.NONE, clock);
-    monitor.configure(scratch, cached, () -> "");
+    monitor.configure(scratch, cached);
     return monitor;
   }
 

@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,14 +61,22 @@ public final class MemoryPinStore implements MovablePinStore {
 
   private record OwnerDay(int owner, LocalDate day) {}
 
+  private volatile String history = "memory-" + UUID.randomUUID();
+
   public MemoryPinStore(PinRules rules, Clock clock) {
     this.rules = rules;
     this.clock = clock;
   }
 
+  @Override
+  public String history() {
+    return history;
+  }
+
   /// Replaces all pins and requests with those of `source`. As after a real restore, no version
   /// number is reused.
   public void restore(MemoryPinStore source) {
+    history = "memory-" + UUID.randomUUID();
     pins.clear();
     pins.putAll(source.pins);
     requests.clear();

@@ -119,7 +119,7 @@ class FleetTransferTest {
               new Peer(id, id, id, List.of(), "", 9 * SIZE, 0, Map.of(), "1", START, START),
               "session");
     }
-    ModeChanges modes = services.sweeps().reconciler().modes();
+    ModeChanges modes = services.reconciler().modes();
     modes.set("b", PeerMode.DRAINING);
     modes.set("c", PeerMode.CORDONED);
     modes.maintain("c", MAINTENANCE_END);

@@ -134,7 +134,7 @@ class TierMovesTest {
             cids.getLast().toString(), 3, clock.millis(), Map.of(fleet.owner.number(), 3L));
     EgressRecorder recorder = new EgressRecorder(fleet.services);
     recorder.accept(new EgressBatch("meter", 1, List.of(), List.of(reads)));
-    assertEquals(0, fleet.services.sweeps().reconciler().triggers().pinVisits());
+    assertEquals(0, fleet.services.reconciler().triggers().pinVisits());
 
     fleet.host("hot").capacity = 100_000;
     fleet.run(2);
@@ -153,10 +153,10 @@ class TierMovesTest {
     fleet.pin(20, 1);
     fleet.join(Tier.HOT, "r", "hot2");
     fleet.join(Tier.COLD, "r", "cold2");
-    Rebalancer rebalancer = fleet.services.sweeps().reconciler().rebalancer();
+    Rebalancer rebalancer = fleet.services.reconciler().rebalancer();
     rebalancer.start(0, false);
     fleet.until(() -> rebalancer.status().state() == Rebalance.State.DONE);
-    fleet.services.sweeps().visitAll();
+    fleet.services.reconciler().triggers().visitAll();
     fleet.run(20);
     assertEquals(
         List.of(10, 10, 2, 2),
@@ -234,9 +234,7 @@ class TierMovesTest {
     setPolicy(Tier.HOT, 1);
     Cid cid = fleet.pin(1, 1).getFirst();
     fleet.run(5);
-    for (RecordKind kind : List.of(RecordKind.TIER_DUE, RecordKind.TIER_PROGRESS)) {
-      kind.list(registry, "", 10).keySet().forEach(id -> kind.remove(registry, id));
-    }
+    RecordKind.clearOmitted(registry);
     assertOnAfter(80, cid, "cold");
   }
 }

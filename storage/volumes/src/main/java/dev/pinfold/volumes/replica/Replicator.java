@@ -83,13 +83,7 @@ public final class Replicator implements AutoCloseable {
     for (ReplicaSpec replica : spec.replicas()) {
       // A platform thread, because pipe reads would pin a virtual thread.
       PeriodicTask task =
-          new PeriodicTask(
-              Thread.ofPlatform().name("pinfold-replica-" + replica.name()).daemon(),
-              () -> follow(replica),
-              failure -> {
-                LOG.error("replication failed replica={}", replica.name(), failure);
-                return PAUSE_MAX;
-              });
+          new PeriodicTask("replication-" + replica.name(), () -> follow(replica), PAUSE_MAX);
       tasks.put(replica.name(), task);
       task.start();
     }

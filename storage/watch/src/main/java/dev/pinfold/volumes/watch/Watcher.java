@@ -53,9 +53,7 @@ public final class Watcher implements AutoCloseable {
   private final Baseline baseline = new Baseline();
   private AlertBoard board;
   private volatile @Nullable Found last;
-  private final PeriodicTask task =
-      new PeriodicTask(
-          Thread.ofPlatform().daemon().name("pinfold-volumes"), this::step, this::failed);
+  private final PeriodicTask task = new PeriodicTask("volumes", this::step, this::failed);
   private long roundBegun;
 
   /// The result of a monitoring round.

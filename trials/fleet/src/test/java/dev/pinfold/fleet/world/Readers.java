@@ -9,7 +9,7 @@ import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.access.GatewayAccess;
 import dev.pinfold.pins.access.GatewayHost;
 import dev.pinfold.pins.access.ServicesReader;
-import dev.pinfold.pins.egress.AccessCounts;
+import dev.pinfold.pins.egress.AccessCleanup;
 import dev.pinfold.pins.egress.Egress;
 import dev.pinfold.pins.egress.EgressBatch;
 import dev.pinfold.pins.egress.EgressLedger;
@@ -134,8 +134,9 @@ final class Readers {
   }
 
   private void cleanUp() {
-    AccessCounts counts = new AccessCounts(services().store(), services().registry());
-    while (counts.cleanUp(() -> false)) {
+    AccessCleanup cleanup =
+        new AccessCleanup(services().store(), services().registry(), services().clock());
+    while (cleanup.step()) {
       // Each call reads one page.
     }
   }

@@ -268,7 +268,7 @@ public final class World {
   private void visitAll() {
     servers.call(
         services -> {
-          services.sweeps().visitAll();
+          services.reconciler().triggers().visitAll();
           return true;
         });
   }

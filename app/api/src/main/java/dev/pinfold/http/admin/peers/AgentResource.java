@@ -454,19 +454,11 @@ public final class AgentResource {
     }
   }
 
-  private void acknowledged(Cid cid, Outcome outcome, JsonWriter json) {
+  private static void acknowledged(Cid cid, Outcome outcome, JsonWriter json) {
     json.beginObject().text("cid", cid.toString());
-    if (outcome instanceof Outcome.Stale(PinIntent now, long epoch)) {
+    if (outcome instanceof Outcome.Stale(_, long epoch)) {
       json.text("result", "stale");
-      if (epoch == 0) {
-        json.text("now", "none");
-      } else if (now == PinIntent.RELEASED) {
-        json.text("now", "unpin");
-      } else {
-        Pin pin = store.pin(cid);
-        PinMode mode = pin == null ? PinMode.RECURSIVE : pin.mode();
-        json.text("now", "pin").text("mode", mode.word());
-      }
+      json.text("now", epoch == 0 ? "none" : "unpin");
       json.number("epoch", epoch);
     } else {
       json.text("result", "accepted");

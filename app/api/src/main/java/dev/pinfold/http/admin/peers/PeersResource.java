@@ -14,10 +14,10 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.health.HealthMonitor;
+import dev.pinfold.pins.reconcile.Reconciler;
 import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
-import dev.pinfold.pins.service.Sweeps;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -30,15 +30,15 @@ public final class PeersResource {
   static final String SESSION_HEADER = "X-Pinfold-Session";
 
   private final Peers peers;
-  private final Sweeps sweeps;
+  private final Reconciler reconciler;
   private final PinStore store;
   private final HealthMonitor health;
   private final Audit audit;
 
   public PeersResource(
-      Peers peers, Sweeps sweeps, PinStore store, HealthMonitor health, Audit audit) {
+      Peers peers, Reconciler reconciler, PinStore store, HealthMonitor health, Audit audit) {
     this.peers = peers;
-    this.sweeps = sweeps;
+    this.reconciler = reconciler;
     this.store = store;
     this.health = health;
     this.audit = audit;
@@ -107,7 +107,7 @@ public final class PeersResource {
       throw notFound(id);
     }
     PinStore.Tally tally = health.lastReplicas(id);
-    int uploads = sweeps.reconciler().modes().unreplicatedUploads(List.of(id)).size();
+    int uploads = reconciler.modes().unreplicatedUploads(List.of(id)).size();
     exchange.json(
         PinJson.tally(new PinStore.Tally(tally.count() + uploads, tally.exact() && uploads == 0)));
   }
@@ -126,7 +126,7 @@ public final class PeersResource {
     if (removed == null && !isNamed) {
       throw notFound(id);
     }
-    sweeps.removed(id);
+    reconciler.triggers().removed(id);
     audit.note(exchange, AuditEvent.Kind.PEER_REMOVED, null, id);
     exchange.empty(204);
   }
@@ -159,7 +159,7 @@ public final class PeersResource {
         .endObject();
     CapacityResource.print(peers.space(peer.id()), json);
     PoolJson.print(peers.space(peer.id()).pool(), json);
-    RepairResource.printMode(peer.id(), peers, sweeps.reconciler().modes(), json);
+    RepairResource.printMode(peer.id(), peers, reconciler.modes(), json);
     PinJson.counts(counts, json);
     json.number("queue", queue).endObject();
   }

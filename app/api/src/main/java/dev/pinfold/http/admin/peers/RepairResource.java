@@ -33,7 +33,7 @@ public record RepairResource(Services services, Audit audit) {
   private static final Duration MAINTENANCE_MAX = Duration.ofDays(365);
 
   private Reconciler reconciler() {
-    return services.sweeps().reconciler();
+    return services.reconciler();
   }
 
   public void mode(Exchange exchange) {
@@ -148,7 +148,7 @@ public record RepairResource(Services services, Audit audit) {
             after);
     Set<Cid> unavailable = new LinkedHashSet<>(impact.unavailable());
     if (after == null) {
-      unavailable.addAll(services.sweeps().reconciler().modes().unreplicatedUploads(ids));
+      unavailable.addAll(services.reconciler().modes().unreplicatedUploads(ids));
     }
     exchange.json(
         Json.document(

@@ -61,7 +61,7 @@ public final class PinsResource {
   private final HealthMonitor health;
 
   public PinsResource(Services services) {
-    this.recovery = new PinRecovery(services.pins(), services.peers());
+    this.recovery = services.recovery();
     this.search = services.search();
     this.store = services.store();
     this.registry = services.registry();

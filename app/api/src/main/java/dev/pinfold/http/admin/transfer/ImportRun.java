@@ -23,7 +23,7 @@ import dev.pinfold.http.transport.Transport;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
-import dev.pinfold.pins.requests.StoreFailures;
+import dev.pinfold.pins.background.StoreFailures;
 import dev.pinfold.pins.service.AuditEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

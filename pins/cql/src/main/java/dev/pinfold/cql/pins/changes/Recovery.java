@@ -7,7 +7,6 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.base.Seldom;
 import dev.pinfold.cql.pins.counts.CountDeltas;
 import dev.pinfold.cql.pins.counts.Counts;
 import dev.pinfold.cql.pins.rows.History;
@@ -51,9 +50,7 @@ public final class Recovery implements AutoCloseable {
   private final Counts counts;
   private final Events events;
   private final PreparedStatement intents;
-  private final Seldom seldom = new Seldom();
-  private final PeriodicTask task =
-      new PeriodicTask(Thread.ofPlatform().name("cql-recovery").daemon(), this::step, this::failed);
+  private final PeriodicTask task = new PeriodicTask("cql-recovery", this::step, PAUSE);
 
   public Recovery(
       Cql cql,
@@ -87,17 +84,6 @@ public final class Recovery implements AutoCloseable {
 
   private Duration step() {
     recoverAll();
-    return PAUSE;
-  }
-
-  private Duration failed(Exception failure) {
-    seldom.say(
-        failure instanceof ProblemException known ? known.problem().code() : "",
-        more ->
-            LOG.log(
-                Logger.Level.WARNING,
-                "recovery of a dead writer failed and will be retried" + more,
-                failure));
     return PAUSE;
   }
 
@@ -180,7 +166,6 @@ public final class Recovery implements AutoCloseable {
 
   @Override
   public void close() {
-    task.stop();
-    task.join();
+    task.finish();
   }
 }

@@ -59,17 +59,7 @@ public final class SlotStatistics implements AutoCloseable {
     this.table = new StatsTable(cql);
     this.writer = Integer.toString(writer);
     this.added = new RangeSizes(slots);
-    this.task =
-        new PeriodicTask(
-            Thread.ofVirtual().name("cql-statistics"),
-            () -> {
-              flush();
-              return INTERVAL;
-            },
-            failure -> {
-              warn(failure);
-              return INTERVAL;
-            });
+    this.task = PeriodicTask.every("cql-statistics", INTERVAL, this::flush).on(Thread.ofVirtual());
   }
 
   /// Starts writing in the background.

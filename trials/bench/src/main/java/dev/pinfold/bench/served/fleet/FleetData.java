@@ -165,7 +165,7 @@ record FleetData(int pins) {
       Peer host = new Peer(id, "", id, List.of(), "", capacity(), 0, tags, "", now, now);
       services.work().heartbeat(host, new HostReport(SESSION, confirmed));
     }
-    services.sweeps().reconciler().triggers().repeatDue();
+    services.reconciler().triggers().repeatDue();
     try (Housekeeping housekeeping = services.housekeeping()) {
       boolean more = true;
       while (more) {

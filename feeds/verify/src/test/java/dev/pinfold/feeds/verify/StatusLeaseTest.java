@@ -3,23 +3,24 @@ package dev.pinfold.feeds.verify;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.pinfold.feeds.carrier.Lease;
+import dev.pinfold.feeds.carrier.StatusLease;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-class LeaseTest {
+class StatusLeaseTest {
   private final AtomicReference<byte[]> stored = new AtomicReference<>();
-  private final Lease<String> first = lease();
-  private final Lease<String> second = lease();
+  private final StatusLease<String> first = lease();
+  private final StatusLease<String> second = lease();
   private long seconds;
 
-  private Lease<String> lease() {
-    return new Lease<>(
+  private StatusLease<String> lease() {
+    return new StatusLease<>(
         stored::get,
         change -> stored.updateAndGet(change::apply),
         String.class,
-        new Lease.Timing(Duration.ofSeconds(30), () -> Duration.ofSeconds(seconds).toNanos()));
+        new StatusLease.Timing(
+            Duration.ofSeconds(30), () -> Duration.ofSeconds(seconds).toNanos()));
   }
 
   @Test

@@ -7,7 +7,6 @@ import dev.pinfold.pins.Confirmations;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.assessment.Assessment;
 import dev.pinfold.pins.assessment.ReplicaCheck;
-import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.rules.SurplusRule;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,17 +18,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/// Applies the [SurplusRule] to the work that one poll would hand to a peer, and withholds fetches
-/// from a peer whose storage classes are unknown. Not thread-safe.
-public final class UnpinGate {
+/// Applies the [SurplusRule] to the unpins of one poll. Not thread-safe.
+public final class SurplusGate implements WorkGates.Gate {
 
   private final PinWriter writer;
   private final Arrivals arrivals;
   private final Supplier<Confirmations> confirmed;
-  private final Predicate<Pin> withheld;
   private final BiConsumer<ReplicaCheck, List<Pin>> requestChecks;
   private final String peer;
   private final Instant now;
@@ -37,37 +34,28 @@ public final class UnpinGate {
   private final Map<ReplicaCheck, List<Pin>> checks = new LinkedHashMap<>();
   private final Set<String> awaited = new LinkedHashSet<>();
 
-  /// @param withheld selects the work that the peer does not get for other reasons
   /// @param requestChecks asks a peer to check its replicas of some pins
-  public UnpinGate(
+  public SurplusGate(
       PinWriter writer,
       Arrivals arrivals,
       Supplier<Confirmations> confirmed,
-      Predicate<Pin> withheld,
       BiConsumer<ReplicaCheck, List<Pin>> requestChecks,
       String peer,
       Instant now) {
     this.writer = writer;
     this.arrivals = arrivals;
     this.confirmed = confirmed;
-    this.withheld = withheld;
     this.requestChecks = requestChecks;
     this.peer = peer;
     this.now = now;
   }
 
-  /// Returns whether the peer's work on a pin may be handed out.
-  public boolean admits(Pin pin) {
-    if (withheld.test(pin)) {
-      return false;
+  @Override
+  public WorkGates.@Nullable Verdict judge(Pin pin) {
+    if (!SurplusRule.isLeaving(pin, peer)) {
+      return null;
     }
     Confirmations confirmations = confirmed.get();
-    if (PlacementRules.fetchesWithUnknownTags(pin, peer, confirmations.topology())) {
-      return false;
-    }
-    if (!SurplusRule.isLeaving(pin, peer)) {
-      return true;
-    }
     Assessment assessment = Assessment.of(pin, confirmations, now);
     Instant decided = Objects.requireNonNull(pin.placements().get(peer)).assigned();
     SurplusRule.Verdict verdict = SurplusRule.judge(assessment, peer, decided);
@@ -85,16 +73,16 @@ public final class UnpinGate {
         case PROCEED -> {}
       }
     }
-    return verdict == SurplusRule.Verdict.PROCEED;
+    return verdict == SurplusRule.Verdict.PROCEED ? null : WorkGates.Verdict.WITHHOLD;
   }
 
-  /// Returns the time after which the unpins that this poll has withheld are worth reading again.
-  Duration retryDelay() {
+  @Override
+  public Duration retryDelay() {
     return awaited.isEmpty() ? Duration.ZERO : arrivals.syncInterval().dividedBy(2);
   }
 
-  /// Cancels the work that has lost its justification, and asks for the awaited checks and
-  /// syncs.
+  /// Cancels the work that has lost its justification, and asks for the awaited checks and syncs.
+  @Override
   public void finish() {
     checks.forEach(requestChecks);
     awaited.forEach(keeper -> arrivals.requestSync(keeper, now));
