@@ -51,6 +51,9 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
 
   private static final Logger LOG = System.getLogger(HttpCoordinator.class.getName());
 
+  /// The protocol version of release 1.0.0.
+  private static final int PROTOCOL = 3;
+
   private static final int LINE_BYTES_MAX = 1 << 16;
   private static final int HEARTBEAT_BYTES_MAX = 8 << 20;
   private static final int ERROR_BYTES_MAX = 4096;
@@ -73,9 +76,6 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
 
   /// The session of each peer's last heartbeat, which its other requests name.
   private final Map<String, String> sessions = new ConcurrentHashMap<>();
-
-  /// Older servers reject the `per_group` parameter.
-  private volatile boolean fairQueues;
 
   /// The peer's tags as last logged, or empty while the server accepts those of the agent.
   private volatile String assignedTags = "";
@@ -132,7 +132,13 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
         timeout,
         body -> {
           JsonNode answer = JsonLines.object(body, HEARTBEAT_BYTES_MAX);
-          fairQueues = answer.path("protocol").asInt(1) >= 2;
+          if (answer.path("protocol").asInt() < PROTOCOL) {
+            throw new ProblemException(
+                Problem.of(
+                    Kind.UNAVAILABLE,
+                    ErrorCodes.UPGRADE_INCOMPLETE,
+                    "The server is older than release 1.0.0: upgrade the servers first."));
+          }
           logIgnoredTags(answer.path("assigned_tags").toString());
           return Wire.heartbeatAnswer(answer);
         });
@@ -156,7 +162,7 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
 
   @Override
   public List<WorkItem> work(String peer, int max, int perGroup, Duration wait) {
-    return work(peer, max, fairQueues ? "&per_group=" + perGroup : "", wait);
+    return work(peer, max, "&per_group=" + perGroup, wait);
   }
 
   private List<WorkItem> work(String peer, int max, String options, Duration wait) {
@@ -176,35 +182,20 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
 
   @Override
   public @Nullable Digests digests(String peer) {
-    try {
-      Digests digests =
-          send(
-              request("GET", peer, "/digests"),
-              timeout,
-              body -> Wire.digests(JsonLines.object(body, LINE_BYTES_MAX)));
-      // A custom store may keep no digests.
-      return digests.sums().size() == PinDigests.BUCKETS ? digests : null;
-    } catch (ProblemException e) {
-      // Older servers lack the route.
-      if (e.problem().kind() == Kind.NOT_FOUND) {
-        return null;
-      }
-      throw e;
-    }
+    Digests digests =
+        send(
+            request("GET", peer, "/digests"),
+            timeout,
+            body -> Wire.digests(JsonLines.object(body, LINE_BYTES_MAX)));
+    // A custom store may keep no digests.
+    return digests.sums().size() == PinDigests.BUCKETS ? digests : null;
   }
 
   @Override
   public Placement.Page placements(String peer, BitSet buckets, @Nullable String after, int max) {
     if (buckets.cardinality() < PinDigests.BUCKETS) {
       String list = buckets.stream().mapToObj(Integer::toString).collect(Collectors.joining(","));
-      try {
-        return placements(peer, "&buckets=" + list, after, max);
-      } catch (ProblemException e) {
-        // During a rolling upgrade, an older server may receive the request and reject the filter.
-        if (e.problem().kind() != Kind.INVALID) {
-          throw e;
-        }
-      }
+      return placements(peer, "&buckets=" + list, after, max);
     }
     return placements(peer, after, max);
   }
@@ -277,23 +268,15 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   }
 
   @Override
-  public @Nullable ScrubState scrub(String peer, @Nullable ScrubState report) {
+  public ScrubState scrub(String peer, @Nullable ScrubState report) {
     Request request =
         report == null
             ? request("GET", peer, "/scrub")
             : request("PUT", peer, "/scrub")
                 .with("Content-Type", "application/json")
                 .body(Wire.encode(report).toString());
-    try {
-      return send(
-          request, timeout, body -> Wire.scrubState(JsonLines.object(body, HEARTBEAT_BYTES_MAX)));
-    } catch (ProblemException e) {
-      // Older servers lack the route.
-      if (report == null && e.problem().kind() == Kind.NOT_FOUND) {
-        return null;
-      }
-      throw e;
-    }
+    return send(
+        request, timeout, body -> Wire.scrubState(JsonLines.object(body, HEARTBEAT_BYTES_MAX)));
   }
 
   @Override

@@ -85,9 +85,6 @@ public final class Scrubber {
   /// The server's last response. Written under the lock, which orders the reports.
   private volatile @Nullable ScrubState stored;
 
-  /// The corrupt blocks of the last report. Older servers do not return them.
-  private volatile List<String> reportedBlocks = List.of();
-
   /// Whether some replicas may never have been hashed.
   private final AtomicBoolean unhashed = new AtomicBoolean(true);
 
@@ -318,7 +315,6 @@ public final class Scrubber {
       bytes.set(now.bytes());
     }
     stored = now;
-    reportedBlocks = now.corrupt();
     loaded.countDown();
     if (isOutdated(now)) {
       save(now.running(), now.cursor());
@@ -329,7 +325,7 @@ public final class Scrubber {
   private boolean isOutdated(ScrubState state) {
     return state.repaired() != ledger.repaired()
         || !state.damaged().equals(ledger.storedReplicas())
-        || !reportedBlocks.equals(ledger.storedBlocks());
+        || !state.corrupt().equals(ledger.storedBlocks());
   }
 
   private void recheck(Cid block) {
@@ -499,6 +495,5 @@ public final class Scrubber {
             ledger.storedBlocks(),
             List.of());
     stored = coordinator.scrub(options.peer(), report);
-    reportedBlocks = report.corrupt();
   }
 }

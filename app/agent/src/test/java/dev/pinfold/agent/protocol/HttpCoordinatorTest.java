@@ -48,22 +48,18 @@ final class HttpCoordinatorTest {
   }
 
   @Test
-  void anOlderServerHasNoDigestsAndRejectsTheBucketFilter() {
-    server.answer("GET /admin/v1/peers/p/digests", 404, "");
-    assertNull(coordinator.digests("p"));
-
-    server.answer("GET /admin/v1/peers/p/placements?max=5&buckets=0,2", 400, "");
-    server.answer("GET /admin/v1/peers/p/placements?max=5", 200, "{\"next\":null}\n");
+  void placements_ofSomeBuckets_namesThem() {
+    server.answer("GET /admin/v1/peers/p/placements?max=5&buckets=0,2", 200, "{\"next\":null}\n");
     assertEquals(
         new Placement.Page(List.of(), null),
         coordinator.placements("p", BitSet.valueOf(new long[] {0b101}), null, 5));
-    assertEquals(3, server.requests.size());
   }
 
   @Test
   void heartbeat() throws Exception {
     server.answer(
-        "PUT /admin/v1/peers/rack%207%2Fa", 200, "{\"interval_ms\":2500,\"gc\":\"gc-7\"}");
+        "PUT /admin/v1/peers/rack%207%2Fa",
+        200, "{\"protocol\":3,\"interval_ms\":2500,\"gc\":\"gc-7\"}");
     Heartbeat heartbeat =
         new Heartbeat(
             "rack 7/a",
@@ -106,6 +102,13 @@ final class HttpCoordinatorTest {
             """)
             .toString(),
         ProtocolServer.json(request.body()).toString());
+
+    server.answer("PUT /admin/v1/peers/rack%207%2Fa", 200, "{\"protocol\":2,\"interval_ms\":2500}");
+    assertEquals(
+        "upgrade_incomplete",
+        assertThrows(ProblemException.class, () -> coordinator.heartbeat(heartbeat))
+            .problem()
+            .code());
   }
 
   @Test

@@ -14,11 +14,20 @@ final class ArchiveOwner {
 
   private ArchiveOwner() {}
 
-  /// Returns the id of a running server's database: null, or empty with the CQL store, if the
-  /// server is of an earlier release.
-  static @Nullable String idOf(ApiClient admin) {
+  /// Returns the id of a running server's database.
+  ///
+  /// @throws ProblemException `other_version`
+  static String idOf(ApiClient admin) {
     JsonNode id = StatusCommand.ask(admin).path("database");
-    return id.isTextual() ? id.asText() : null;
+    if (id.asText("").isEmpty()) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.NOT_FOUND,
+                  ErrorCodes.OTHER_VERSION,
+                  "the server is older than release 1.0.0")
+              .with(NextStep.DETAIL, "upgrade the servers first"));
+    }
+    return id.asText();
   }
 
   /// Returns whether an id is that of a keyspace.
@@ -40,8 +49,8 @@ final class ArchiveOwner {
                   archive.location()
                       + " contains the backup of database "
                       + archived
-                      + ", but the server has "
-                      + (server.isEmpty() ? "the CQL store" : "database " + server))
+                      + ", but the server has database "
+                      + server)
               .with(NextStep.DETAIL, next));
     }
   }

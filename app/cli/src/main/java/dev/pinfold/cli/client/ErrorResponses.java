@@ -120,7 +120,7 @@ final class ErrorResponses {
               "the server does not support this request")
           .with(
               NextStep.DETAIL,
-              "the server and this program have different versions; see pinfold version");
+              "compare the versions with pinfold version, and upgrade the servers first");
     }
     return Problem.of(
             Problem.Kind.INVALID,

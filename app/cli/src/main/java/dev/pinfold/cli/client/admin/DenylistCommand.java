@@ -153,8 +153,7 @@ public final class DenylistCommand {
       }
       ApiClient admin = server.admin();
       Output output = common.output();
-      List<String> placed = new ArrayList<>();
-      List<String> cids = scan(admin, output, placed);
+      List<String> cids = scan(admin, output);
       if (!yes) {
         output.note(
             cids.isEmpty()
@@ -172,7 +171,7 @@ public final class DenylistCommand {
         pins += removed.path("pins").asLong();
         requests += removed.path("requests").asLong();
       }
-      int remaining = awaitUnpins(admin, output, placed, timeout);
+      int remaining = awaitUnpins(admin, output, cids, timeout);
       int unclean = deleteBlocks(admin, output);
       output.note(
           Json.object(
@@ -247,9 +246,7 @@ public final class DenylistCommand {
     }
 
     /// Prints the denied pins and returns their CIDs.
-    ///
-    /// @param placed receives the CIDs for which the server lists peers; older servers list none
-    private static List<String> scan(ApiClient admin, Output output, List<String> placed) {
+    private static List<String> scan(ApiClient admin, Output output) {
       List<String> cids = new ArrayList<>();
       try (Table table =
               output.table(
@@ -276,9 +273,6 @@ public final class DenylistCommand {
                     .collect(Collectors.joining(",")),
                 rule(match),
                 String.valueOf(match.path("peers").size()));
-            if (match.has("peers")) {
-              placed.add(cids.getLast());
-            }
           }
           scanned += page.path("scanned").asLong();
           progress.at(scanned);
