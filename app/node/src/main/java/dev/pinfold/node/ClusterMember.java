@@ -341,11 +341,6 @@ final class ClusterMember implements Deployment, Tenant {
 
   @Override
   public int acceptedFormat() {
-    return config.storeFormat();
-  }
-
-  @Override
-  public int initialFormat() {
     return Engine.FORMAT_MAX;
   }
 

@@ -244,16 +244,21 @@ public abstract class Database implements AutoCloseable {
     return end;
   }
 
+  /// Returns whether this is the read-only database of a replica.
+  public boolean isFollower() {
+    return engine().follows();
+  }
+
   /// Returns the version of the stored format.
   public int format() {
     return engine().format();
   }
 
-  /// Upgrades the database to format 5, which adds counter arrays. The upgrade is permanent, and
-  /// releases that support only format 4 reject the database afterwards.
+  /// Upgrades the database to the newest format that all its members support. Counter arrays need
+  /// this. The upgrade is permanent, and earlier releases reject the database afterwards.
   ///
-  /// @return false on a follower, and on a leader whose cluster has not agreed on the format;
-  ///     nothing changes then
+  /// @return false on a follower, and on a leader whose cluster still writes format 4; nothing
+  ///     changes then
   public boolean upgradeFormat() {
     return engine().upgradeFormat();
   }

@@ -97,6 +97,9 @@ public final class MongoServer implements AutoCloseable {
                   "a MongoDB listener on a non-loopback address requires a TLS certificate and a password")
               .with("address", host.getHostAddress()));
     }
+    if (!database.isSharded()) {
+      database.upgradeFormat();
+    }
     database.repairAfterRollback(() -> {});
     this.commands =
         new Commands(database, users, options.foreign(), clients::size, options.clock());

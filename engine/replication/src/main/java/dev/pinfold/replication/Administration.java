@@ -155,16 +155,26 @@ public final class Administration {
         > compareEvery.toMillis()) {
       compare();
     }
-    if (knownToAll(machine.charter(), format) > machine.charter().format()) {
-      amend(
-          charter ->
-              new Charter(
-                  charter.members(),
-                  Math.max(charter.format(), knownToAll(charter, format)),
-                  charter.compared()));
+    if (raiseFormat(format)) {
       // End this term, so that the next leader loads the database with the new format.
       leadership.end();
     }
+  }
+
+  /// Raises the cluster's format if all members accept a newer one, and returns whether it did.
+  ///
+  /// @param format the newest format that this member accepts
+  boolean raiseFormat(int format) {
+    if (knownToAll(machine.charter(), format) <= machine.charter().format()) {
+      return false;
+    }
+    amend(
+        charter ->
+            new Charter(
+                charter.members(),
+                Math.max(charter.format(), knownToAll(charter, format)),
+                charter.compared()));
+    return true;
   }
 
   private int knownToAll(Charter charter, int own) {

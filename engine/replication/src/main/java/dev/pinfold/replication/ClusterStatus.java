@@ -1,6 +1,8 @@
 package dev.pinfold.replication;
 
+import dev.pinfold.documents.transaction.Engine;
 import java.time.Duration;
+import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,16 +103,17 @@ public record ClusterStatus(
           "differs",
           "the members' databases differ; a member that disagrees with the majority replaces its database automatically");
     }
-    if (reports()
+    IntSummaryStatistics formats =
+        reports()
             .filter(report -> !report.cluster().isEmpty())
             .mapToInt(Report::format)
-            .distinct()
-            .count()
-        > 1) {
+            .summaryStatistics();
+    // From format 5 on, every member can lead during a rolling upgrade.
+    if (formats.getMin() < Math.min(formats.getMax(), Engine.FORMAT_ARRAYS)) {
       alerts.put(
           "versions",
-          "the members accept different database formats: finish the rolling upgrade, and give"
-              + " all members the same store-format");
+          "the cluster writes format 4, in which an upgraded member cannot lead: run the other"
+              + " members on release 1.0.0 with `store-format: 5`, or upgrade them all now");
     }
     return alerts;
   }

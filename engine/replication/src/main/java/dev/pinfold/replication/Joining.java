@@ -180,7 +180,7 @@ record Joining(Context context, Tenant tenant, AtomicLong received, Consumer<Str
         .poller()
         .reports()
         .mapToInt(Report::format)
-        .reduce(Math.min(context.format(), tenant.initialFormat()), Math::min);
+        .reduce(Math.min(context.format(), tenant.acceptedFormat()), Math::min);
   }
 
   private Report.Holds holdsOf(String name, String address) {

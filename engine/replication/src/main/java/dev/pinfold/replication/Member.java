@@ -274,8 +274,7 @@ public final class Member implements AutoCloseable {
   }
 
   private int reportedFormat() {
-    int offered = home.membership() == null ? tenant.initialFormat() : tenant.acceptedFormat();
-    return Math.min(format, Math.max(offered, charter().format()));
+    return Math.min(format, Math.max(tenant.acceptedFormat(), charter().format()));
   }
 
   private Charter charter() {

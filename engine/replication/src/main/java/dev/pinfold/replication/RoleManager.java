@@ -93,7 +93,16 @@ final class RoleManager implements AutoCloseable {
   }
 
   private void becomeLeader(Leadership own, Group group, JournalMachine machine) {
+    Administration administration =
+        new Administration(
+            own,
+            group,
+            machine,
+            context.poller(),
+            Objects.requireNonNull(context.home().membership()));
     try {
+      // The tenant may be unable to lead in the previous format.
+      administration.raiseFormat(Math.min(context.format(), tenant.acceptedFormat()));
       own.load(machine.charter().format(), context.options().tuning().underWay());
     } catch (RuntimeException e) {
       if (own.hasEnded()) {
@@ -102,13 +111,6 @@ final class RoleManager implements AutoCloseable {
       }
       throw e;
     }
-    Administration administration =
-        new Administration(
-            own,
-            group,
-            machine,
-            context.poller(),
-            Objects.requireNonNull(context.home().membership()));
     Runnable end = null;
     try {
       end = begin(own);

@@ -29,11 +29,6 @@ public interface Tenant {
     return Engine.FORMAT;
   }
 
-  /// Returns the format of a cluster that is bootstrapped without data, if all members support it.
-  default int initialFormat() {
-    return acceptedFormat();
-  }
-
   /// Returns a problem that does not stop this member but needs an operator, or an empty string.
   /// All members show it in their status. Must not block.
   default String warning() {

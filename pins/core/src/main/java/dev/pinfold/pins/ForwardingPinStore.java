@@ -35,6 +35,11 @@ public abstract class ForwardingPinStore implements PinStore {
   }
 
   @Override
+  public boolean isUpgraded() {
+    return delegate().isUpgraded();
+  }
+
+  @Override
   public List<@Nullable Outcome> outcomesOf(List<Operation> operations) {
     return call("outcomes", () -> delegate().outcomesOf(operations));
   }

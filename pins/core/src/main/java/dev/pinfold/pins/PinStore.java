@@ -44,6 +44,14 @@ public interface PinStore extends AutoCloseable {
   /// @return an outcome for each, in their order
   List<Outcome> apply(List<Submission> batch);
 
+  /// Returns whether the store is marked as upgraded. No server of release 1.0.0 or earlier uses
+  /// such a store or can start on it, so data that they cannot read may be written. It is false
+  /// only
+  /// during a rolling upgrade. Cheap enough to call for each write.
+  default boolean isUpgraded() {
+    return true;
+  }
+
   /// Returns whether the store can change several pins in one commit.
   default boolean hasTransactions() {
     return false;

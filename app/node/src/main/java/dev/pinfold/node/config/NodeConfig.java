@@ -8,6 +8,7 @@ import dev.pinfold.base.TextFile;
 import dev.pinfold.base.access.TrustedProxies;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.storage.StoreOptions;
+import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.documents.transaction.EngineOptions;
 import dev.pinfold.node.config.value.ConfigMistake;
 import dev.pinfold.node.config.value.ConfigValue;
@@ -38,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param data the data directory
 /// @param store the type of pin store
-/// @param storeFormat the format to which an existing store is upgraded
 /// @param volumes the ZFS volume of the data directory
 /// @param ipfsProxy the listener of the IPFS proxy
 /// @param openToNetwork whether an unauthenticated API may be reachable from other machines
@@ -57,7 +57,6 @@ import org.jspecify.annotations.Nullable;
 public record NodeConfig(
     Path data,
     StoreKind store,
-    int storeFormat,
     VolumesConfig volumes,
     ClusterConfig cluster,
     PinningConfig pinning,
@@ -203,7 +202,6 @@ public record NodeConfig(
         new NodeConfig(
             data,
             store,
-            reader.get(Settings.STORE_FORMAT).intValue(),
             VolumesConfig.read(reader),
             ClusterConfig.read(reader),
             PinningConfig.read(reader),
@@ -246,6 +244,12 @@ public record NodeConfig(
     ReplicatedConfig.check(config, reader);
     ShardsConfig.check(config, reader);
     NetworkConfig.check(config, reader);
+    if (reader.get(Settings.STORE_FORMAT) == Engine.FORMAT) {
+      reader.wrong(
+          Settings.STORE_FORMAT,
+          "this version cannot keep format 4: back up the store and remove the key",
+          "5");
+    }
     if (!reader.mistakes().isEmpty()) {
       throw invalid(reader.mistakes());
     }

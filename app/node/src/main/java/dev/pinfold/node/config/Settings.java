@@ -90,11 +90,10 @@ final class Settings {
   static final Setting<Long> STORE_FORMAT =
       KEYS.define(
           "store-format",
-          ValueTypes.number(Engine.FORMAT, Engine.FORMAT_MAX),
-          "4",
-          "Format to which an existing embedded or replicated store is upgraded. Format 5 writes"
-              + " half as much, but earlier releases cannot open it. A cluster switches once all"
-              + " members have this setting. New stores start in format 5.");
+          ValueTypes.number(Engine.FORMAT, Engine.FORMAT_ARRAYS),
+          "5",
+          "Has no effect, because every store is upgraded when a server opens it. A server does not"
+              + " start with the value 4.");
 
   static final Setting<@Nullable Path> VOLUMES_FILE =
       KEYS.define(

@@ -4,7 +4,7 @@ import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.http.json.JsonValue;
 import java.util.List;
 
-/// Suggests the upgrade of a pin store that has an older format.
+/// Reports the format of the pin store, and an unfinished upgrade.
 final class FormatCheck {
   private static final String SUBJECT = "store format";
 
@@ -24,9 +24,8 @@ final class FormatCheck {
       return List.of(
           Finding.warning(
               SUBJECT,
-              found + ", which writes twice as much as format 5",
-              "when you no longer need to roll back to an earlier release, set `store-format: 5`"
-                  + " on every server and restart it"));
+              found + ", because not every member has been upgraded from 1.0.0",
+              "upgrade and start the remaining members; `pinfold cluster status -o wide` shows their formats"));
     }
     boolean converting = statistics.asObject().required("store_converting").asBool();
     return List.of(Finding.ok(SUBJECT, found + (converting ? "; the conversion is running" : "")));

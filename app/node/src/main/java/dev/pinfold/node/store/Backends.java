@@ -14,7 +14,6 @@ import dev.pinfold.cql.session.DriverCql;
 import dev.pinfold.cql.session.Health;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.storage.LoadDirectory;
-import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.CqlStoreConfig;
 import dev.pinfold.node.config.NodeConfig;
@@ -168,10 +167,6 @@ public final class Backends implements Mover.Opener, AutoCloseable {
 
   private Backend embedded(Database opened) {
     database = opened;
-    // A replicated database upgrades only on the leader, and only after all members have agreed.
-    if (replicated != null || config.storeFormat() == Engine.FORMAT_MAX) {
-      opened.upgradeFormat();
-    }
     DocumentPinStore pins = new DocumentPinStore(opened, new PinRules(config.retry()), clock);
     closing.add("pin store tasks", pins::stopBackgroundWork);
     pins.startConversion();

@@ -70,6 +70,11 @@ class NodeConfigTest {
   }
 
   @Test
+  void storeFormat_4_isRejectedWithTheUpgradeStep() {
+    assertTrue(mistakes("store-format: 4\n").getFirst().contains("remove the key"));
+  }
+
+  @Test
   void readsJson() {
     assertEquals(parse("log: {level: debug}"), parse("{\"log\": {\"level\": \"debug\"}}"));
   }

@@ -53,15 +53,18 @@ import java.util.function.Consumer;
 /// These numbers are stored on disk and must never be reused.
 ///
 /// Format 2 added counters and sparse indexes, format 3 objects with an explicit field order,
-/// unique indexes and TTL indexes, format 4 the journal, and format 5 counter arrays. Everything in
-/// an earlier format means the same in a later one.
+/// unique indexes and TTL indexes, format 4 the journal, and format 5 counter arrays. Format 6
+/// only keeps release 1.0.0 out. Everything in an earlier format means the same in a later one.
 final class Catalog {
 
   /// The format of a new database. An older one is upgraded to it by its first write.
   static final int FORMAT = 4;
 
+  /// The first format with counter arrays.
+  static final int FORMAT_ARRAYS = 5;
+
   /// The newest supported format, to which a database is upgraded only on request.
-  static final int FORMAT_MAX = 5;
+  static final int FORMAT_MAX = 6;
 
   private static final int KEY_FORMAT = 0x01;
   private static final int KEY_HASH = 0x02;

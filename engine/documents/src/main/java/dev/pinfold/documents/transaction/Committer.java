@@ -229,19 +229,19 @@ final class Committer {
         });
   }
 
-  /// Upgrades the database to the newest format, unless it has that format.
-  void upgradeFormat() {
-    if (!hasNewestFormat()) {
+  /// Upgrades the database to a format, unless it has that format or a newer one.
+  void upgradeFormat(int format) {
+    if (format() < format) {
       pause(
           sequence -> {
-            journal.upgrade(Math.max(lastTime, clock.millis()));
+            journal.upgrade(format, Math.max(lastTime, clock.millis()));
             return sequence;
           });
     }
   }
 
-  boolean hasNewestFormat() {
-    return journal.hasNewestFormat();
+  int format() {
+    return journal.format();
   }
 
   boolean isVerified() {

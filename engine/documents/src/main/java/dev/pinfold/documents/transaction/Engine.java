@@ -56,6 +56,9 @@ public final class Engine implements AutoCloseable {
   /// The format of a new database.
   public static final int FORMAT = Catalog.FORMAT;
 
+  /// The first format with counter arrays.
+  public static final int FORMAT_ARRAYS = Catalog.FORMAT_ARRAYS;
+
   /// The newest supported format, see [#upgradeFormat].
   public static final int FORMAT_MAX = Catalog.FORMAT_MAX;
 
@@ -601,12 +604,14 @@ public final class Engine implements AutoCloseable {
     return catalog.format();
   }
 
-  /// Upgrades the database to [#FORMAT_MAX], and returns whether this engine may write that format.
+  /// Upgrades the database to the newest format that all members support. Returns whether this
+  /// engine may write counter arrays.
   public boolean upgradeFormat() {
-    if (consensus != null && consensus.format() < FORMAT_MAX) {
+    int format = consensus == null ? FORMAT_MAX : Math.min(FORMAT_MAX, consensus.format());
+    if (format < FORMAT_ARRAYS) {
       return false;
     }
-    committer.upgradeFormat();
+    committer.upgradeFormat(format);
     return true;
   }
 

@@ -53,11 +53,8 @@ public final class Indexes {
   public IndexDefinition create(
       CollectionState collection, IndexDefinition wanted, IndexRule rule, LongConsumer progress) {
     rule.check(wanted);
-    if (wanted.isComputed()
-        && !engine.isShard()
-        && engine.collections().stream().allMatch(each -> IndexRepair.computed(each).isEmpty())) {
-      // Some releases with format 4 do not maintain such an index. A database that already has one
-      // keeps its format, so that the release which created it can still open it.
+    if (wanted.isComputed() && !engine.isShard()) {
+      // Some releases with format 4 do not maintain such an index.
       engine.upgradeFormat();
     }
     IndexDefinition index = announce(collection, wanted, rule);

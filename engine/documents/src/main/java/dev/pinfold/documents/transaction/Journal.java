@@ -32,7 +32,7 @@ final class Journal {
   private Envelope last;
 
   private boolean formatDue;
-  private volatile boolean newestFormat;
+  private volatile int format;
   private volatile boolean verified;
   private @Nullable Branch due;
 
@@ -59,7 +59,7 @@ final class Journal {
     this.formatDue =
         catalog.format() < Catalog.FORMAT
             && (consensus == null || consensus.format() >= Catalog.FORMAT);
-    this.newestFormat = catalog.format() == Catalog.FORMAT_MAX;
+    this.format = catalog.format();
     this.verified = last.isVerified();
     Branches known = catalog.branches();
     if (before == null) {
@@ -107,16 +107,15 @@ final class Journal {
     }
   }
 
-  /// Writes the entry that upgrades the database to the newest format. On a copy, the entry
+  /// Writes the entry that upgrades the database to a newer format. On a copy, the entry
   /// belongs to the copy's own timeline.
-  void upgrade(long time) {
+  void upgrade(int format, long time) {
     begin(time);
-    writeFormat(Catalog.FORMAT_MAX, time);
-    newestFormat = true;
+    writeFormat(format, time);
   }
 
-  boolean hasNewestFormat() {
-    return newestFormat;
+  int format() {
+    return format;
   }
 
   boolean isVerified() {
@@ -143,6 +142,7 @@ final class Journal {
     WriteBuffer entry = new WriteBuffer();
     catalog.putFormat(entry, format, hashKey);
     await(write(end(entry, Kind.FORMAT, time), true));
+    this.format = format;
   }
 
   /// Ends an entry that has no commits, and is written next: after a failure nothing is any more.

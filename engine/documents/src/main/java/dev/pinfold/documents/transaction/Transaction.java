@@ -151,7 +151,8 @@ public final class Transaction {
   public void add(String array, long[] deltas) {
     locks.checkRunning();
     Counters.name(array);
-    if (deltas.length > CounterArrays.LENGTH_MAX || !engine.committer().hasNewestFormat()) {
+    if (deltas.length > CounterArrays.LENGTH_MAX
+        || engine.committer().format() < Catalog.FORMAT_ARRAYS) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,

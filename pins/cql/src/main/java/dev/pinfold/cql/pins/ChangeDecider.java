@@ -93,7 +93,7 @@ final class ChangeDecider {
   /// Returns the columns of a change's marker, and adds the write of the state that it refers to.
   private Map<String, Object> marker(Attempt attempt, List<Statement<?>> writes) {
     Stored before = attempt.seen.stored();
-    if (before.pin() == null || !writers.areUpgraded()) {
+    if (before.pin() == null) {
       return before.columns();
     }
     writes.add(history.write(writers.number(), attempt.plan().number(), before));

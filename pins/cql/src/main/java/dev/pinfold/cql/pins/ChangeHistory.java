@@ -114,16 +114,7 @@ public final class ChangeHistory {
   }
 
   /// Returns the number up to which all changes are final.
-  ///
-  /// @throws ProblemException `store_unsuitable` while a server of an earlier release runs
   public long settled() {
-    if (!registry.isLogged()) {
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.UNAVAILABLE,
-              ErrorCodes.STORE_UNSUITABLE,
-              "cannot archive changes while a server of an earlier release uses the keyspace"));
-    }
     return watermark.getAsLong() - 1;
   }
 

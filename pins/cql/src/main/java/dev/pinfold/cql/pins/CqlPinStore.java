@@ -132,7 +132,7 @@ public final class CqlPinStore implements MovablePinStore {
     Coverage usageCoverage = new Coverage(cql, Coverage.USAGE, slots.isNew());
     this.placementCoverage = new Coverage(cql, Coverage.PLACEMENTS, slots.isNew());
     this.lists = new Lists(cql, truth, clock, this::settled, coverage::isWhole);
-    this.events = new Events(cql, slots, writers::areUpgraded);
+    this.events = new Events(cql, slots);
 
     // Changes.
     ChangeLog log = new ChangeLog(cql, numbers, slots, writers.number());
@@ -214,10 +214,12 @@ public final class CqlPinStore implements MovablePinStore {
   /// @param clock of rules, events and due times
   /// @param node name of this node, for people
   /// @throws ProblemException `store_unavailable`, `store_clock_differs`,
-  ///     `store_writers_exhausted`, `store_pins_misplaced`, `load_unfinished`
+  ///     `store_writers_exhausted`, `store_pins_misplaced`, `load_unfinished`, `upgrade_incomplete`
   public static CqlPinStore open(Cql cql, PinRules rules, Clock clock, String node) {
     requireWellPlaced(cql);
-    return openToCheck(cql, rules, clock, node);
+    CqlPinStore store = openToCheck(cql, rules, clock, node);
+    store.writers.startUpgrade();
+    return store;
   }
 
   private static void requireWellPlaced(Cql cql) {
@@ -270,6 +272,7 @@ public final class CqlPinStore implements MovablePinStore {
     CqlPinStore store =
         openAndRecover(cql, rules, clock, Writers.open(cql, node, LeaseTimes.DEFAULT));
     store.loadOptions = options;
+    store.writers.startUpgrade();
     return store;
   }
 
@@ -321,6 +324,11 @@ public final class CqlPinStore implements MovablePinStore {
             ROUND_MAX,
             round ->
                 writing.apply(round.stream().map(group -> group.attempt(rules, actor)).toList())));
+  }
+
+  @Override
+  public boolean isUpgraded() {
+    return writers.isUpgraded();
   }
 
   @Override

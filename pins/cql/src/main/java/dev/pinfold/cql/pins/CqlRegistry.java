@@ -287,10 +287,6 @@ final class CqlRegistry implements Registry {
     }
   }
 
-  boolean isLogged() {
-    return log.isComplete();
-  }
-
   /// Visits the changes of exported records in a settled range of numbers.
   ///
   /// The log can contain a change that was never applied, because its server failed. Each changed
@@ -388,7 +384,7 @@ final class CqlRegistry implements Registry {
     Range range = new Range(kind, after, max);
     long lastChange = log.lastChange(kind);
     Listing cached = listings.getIfPresent(range);
-    if (cached != null && cached.lastChange() == lastChange && isLogged()) {
+    if (cached != null && cached.lastChange() == lastChange) {
       return copy(cached.records());
     }
     // This check precedes the read, so that the read cannot miss a change in flight.

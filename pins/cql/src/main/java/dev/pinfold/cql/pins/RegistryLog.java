@@ -154,12 +154,7 @@ final class RegistryLog {
 
   /// Returns whether all changes up to a number have ended, so that later ones get greater numbers.
   boolean isSettled(long number) {
-    return isComplete() && number < watermark.getAsLong();
-  }
-
-  /// Returns false while a server of an earlier release runs, because it announces no changes.
-  boolean isComplete() {
-    return writers.areUpgraded();
+    return number < watermark.getAsLong();
   }
 
   /// Visits the changes of exported kinds after one number and up to another, in order.

@@ -175,13 +175,13 @@ public final class ClusterChecks {
   private static Checked version(KeyspaceState keyspace) {
     String subject = "schema";
     int version = keyspace.version();
-    if (version > SchemaVersion.CURRENT) {
+    if (version > UpgradeMark.VERSION) {
       return Checked.fault(
           subject,
           "the schema has version "
               + version
               + ", but this Pinfold supports "
-              + SchemaVersion.CURRENT,
+              + UpgradeMark.VERSION,
           "upgrade Pinfold");
     }
     return keyspace.versions().contains(SchemaVersion.CURRENT)

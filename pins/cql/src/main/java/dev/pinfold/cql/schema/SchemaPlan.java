@@ -224,7 +224,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
   // ---- tables
 
   private static void tables(@Nullable KeyspaceState there, Engine engine, List<Step> steps) {
-    if (there != null && there.version() > SchemaVersion.CURRENT) {
+    if (there != null && there.version() > UpgradeMark.VERSION) {
       throw newer(there);
     }
     if (there == null || !there.hasVersionTable()) {
@@ -295,7 +295,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
                 ErrorCodes.SCHEMA_NEWER,
                 "The schema was created by a newer version of Pinfold: upgrade this installation.")
             .with("found", there.version())
-            .with("known", SchemaVersion.CURRENT));
+            .with("known", UpgradeMark.VERSION));
   }
 
   private static void scope(

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// The status of a keyspace.
 ///
 /// @param version the schema version; 0 if the schema is missing or incomplete
-/// @param known the schema version that this program uses
+/// @param known the schema version that this program uses on this keyspace
 /// @param replicas the replication factor by data centre; empty without a keyspace
 /// @param nodes the number of nodes by data centre
 /// @param scope the serial consistency scope; null if none is stored
@@ -68,11 +68,12 @@ public record SchemaStatus(
     Situation situation = Situation.read(session, keyspace);
     KeyspaceState state = situation.keyspace();
     ConditionalScope scope = state == null ? null : state.scope();
+    int version = state == null ? 0 : state.version();
     return new SchemaStatus(
         keyspace,
         state != null,
-        state == null ? 0 : state.version(),
-        SchemaVersion.CURRENT,
+        version,
+        Math.clamp(version, SchemaVersion.CURRENT, UpgradeMark.VERSION),
         state == null ? Map.of() : state.replicas(),
         situation.nodes(),
         scope == null ? null : scope.text(),

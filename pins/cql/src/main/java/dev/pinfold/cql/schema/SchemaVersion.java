@@ -22,7 +22,7 @@ record SchemaVersion(int number, List<String> statements) {
   /// How long the deleted rows of such a table are kept, at least.
   static final int GRACE_SECONDS = 10_800;
 
-  /// The version of this program.
+  /// The version that this program requires. See also [UpgradeMark].
   static final int CURRENT = 2;
 
   SchemaVersion {

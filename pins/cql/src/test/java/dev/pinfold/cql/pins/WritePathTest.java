@@ -243,18 +243,15 @@ class WritePathTest {
   }
 
   @Test
-  void formerState_afterTheLastOldServerStops_movesOutOfThePinsTable() {
-    addOldServer();
-    Writers writers = writers(shared);
-    try (CqlPinStore store = open(shared, writers)) {
+  void formerState_ofAnExistingPin_isOutsideThePinsTable() {
+    try (CqlPinStore store = open(shared, writers(shared))) {
       Pin first = store.apply(want(1, "first")).orThrow().pin();
       try (PinStore.PinScan early = store.scan()) {
         Pin second = store.apply(want(1, "second")).orThrow().pin();
-        stopOldServer(writers);
         try (PinStore.PinScan late = store.scan()) {
           store.apply(want(1, "third")).orThrow();
-          assertEquals(Set.of("first", "third"), names("pins"));
-          assertEquals(Set.of("second"), names("pin_history"));
+          assertEquals(Set.of("third"), names("pins"));
+          assertEquals(Set.of("first", "second"), names("pin_history"));
           assertEquals(first, early.next());
           assertEquals(second, late.next());
         }
@@ -263,16 +260,11 @@ class WritePathTest {
   }
 
   @Test
-  void events_afterTheLastOldServerStops_shareOneRowPerChange() {
-    addOldServer();
-    Writers writers = writers(shared);
-    try (CqlPinStore store = open(shared, writers)) {
+  void events_ofOneChange_shareOneRow() {
+    try (CqlPinStore store = open(shared, writers(shared))) {
       store.apply(want(0, "first")).orThrow();
-      assertEquals(3, eventRows());
-
-      stopOldServer(writers);
       store.apply(want(8, "second")).orThrow();
-      assertEquals(4, eventRows());
+      assertEquals(2, eventRows());
 
       for (Cid cid : List.of(Samples.v1(0), Samples.v1(8))) {
         assertEquals(
@@ -291,17 +283,25 @@ class WritePathTest {
             new PinEvent(at, PinEvent.Kind.REQUESTED, 7, "", "1,2,\t\n\uD83D\uDCCC"),
             new PinEvent(at.minusMillis(5), PinEvent.Kind.FAILED, 0, "3,a", ""));
     long number = nextNumber();
-    for (boolean packed : List.of(true, false)) {
-      Events events = new Events(shared, Slots.open(shared), () -> packed);
-      shared.write(events.writes(Samples.v1(1), number, happened));
-      assertEquals(happened.reversed(), events.of(Samples.v1(1), 10));
+    Events events = new Events(shared, Slots.open(shared));
+    // A server of schema 1 wrote one row per event, as it is still done for a single event.
+    for (int place = 0; place < happened.size(); place++) {
+      shared.write(
+          List.of(
+              events
+                  .writes(Samples.v1(1), number, List.of(happened.get(place)))
+                  .getFirst()
+                  .setByte("place", (byte) (place - 128))));
     }
+    assertEquals(happened.reversed(), events.of(Samples.v1(1), 10));
+    shared.write(events.writes(Samples.v1(1), number, happened));
+    assertEquals(happened.reversed(), events.of(Samples.v1(1), 10));
     assertEquals(3, eventRows());
   }
 
   @Test
   void trimming_packedRows_keepsTheNewestEventsUpToTheLimit() {
-    Events events = new Events(shared, Slots.open(shared), () -> true);
+    Events events = new Events(shared, Slots.open(shared));
     Cid cid = Samples.v1(1);
     List<PinEvent> all = new ArrayList<>();
     long first = nextNumber();
@@ -325,18 +325,6 @@ class WritePathTest {
 
   private long eventRows() {
     return shared.one(shared.prepare("SELECT count(*) FROM pin_events").bind()).getLong(0);
-  }
-
-  private void addOldServer() {
-    decide(
-        "INSERT INTO writers (bucket, writer, incarnation, lease, horizon, stamps, node) VALUES (0, 0, uuid(), 1, "
-            + Long.MAX_VALUE
-            + ", 0, 'old') IF NOT EXISTS");
-  }
-
-  private void stopOldServer(Writers observer) {
-    decide("UPDATE writers SET lease = null WHERE bucket = 0 AND writer = 0 IF EXISTS");
-    observer.renew();
   }
 
   @Test

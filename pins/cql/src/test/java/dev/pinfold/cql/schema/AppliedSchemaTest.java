@@ -19,7 +19,7 @@ class AppliedSchemaTest {
     SchemaStatus status = schema.status();
     assertTrue(status.exists());
     assertTrue(status.agreed());
-    assertEquals(SchemaVersion.CURRENT, status.version());
+    assertEquals(status.known(), status.version());
   }
 
   @Test

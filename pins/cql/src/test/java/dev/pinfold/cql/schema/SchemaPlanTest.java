@@ -171,7 +171,7 @@ class SchemaPlanTest {
             "NetworkTopologyStrategy",
             Map.of("dc1", 3),
             true,
-            Set.of(SchemaVersion.CURRENT, SchemaVersion.CURRENT + 1),
+            Set.of(SchemaVersion.CURRENT, UpgradeMark.VERSION + 1),
             null,
             true,
             Map.of());

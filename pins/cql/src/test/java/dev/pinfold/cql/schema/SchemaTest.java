@@ -209,7 +209,7 @@ class SchemaTest {
           new SchemaClaims(
               cql, UUID.randomUUID(), Clock.systemUTC(), Duration.ofMinutes(1), _ -> {});
       assertFalse(claims.claim(1), "version 1 is complete");
-      int next = SchemaVersion.CURRENT + 1;
+      int next = UpgradeMark.VERSION + 1;
       assertTrue(claims.claim(next));
       assertTrue(claims.claim(next), "it is claimed already, by the same");
       claims.renew(next);

@@ -54,9 +54,6 @@ final class CommandWriter {
     Command command = submission.command();
     String cid = command.cid().toString();
     access.writes(DocumentPinStore.PINS, cid);
-    if (submission.audited() && !aliases.isEnabled()) {
-      access.writes(DocumentPinStore.EVENTS, cid);
-    }
     switch (command) {
       case Command.Want want -> access.writes(DocumentPinStore.REQUESTS, RequestKey.of(want.id()));
       case Command.Release release -> {

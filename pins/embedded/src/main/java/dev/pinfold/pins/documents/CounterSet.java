@@ -115,33 +115,19 @@ enum CounterSet {
     return values;
   }
 
-  /// Adds to the values of a subject, in the format that the store writes.
+  /// Adds to the values of a subject.
   void add(DatabaseTransaction transaction, PeerAliases aliases, String subject, long[] deltas) {
     int used = length;
     while (used > 0 && deltas[used - 1] == 0) {
       used--;
     }
-    if (!aliases.isEnabled()) {
-      addOld(transaction, subject, deltas);
-    } else if (used > 0) {
+    if (used > 0) {
       long[] array = new long[offset + used];
       for (int i = 0; i < used; i++) {
         array[offset + i] = deltas[i];
       }
       boolean isPeer = this == PLACEMENTS || this == PEER_BYTES;
       transaction.addToArray(arrayPrefix + (isPeer ? aliases.assign(subject) : subject), array);
-    }
-  }
-
-  private void addOld(DatabaseTransaction transaction, String subject, long[] deltas) {
-    for (int i = 0; i < length; i++) {
-      if (deltas[i] != 0) {
-        transaction.add(oldName(subject, i), deltas[i]);
-        if (this == PLACEMENTS) {
-          // Earlier releases read the total of all peers.
-          transaction.add(oldName("", i), deltas[i]);
-        }
-      }
     }
   }
 }

@@ -64,8 +64,8 @@ import org.jspecify.annotations.Nullable;
 /// A command is one transaction on the documents of its pin. Counts are engine counters that are
 /// updated in the same commit.
 ///
-/// A new store writes format 5. An existing store keeps format 4, which earlier releases can open,
-/// until it is opened after [Database#upgradeFormat].
+/// Opening upgrades the database, after which earlier releases reject it. The store reads formats 4
+/// and 5, and writes the layout of format 5.
 ///
 /// Thread-safe. Calls run native code and block the carrier thread of a virtual thread.
 public final class DocumentPinStore implements MovablePinStore {
@@ -89,11 +89,14 @@ public final class DocumentPinStore implements MovablePinStore {
   private final RequestLists requests;
   private final ChangeStream changes;
   private final boolean transactional;
+  private final boolean writable;
   private final DocumentUsage usage;
   private final PlacementIndex placements;
   private final DigestTable digests = new DigestTable();
 
-  /// Opens the store in a database, and creates its indexes.
+  /// Opens the store in a database, upgrades its format and creates its indexes.
+  ///
+  /// @throws ProblemException `upgrade_incomplete` on the leader of a cluster in format 4
   public DocumentPinStore(Database database, PinRules rules, Clock clock) {
     this(database, rules, clock, null);
   }
@@ -108,9 +111,8 @@ public final class DocumentPinStore implements MovablePinStore {
     this.transactional = loading == null;
     this.applying = loading == null ? this::transact : loading;
     boolean isNew = database.collection(PINS).indexes().isEmpty();
-    boolean upgraded =
-        (isNew || database.format() == Engine.FORMAT_MAX) && database.upgradeFormat();
-    this.aliases = new PeerAliases(database, upgraded);
+    this.writable = upgrade(database);
+    this.aliases = new PeerAliases(database);
     this.conversion = new FormatConversion(database, aliases);
     Versions versions = new Versions(database);
     this.writing = new CommandWriter(versions, aliases, rules, clock);
@@ -122,9 +124,30 @@ public final class DocumentPinStore implements MovablePinStore {
     this.placements = new PlacementIndex(database, aliases);
     database.repairAfterRollback(usage::invalidate);
     PinIndexes.create(database);
-    if (upgraded) {
+    if (writable) {
       conversion.switchFormat(isNew && database.collection(PINS).count() == 0);
     }
+  }
+
+  /// Returns false on a follower, which only reads.
+  private static boolean upgrade(Database database) {
+    if (database.isFollower()) {
+      return false;
+    }
+    if (!database.upgradeFormat()) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.UNAVAILABLE,
+              ErrorCodes.UPGRADE_INCOMPLETE,
+              "cannot lead a cluster that writes format 4: run the other members on release 1.0.0"
+                  + " with `store-format: 5`, or upgrade and start them all"));
+    }
+    return true;
+  }
+
+  @Override
+  public boolean isUpgraded() {
+    return database.format() == Engine.FORMAT_MAX;
   }
 
   PeerAliases aliases() {
@@ -513,7 +536,9 @@ public final class DocumentPinStore implements MovablePinStore {
   /// reads of counts and queues consult both formats. Call [#stopBackgroundWork] or [#close]
   /// before you close the database.
   public void startConversion() {
-    conversion.start();
+    if (writable) {
+      conversion.start();
+    }
   }
 
   /// Stops index builds and format conversions, and leaves the database open.

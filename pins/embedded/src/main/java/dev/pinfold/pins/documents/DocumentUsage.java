@@ -6,7 +6,6 @@ import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
-import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.usage.Usage;
@@ -33,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// usage-internal                             the counted internal requests
 /// usage-class-check                          like usage-check, for the class accounts
 /// ```
+///
+/// The last three exist only in format 4.
 ///
 /// Older versions maintain the counters of requests and placements, but not these. If `usage-check`
 /// disagrees with them, such a version has written to the store, and the pins are counted again.
@@ -80,16 +81,12 @@ final class DocumentUsage implements UsageCounters {
     private final Map<Integer, Usage> current = new HashMap<>();
     private final Map<String, long[]> days = new HashMap<>();
     private long total;
-    private long check;
-    private long internal;
 
     /// Counts the change of a pin.
     ///
     /// @param at the time of a command, or null if the pin comes from another store
     void add(@Nullable Pin before, @Nullable Pin after, @Nullable Instant at) {
       total += Usage.storedBytes(after) - Usage.storedBytes(before);
-      check += checksum(after) - checksum(before);
-      internal += internalRequests(after) - internalRequests(before);
       Usage.counterDifferences(before, after)
           .forEach(
               (owner, difference) -> {
@@ -113,11 +110,6 @@ final class DocumentUsage implements UsageCounters {
 
     void addTo(DatabaseTransaction transaction, PeerAliases aliases) {
       transaction.add(TOTAL, total);
-      if (!aliases.isEnabled()) {
-        transaction.add(CHECK, check);
-        transaction.add(CLASS_CHECK, check);
-        transaction.add(INTERNAL, internal);
-      }
       current.forEach(
           (owner, usage) ->
               CounterSet.USAGE.add(
@@ -127,25 +119,6 @@ final class DocumentUsage implements UsageCounters {
                   new long[] {usage.pins(), usage.bytes()}));
       days.forEach((subject, values) -> CounterSet.DAYS.add(transaction, aliases, subject, values));
     }
-  }
-
-  private static int internalRequests(@Nullable Pin pin) {
-    int count = 0;
-    for (int i = 0; pin != null && i < pin.requests().size(); i++) {
-      count += pin.requests().get(i).id().isRetention() ? 1 : 0;
-    }
-    return count;
-  }
-
-  private static long checksum(@Nullable Pin pin) {
-    if (pin == null) {
-      return 0;
-    }
-    long replicas = 0;
-    for (Placement placement : pin.placements().values()) {
-      replicas += placement.status() == PlacementStatus.PINNED ? 1 : 0;
-    }
-    return checksum(pin.requests().size(), replicas);
   }
 
   private static long checksum(long requests, long replicas) {

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// gone      the time of the last event, if it removed the pin
 /// ```
 ///
-/// In format 4, the [request and actor][EventDetails] are a sixth element, which earlier releases
-/// ignore.
+/// In format 4, the [request and actor][EventDetails] are a sixth element.
 ///
 /// In format 5, the newest events are in the pin's own document, which a command writes anyway.
 /// They move here when they outgrow [#RECENT_CHARS_MAX], and when the pin is removed.
@@ -54,7 +53,7 @@ final class EventsDocument {
       List<PinEvent> events,
       boolean gone,
       PeerAliases aliases) {
-    if (aliases.isEnabled() && !gone) {
+    if (!gone) {
       String longer = EventLog.append(recent, events, aliases);
       if (longer.length() <= RECENT_CHARS_MAX) {
         return longer;
@@ -84,31 +83,9 @@ final class EventsDocument {
   /// @param gone whether the last of them removed the pin
   static void write(List<PinEvent> events, boolean gone, PeerAliases aliases, ValueWriter out) {
     out.beginObject();
-    if (aliases.isEnabled()) {
-      out.name(EventLog.FIELD).string(EventLog.append("", kept(events), aliases));
-    } else {
-      writeArray(kept(events), out);
-    }
+    out.name(EventLog.FIELD).string(EventLog.append("", kept(events), aliases));
     if (gone) {
       out.name(GONE).integer(events.getLast().at().toEpochMilli());
-    }
-    out.end();
-  }
-
-  private static void writeArray(List<PinEvent> events, ValueWriter out) {
-    out.name("events").beginArray();
-    for (PinEvent event : events) {
-      out.beginArray();
-      out.integer(event.at().toEpochMilli());
-      out.integer(event.kind().number());
-      out.integer(event.owner());
-      out.string(event.peer());
-      String text = EventDetails.of(event).text();
-      out.string(text);
-      if (text.length() < event.details().length()) {
-        out.string(event.details().substring(text.length()));
-      }
-      out.end();
     }
     out.end();
   }

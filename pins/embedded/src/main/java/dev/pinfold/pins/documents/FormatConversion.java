@@ -49,9 +49,9 @@ final class FormatConversion implements AutoCloseable {
     advance(isNew ? FormatStage.CONVERTED : FormatStage.CONVERTING);
   }
 
-  /// Starts the remaining work, unless the store is read-only.
+  /// Starts the remaining work.
   synchronized void start() {
-    if (!started && aliases.isEnabled() && isUnfinished()) {
+    if (!started && isUnfinished()) {
       started = true;
       task.start();
     }

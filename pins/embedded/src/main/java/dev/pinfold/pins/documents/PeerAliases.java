@@ -23,19 +23,11 @@ final class PeerAliases {
   private static final int PEERS_MAX = 20_000;
 
   private final Database database;
-  private final boolean enabled;
   private final Map<String, String> aliases = new ConcurrentHashMap<>();
   private final Map<String, String> peers = new ConcurrentHashMap<>();
 
-  /// @param enabled whether the store writes format 5
-  PeerAliases(Database database, boolean enabled) {
+  PeerAliases(Database database) {
     this.database = database;
-    this.enabled = enabled;
-  }
-
-  /// Returns whether the store writes format 5.
-  boolean isEnabled() {
-    return enabled;
   }
 
   static boolean isAlias(String stored) {
@@ -45,9 +37,6 @@ final class PeerAliases {
   /// Returns the string to write for a peer. A new alias is committed in a separate transaction,
   /// whose lock no caller holds.
   String assign(String peer) {
-    if (!enabled) {
-      return peer;
-    }
     if (!aliases.containsKey(peer)) {
       load();
     }

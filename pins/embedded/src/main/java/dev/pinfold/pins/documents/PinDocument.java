@@ -70,8 +70,7 @@ final class PinDocument {
     // to
     // the range of the pins that are on all peers.
     boolean unallocated =
-        aliases.isEnabled()
-            && pin.requests().isEmpty()
+        pin.requests().isEmpty()
             && pin.allocations().isEmpty()
             && pin.spec().replicationMax() > 0
             && pin.placements().size() <= UNALLOCATED_MAX;

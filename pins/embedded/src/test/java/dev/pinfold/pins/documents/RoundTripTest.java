@@ -41,14 +41,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that arbitrary pins survive encoding and decoding, as bytes and through the engine.
 @Tag("lengths")
-@ParameterizedClass
-@ValueSource(booleans = {false, true})
 class RoundTripTest {
 
   private static final boolean AT_LENGTH = Boolean.getBoolean("tests.atLength");
@@ -87,14 +82,13 @@ class RoundTripTest {
 
   private final Random random = new Random(99);
 
-  @Parameter boolean usesAliases;
   private Database aliasDatabase;
   private PeerAliases aliases;
 
   @BeforeEach
   void open(@TempDir Path directory) {
     aliasDatabase = Database.open(directory, DatabaseOptions.DEFAULT.with(Durability.BUFFERED));
-    aliases = new PeerAliases(aliasDatabase, usesAliases);
+    aliases = new PeerAliases(aliasDatabase);
   }
 
   @AfterEach

@@ -69,9 +69,6 @@ class FleetTransferTest {
   private Backend newStore() {
     String name = "store" + stores.size();
     database = Database.open(directory.resolve(name));
-    if (stores.isEmpty()) {
-      OldFormat.keep(database);
-    }
     stores.add(
         new Backend(
             name,

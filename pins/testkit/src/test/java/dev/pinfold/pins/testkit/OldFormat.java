@@ -1,19 +1,24 @@
 package dev.pinfold.pins.testkit;
 
-import dev.pinfold.documents.Collection;
-import dev.pinfold.documents.Database;
-import dev.pinfold.documents.value.Path;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 
-/// Creates pin stores in format 4.
+/// A pin store in format 4, which release 1.0.0 wrote with the commands of [StoreFormatTest]. Pin
+/// `i` of 12 has had the first `1 + i % 6` commands of its life. Never regenerate it.
 final class OldFormat {
+
   private OldFormat() {}
 
-  /// Makes an empty database look like the store of an earlier release, and returns it.
-  static Database keep(Database database) {
-    Collection pins = database.collection("pins");
-    if (pins.indexes().isEmpty()) {
-      pins.createIndex("by-peer", Path.parse("allocations"));
+  static void unzip(Path directory) throws IOException {
+    Files.createDirectories(directory);
+    try (ZipInputStream zip =
+        new ZipInputStream(OldFormat.class.getResourceAsStream("format-4.zip"))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Files.copy(zip, directory.resolve(entry.getName()));
+      }
     }
-    return database;
   }
 }

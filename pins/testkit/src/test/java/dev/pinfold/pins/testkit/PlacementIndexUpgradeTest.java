@@ -45,7 +45,7 @@ class PlacementIndexUpgradeTest {
   @Timeout(120)
   void theFirstListingStartsTheBuildAndTheOrderStaysTheSame() throws InterruptedException {
     List<Long> digests;
-    Database old = OldFormat.keep(database());
+    Database old = database();
     try (PinStore store = open(old)) {
       assertTrue(old.collection("pins").dropIndex("by-peer"));
       for (int i = 0; i < 200; i++) {

@@ -1,6 +1,7 @@
 package dev.pinfold.pins.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.access.Actor;
@@ -25,6 +26,7 @@ import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.usage.UsageChange;
 import dev.pinfold.systems.Poll;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -140,12 +142,12 @@ class StoreFormatTest {
   }
 
   @Test
-  void conversion_commandsRunMeanwhile_endsWithExactCounts() {
+  void conversion_commandsRunMeanwhile_endsWithExactCounts() throws IOException {
     createOldStore();
     Database database = database("old");
-    database.upgradeFormat();
     try (DocumentPinStore store = open(database)) {
       // A restore opens the store only to read it, and then closes the database.
+      assertTrue(store.isUpgraded());
       long opened = store.lastChange();
       Invariants.check(store);
       assertEquals(opened, store.lastChange(), "opening starts no background work");
@@ -156,12 +158,11 @@ class StoreFormatTest {
   /// A crash, a follower and a point-in-time restore all have a prefix of the journal.
   @Test
   @Tag("contracts")
-  void conversion_interruptedAfterAnyEntry_readsTheSameAndResumes() {
+  void conversion_interruptedAfterAnyEntry_readsTheSameAndResumes() throws IOException {
     List<Object> expected = createOldStore();
     Database original = database("old");
-    original.checkpoint(directory.resolve("replica"));
     Envelope start = original.beginJournal();
-    original.upgradeFormat();
+    original.checkpoint(directory.resolve("replica"));
     List<JournalEntry> entries;
     try (DocumentPinStore store = open(original)) {
       awaitConversion(store);
@@ -187,15 +188,17 @@ class StoreFormatTest {
     }
   }
 
-  /// Stores pins in every phase of their lives, and returns the contents.
-  private List<Object> createOldStore() {
-    Database database = OldFormat.keep(database("old"));
-    try (DocumentPinStore store = open(database)) {
-      for (int i = 0; i < PINS; i++) {
-        live(store, i, 0, 1 + i % 6);
-      }
-      assertEquals(4, database.format());
-      return contents(store);
+  /// Unpacks a store with pins in every phase of their lives, and returns what a follower reads.
+  private List<Object> createOldStore() throws IOException {
+    OldFormat.unzip(directory.resolve("old"));
+    OldFormat.unzip(directory.resolve("follower"));
+    clock.advance(Duration.ofMinutes(1));
+    try (Replica replica = new Replica(directory.resolve("follower"), DatabaseOptions.DEFAULT, 0)) {
+      PinStore follower = open(replica.reader());
+      assertEquals(4, replica.reader().format());
+      assertFalse(follower.isUpgraded());
+      assertEquals(PINS - PINS / 6, follower.pinCount());
+      return contents(follower);
     }
   }
 
@@ -242,6 +245,6 @@ class StoreFormatTest {
     Poll.every(5, Duration.ofMinutes(2))
         .until(
             "the store is converted",
-            () -> store.figures().get("format").equals(Map.of("version", 5L, "converting", 0L)));
+            () -> store.figures().get("format").equals(Map.of("version", 6L, "converting", 0L)));
   }
 }

@@ -15,14 +15,13 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.usage.Usage;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that the embedded store recounts the pins that an older version has written.
 class UsageRecountTest {
@@ -32,8 +31,7 @@ class UsageRecountTest {
   private final SettableClock clock = new SettableClock(ContractSection.START);
 
   private DocumentPinStore open(Database database) {
-    return new DocumentPinStore(
-        OldFormat.keep(database), new PinRules(ContractSection.RETRIES), clock);
+    return new DocumentPinStore(database, new PinRules(ContractSection.RETRIES), clock);
   }
 
   private void pin(PinStore store, int number, int owner, long size) {
@@ -47,15 +45,11 @@ class UsageRecountTest {
         .orThrow();
   }
 
-  /// Runs commands and then undoes their effect on the usage counters.
-  private static void asOlderVersion(Database database, Runnable commands) {
+  /// Removes the usage counters, which the first release did not have.
+  private static void removeUsage(Database database) {
     Map<String, Long> undo = new HashMap<>();
     try (ReadView view = database.readView()) {
-      view.counters("usage", undo::put);
-    }
-    commands.run();
-    try (ReadView view = database.readView()) {
-      view.counters("usage", (name, value) -> undo.merge(name, -value, Long::sum));
+      view.counters("usage", (name, value) -> undo.put(name, -value));
     }
     database.transact(
         transaction -> {
@@ -64,36 +58,32 @@ class UsageRecountTest {
         });
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void anUpgradeAndAReturnFromARollbackAreCountedWhileCommandsRun(boolean switchesFormat) {
+  @Test
+  void settle_storeWithoutUsage_countsItWhileCommandsRun() throws IOException {
+    OldFormat.unzip(directory);
     try (Database database =
         Database.open(directory, DatabaseOptions.DEFAULT.with(Durability.BUFFERED))) {
-      for (int round = 1; round <= 2; round++) {
-        int base = 100 * round;
-        asOlderVersion(
-            database,
-            () -> IntStream.range(0, 5).forEach(i -> pin(open(database), base + i, 1, 10)));
-        if (switchesFormat && round == 2) {
-          database.upgradeFormat();
-        }
-        PinStore upgraded = open(database);
-        assertFalse(upgraded.usage().isComplete());
-        upgraded.usage().settle(() -> true);
-        assertFalse(upgraded.usage().isComplete());
+      Usage released =
+          new Usage(database.counter("usage/2/pins"), database.counter("usage/2/bytes"));
+      assertTrue(released.bytes() > 0);
+      removeUsage(database);
+      PinStore upgraded = open(database);
+      assertFalse(upgraded.usage().isComplete());
+      upgraded.usage().settle(() -> true);
+      assertFalse(upgraded.usage().isComplete());
 
-        AtomicInteger during = new AtomicInteger(base + 10);
-        upgraded
-            .usage()
-            .settle(
-                () -> {
-                  pin(upgraded, during.incrementAndGet(), 2, 7);
-                  return false;
-                });
-        assertTrue(upgraded.usage().isComplete());
-        assertEquals(new Usage(5L * round, 50L * round), upgraded.usage().of(1));
-        Invariants.checkUsage(upgraded);
-      }
+      AtomicInteger during = new AtomicInteger(100);
+      upgraded
+          .usage()
+          .settle(
+              () -> {
+                pin(upgraded, during.incrementAndGet(), 1, 7);
+                return false;
+              });
+
+      assertTrue(upgraded.usage().isComplete());
+      assertEquals(released, upgraded.usage().of(2));
+      Invariants.checkUsage(upgraded);
     }
   }
 }

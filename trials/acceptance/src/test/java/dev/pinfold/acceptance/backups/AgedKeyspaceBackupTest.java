@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.datastax.oss.driver.api.core.CqlSession;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.Backup;
@@ -11,8 +12,10 @@ import dev.pinfold.acceptance.fixtures.IpfsHost;
 import dev.pinfold.acceptance.fixtures.OnCql;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
 import dev.pinfold.acceptance.fixtures.Pinset;
-import dev.pinfold.acceptance.fixtures.ReleasedBuild;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
+import dev.pinfold.acceptance.released.Keyspace;
+import dev.pinfold.acceptance.released.SharedNode;
+import dev.pinfold.acceptance.released.Zips;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Export;
 import dev.pinfold.backup.targets.DirectoryTarget;
@@ -34,13 +37,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The last release edits a keyspace heavily. Four and eleven days later, this build must still
+/// Release a89aa045 has renamed each pin five times. Four and eleven days later, this build must
+/// still
 /// export, replicate, back up and restore it. The node's tombstone limit is lowered, so that a few
 /// pins exceed it.
 @Tag("backups")
 class AgedKeyspaceBackupTest {
   private static final int FILES = 30;
-  private static final int RENAMES = 5;
   private static final int TOMBSTONES_MAX = 500;
 
   @TempDir Path directory;
@@ -55,19 +58,16 @@ class AgedKeyspaceBackupTest {
         IpfsHost first = IpfsHost.start("aged-first");
         IpfsHost second = IpfsHost.start("aged-second")) {
       List<String> keyspace = OnCql.where(ring, "aged");
-      try (ServerProcess released =
-          ServerProcess.start(
-              ReleasedBuild.R_A89AA045,
-              "aged-released",
-              directory.resolve("data"),
-              with(keyspace, "--store=cql", "--instant-peers=1"))) {
-        for (int i = 0; i < FILES; i++) {
-          byte[] content = ("file " + i).getBytes(UTF_8);
-          second.add(content);
-          ledger.put(first.add(content), "");
-        }
-        edit(released, RENAMES);
-        released.stop();
+      Path frozen = Zips.unpack("a89aa045-edited-keyspace.zip", directory.resolve("frozen"));
+      try (CqlSession session = SharedNode.session(ring)) {
+        Keyspace.restore(session, "aged", Files.readAllLines(frozen.resolve("keyspace.cql")));
+      }
+      for (String line : Files.readAllLines(frozen.resolve("names.txt"))) {
+        ledger.put(line.split(" ", 2)[0], line.split(" ", 2)[1]);
+      }
+      for (int i = 0; i < FILES; i++) {
+        first.add(("file " + i).getBytes(UTF_8));
+        second.add(("file " + i).getBytes(UTF_8));
       }
       PinfoldCommand.run(with(keyspace, "cql", "apply")).orFail();
       RingNode node = ring.node(0);
@@ -88,14 +88,12 @@ class AgedKeyspaceBackupTest {
     return Stream.concat(Stream.of(first), options.stream()).toArray(String[]::new);
   }
 
-  /// Renames every pin several times, and removes one.
-  private void edit(ServerProcess server, int renames) throws Exception {
+  /// Renames every pin, and removes one.
+  private void edit(ServerProcess server) throws Exception {
     Pinset pins = Pinset.of(server);
-    for (int round = 0; round < renames; round++) {
-      for (Map.Entry<String, String> pin : ledger.entrySet()) {
-        pin.setValue(pin.getValue() + round);
-        pins.pin(pin.getKey(), "name", pin.getValue());
-      }
+    for (Map.Entry<String, String> pin : ledger.entrySet()) {
+      pin.setValue(pin.getValue() + "+");
+      pins.pin(pin.getKey(), "name", pin.getValue());
     }
     String removed = ledger.keySet().iterator().next();
     pins.unpin(removed);
@@ -125,7 +123,7 @@ class AgedKeyspaceBackupTest {
       Await.until(
           "the schedule has made a full backup",
           () -> Export.list(archive).stream().anyMatch(export -> export.began().isAfter(started)));
-      edit(server, 1);
+      edit(server);
       new Backup(server).awaitComplete();
       server.stop();
     }

@@ -2,6 +2,7 @@ package dev.pinfold.acceptance.released;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,28 @@ final class Answers {
       }
     }
     more.removeIf(question -> StatusOfPins.decides(question) || question.startsWith(LATER_CHANGES));
+    more.forEach(question -> differences.add(question + ": there was none"));
+    return differences;
+  }
+
+  /// Like [#differences], without the allowances of [StatusOfPins].
+  static List<String> exactDifferences(List<String> released, SortedMap<String, JsonNode> today)
+      throws IOException {
+    List<String> differences = new ArrayList<>();
+    TreeSet<String> more = new TreeSet<>(today.keySet());
+    for (String line : released) {
+      String question = line.substring(0, line.indexOf(BORDER));
+      more.remove(question);
+      JsonNode then = JSON.readTree(line.substring(question.length()));
+      if (then instanceof ObjectNode object) {
+        object.remove("store_format");
+      }
+      String lost = lost(then, today.getOrDefault(question, JSON.missingNode()));
+      if (!lost.isEmpty()) {
+        differences.add(question + ": " + lost);
+      }
+    }
+    more.removeIf(question -> question.startsWith(LATER_CHANGES));
     more.forEach(question -> differences.add(question + ": there was none"));
     return differences;
   }

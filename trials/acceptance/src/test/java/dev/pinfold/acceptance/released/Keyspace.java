@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 
 /// A keyspace as statements that make it again: its schema, and its rows with the times at which
 /// they were written and how long they had yet to live.
-final class Keyspace {
+public final class Keyspace {
 
   private static final JsonMapper JSON = new JsonMapper();
   private static final String NAME = "${keyspace}";
@@ -111,7 +111,7 @@ final class Keyspace {
   }
 
   /// Makes a keyspace of that name.
-  static void restore(CqlSession session, String keyspace, List<String> statements) {
+  public static void restore(CqlSession session, String keyspace, List<String> statements) {
     List<CompletionStage<?>> rows = new ArrayList<>();
     for (String statement : statements) {
       String mine = statement.replace(NAME, keyspace);

@@ -12,10 +12,12 @@ import org.junit.jupiter.api.Test;
 class ListingTest {
 
   /// Lost replicas are replaced by default, and the server rejects agents that do not confirm their
-  /// replicas. Those of 1.0.0 send the field. Metrics need a token beyond loopback.
+  /// replicas. Those of 1.0.0 send the field. Metrics need a token beyond loopback. Stores in
+  /// format 4 are converted.
   private static final List<String> ACCEPTED =
       List.of(
           "gone: config reallocate-after defaults to 0s",
+          "gone: config store-format defaults to 4",
           "gone: http admin GET /metrics is open to anybody",
           "new: http admin PUT /v1/peers/{peer} body needs .confirmation");
 

@@ -136,6 +136,14 @@ final class Served implements AutoCloseable {
     }
   }
 
+  void awaitReady() throws Exception {
+    await(() -> send("admin", "GET", "/health/ready", "").status() == 200);
+  }
+
+  void kill() throws InterruptedException {
+    process.destroyForcibly().waitFor();
+  }
+
   /// Stops it as an operator would.
   @Override
   public void close() throws IOException {

@@ -10,14 +10,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The node of Cassandra that tests share, as a session and as options of a server.
-final class SharedNode {
+public final class SharedNode {
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private SharedNode() {}
 
   static CqlSession session() {
-    Ring ring = Ring.shared(1);
+    return session(Ring.shared(1));
+  }
+
+  /// Connects to a test's own ring.
+  public static CqlSession session(Ring ring) {
     return CqlSession.builder()
         .addContactPoints(ring.contactPoints())
         .withLocalDatacenter(ring.dataCentre())

@@ -8,10 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 
 /// Has the release on the class path write its files, and tell what is in them.
 final class StoredFiles {
@@ -98,7 +95,7 @@ final class StoredFiles {
           });
       Files.write(target.resolve("documents.txt"), DocumentAnswers.of(database));
     }
-    zip(data, target.resolve("documents.zip"));
+    Zips.pack(data, target.resolve("documents.zip"));
   }
 
   private static String things() {
@@ -130,7 +127,7 @@ final class StoredFiles {
       Files.write(
           target.resolve("operations.ndjson"), ServerMaker.operate(server, tokens.get("alice")));
     }
-    zip(data, target.resolve("server.zip"));
+    Zips.pack(data, target.resolve("server.zip"));
     Files.writeString(target.resolve("tokens.json"), JSON.writeValueAsString(tokens) + "\n");
     // Of a copy: what was zipped is what a server has left, not what it makes of it when it starts.
     try (Served server = Served.start(data, "--set", "heartbeat=1s")) {
@@ -146,17 +143,6 @@ final class StoredFiles {
     try (OutputStream packed =
         new GZIPOutputStream(Files.newOutputStream(target.resolve("export.json.gz")))) {
       Files.copy(plain, packed);
-    }
-  }
-
-  private static void zip(Path directory, Path file) throws IOException {
-    try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(file));
-        Stream<Path> files = Files.walk(directory)) {
-      for (Path each : files.filter(Files::isRegularFile).sorted().toList()) {
-        out.putNextEntry(new ZipEntry(directory.relativize(each).toString()));
-        Files.copy(each, out);
-        out.closeEntry();
-      }
     }
   }
 }

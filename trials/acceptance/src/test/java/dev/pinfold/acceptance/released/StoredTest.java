@@ -1,6 +1,8 @@
 package dev.pinfold.acceptance.released;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -18,8 +20,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +33,7 @@ class StoredTest {
 
   @Test
   void aDatabaseOfDocuments() throws Exception {
-    unzip("documents.zip");
+    Zips.unpack("documents.zip", directory);
     try (Database database = Database.open(directory, DatabaseOptions.DEFAULT.existingOnly())) {
       assertClean(database);
       assertEquals(
@@ -54,19 +54,8 @@ class StoredTest {
   }
 
   @Test
-  void thePinsOfAServer() throws Exception {
-    checkServer(4);
-  }
-
-  @Test
   @Tag("backups")
-  void serve_withTheNewFormat_answersAsTheReleaseDid() throws Exception {
-    checkServer(5);
-  }
-
-  @Test
-  @Tag("backups")
-  void serve_storeOfVersion1_answersAsTheReleaseDid() throws Exception {
+  void serve_storeOfVersion1_answersAsTheReleaseDid_whichThenRejectsIt() throws Exception {
     List<String> release = ReleasedBuild.R_9653F685.classes();
     Map<String, String> tokens;
     try (Served server = Served.start(release, directory, Map.of())) {
@@ -77,29 +66,27 @@ class StoredTest {
       released = ServerAnswers.of(server, tokens);
     }
 
+    Served.start(directory).close();
+    IllegalStateException rejected =
+        assertThrows(
+            IllegalStateException.class, () -> Served.start(release, directory, Map.of()).close());
+    assertTrue(rejected.getMessage().contains("format_newer"), rejected::getMessage);
     try (Served server = Served.start(directory, "--set", "heartbeat=1s")) {
-      SortedMap<String, JsonNode> today = ServerAnswers.of(server, tokens);
-      List<String> differences = new ArrayList<>();
-      released.forEach(
-          (question, answer) -> {
-            String lost = Answers.lost(answer, today.getOrDefault(question, JSON.missingNode()));
-            if (!lost.isEmpty()) {
-              differences.add(question + ": " + lost);
-            }
-          });
-      assertNone(differences);
+      assertNone(
+          Answers.exactDifferences(Answers.lines(released), ServerAnswers.of(server, tokens)));
       GoingOn.check(server);
     }
     assertClean(directory.resolve("pins"));
   }
 
-  private void checkServer(int format) throws Exception {
-    unzip("server.zip");
+  @Test
+  void thePinsOfAServer() throws Exception {
+    Zips.unpack("server.zip", directory);
     Path database = directory.resolve("pins");
     assertClean(database);
     Map<String, String> tokens = Resources.texts("tokens.json");
     try (Served server =
-        Served.start(directory, "--set", "heartbeat=1s", "--set", "store-format=" + format)) {
+        Served.start(directory, "--set", "heartbeat=1s", "--set", "store-format=5")) {
       assertNone(
           Answers.differences(Resources.lines("server.txt"), ServerAnswers.of(server, tokens)));
       for (String line : Resources.lines("operations.ndjson")) {
@@ -110,8 +97,7 @@ class StoredTest {
       StoredUsage.check(server);
       GoingOn.check(server);
       assertEquals(
-          format,
-          JSON.readTree(server.get("admin", "/v1/statistics")).path("store_format").asInt());
+          6, JSON.readTree(server.get("admin", "/v1/statistics")).path("store_format").asInt());
     }
     assertClean(database);
   }
@@ -133,8 +119,12 @@ class StoredTest {
       for (String told : Program.run(command.toArray(String[]::new)).lines().toList()) {
         assertEquals(pins.size(), JSON.readTree(told).path("imported").asInt(), told);
       }
-      assertNone(Answers.differences(byCid(pins), byCid(server)));
+      assertExports(pins, server);
     }
+  }
+
+  static void assertExports(List<String> pins, Served server) throws Exception {
+    assertNone(Answers.differences(byCid(pins), byCid(server)));
   }
 
   private static List<String> byCid(List<String> pins) throws IOException {
@@ -176,16 +166,5 @@ class StoredTest {
 
   private static void assertClean(Database database) {
     assertEquals(List.of(), database.check(true, _ -> {}).findings());
-  }
-
-  private void unzip(String name) throws IOException {
-    try (InputStream packed = Resources.open(name);
-        ZipInputStream files = new ZipInputStream(packed)) {
-      for (ZipEntry file = files.getNextEntry(); file != null; file = files.getNextEntry()) {
-        Path target = directory.resolve(file.getName());
-        Files.createDirectories(target.getParent());
-        Files.copy(files, target);
-      }
-    }
   }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinfold.acceptance.fixtures.AgentProcess;
 import dev.pinfold.acceptance.fixtures.Await;
-import dev.pinfold.acceptance.fixtures.Backup;
 import dev.pinfold.acceptance.fixtures.IpfsHost;
 import dev.pinfold.acceptance.fixtures.OnCql;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -28,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Follows the upgrade guide from a server and an agent of each release, with a real daemon.
+/// Follows the upgrade guide from a server and an agent of the last release, with a real daemon.
 @Tag("backups")
 class UpgradeTest {
   private static final String LOG = "upgrade";
@@ -52,7 +50,7 @@ class UpgradeTest {
   void upgrade_embeddedStore_keepsThePinsOnTheDaemon(ReleasedBuild release) throws Exception {
     ServerProcess old = runRelease(release);
 
-    upgrade(release, old, "--set=store-format=5");
+    upgrade(old, "--set=store-format=5");
 
     PinfoldCommand.run("db", "check", "--db=" + old.data().resolve("pins")).orFail();
   }
@@ -65,41 +63,9 @@ class UpgradeTest {
     String[] options = SharedNode.options(keyspace);
     ServerProcess old = runRelease(release, options);
 
-    PinfoldCommand.run(OnCql.command(keyspace, "apply")).orFail();
-    upgrade(release, old, options);
+    upgrade(old, options);
 
-    PinfoldCommand.run(OnCql.command(keyspace, "check", "--repair")).orFail();
     PinfoldCommand.run(OnCql.command(keyspace, "check")).orFail();
-  }
-
-  /// The first release has neither backups nor a full export.
-  @ParameterizedTest
-  @EnumSource(names = "R_5E3DCFE", mode = EnumSource.Mode.EXCLUDE)
-  void restore_backupAndFullExportOfARelease_hasAllPinsAndTokens(ReleasedBuild release)
-      throws Exception {
-    Path archive = directory.resolve("archive");
-    String export = directory.resolve("export.json").toString();
-    try (ServerProcess old =
-        ServerProcess.start(
-            release, LOG, directory.resolve("data"), "--set=backup.to=" + archive)) {
-      // The base backup then precedes the changes.
-      new Backup(old).awaitComplete();
-      useRelease(release, old);
-      new Backup(old).awaitComplete();
-      PinfoldCommand.run(release, "export", "--all", export, "--admin=" + old.admin().base())
-          .orFail();
-    }
-
-    Path restored = directory.resolve("restored");
-    PinfoldCommand.run("restore", "--from=" + archive, "--check", restored.toString()).orFail();
-    Path imported = directory.resolve("imported");
-    PinfoldCommand.run("restore", "--data=" + imported, export).orFail();
-
-    for (Path data : List.of(restored, imported)) {
-      try (ServerProcess server = ServerProcess.start(LOG, data)) {
-        checkStore(server);
-      }
-    }
   }
 
   /// Returns a stopped server. Its agent keeps running.
@@ -121,8 +87,7 @@ class UpgradeTest {
   }
 
   /// Upgrades the server and then the agent, and changes pins after each step.
-  private void upgrade(ReleasedBuild release, ServerProcess old, String... options)
-      throws Exception {
+  private void upgrade(ServerProcess old, String... options) throws Exception {
     List<String> addresses =
         Stream.of(old.cluster(), old.pinning(), old.admin())
             .map(api -> api.base().getAuthority())
@@ -130,11 +95,7 @@ class UpgradeTest {
     try (ServerProcess server =
         ServerProcess.start(LOG, old.data(), List.of(), addresses, List.of(options))) {
       checkStore(server);
-      if (release.isBeforeVersion1()) {
-        checkAgentIsRejected(release, server);
-      } else {
-        replaceOldest(server);
-      }
+      replaceOldest(server);
 
       AgentProcess agent = host.agent();
       agent.kill();
@@ -143,22 +104,6 @@ class UpgradeTest {
       checkStore(server);
       server.stop();
     }
-  }
-
-  /// Leaves a pin and an unpin for the upgraded agent.
-  private void checkAgentIsRejected(ReleasedBuild release, ServerProcess server) throws Exception {
-    Set<String> held = Set.copyOf(ledger.keySet());
-    request(server);
-    Pinset.of(server).unpin(ledger.pollFirstEntry().getKey());
-
-    AgentProcess agent = host.agent();
-    agent.restart(release);
-    int logged = agent.log().length();
-    Await.until(
-        "the agent logs the upgrade step",
-        () -> agent.log().substring(logged),
-        log -> log.contains("upgrade Pinfold on its host and restart the agent"));
-    assertEquals(held, host.held());
   }
 
   private void pin(ServerProcess server) throws Exception {

@@ -18,8 +18,8 @@ import dev.pinfold.acceptance.fixtures.Cids;
 import dev.pinfold.acceptance.fixtures.Http;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
 import dev.pinfold.acceptance.fixtures.Programs;
-import dev.pinfold.acceptance.fixtures.ReleasedBuild;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
+import dev.pinfold.acceptance.released.Zips;
 import dev.pinfold.base.Disk;
 import dev.pinfold.node.config.MemberAddress;
 import dev.pinfold.systems.Ports;
@@ -54,6 +54,7 @@ class OneClusterTest {
 
   private final Map<Integer, Integer> firstPorts = new HashMap<>();
   private final Map<Integer, ServerProcess> running = new TreeMap<>();
+  private final Set<Integer> released = new HashSet<>();
   private final Set<String> pins = new HashSet<>();
   private int documents;
   private String token = "";
@@ -72,35 +73,60 @@ class OneClusterTest {
   }
 
   @Test
-  void switchFormat_oneMemberRunsTheRelease_waitsForItsSetting() throws Exception {
-    // The last release creates new stores in format 5, and keeps the format of existing ones.
-    for (ReleasedBuild release : List.of(ReleasedBuild.R_A89AA045, ReleasedBuild.R_9653F685)) {
-      for (int node : List.copyOf(running.keySet())) {
-        stop(node);
-      }
-      for (int node = 0; node < 3; node++) {
-        serveReleased(release, node, replicated(node, 0, 1, 2));
-      }
-      awaitHealthy();
-    }
-    token = running.get(0).newOwner("alice");
+  void rollingUpgrade_fromFormat4_marksTheStoreAfterTheLastOldMember() throws Exception {
+    // The last release keeps the format of the store from which it bootstraps.
+    Path frozen = Zips.unpack("e2df7b64-embedded.zip", directory.resolve("frozen"));
+    Files.move(frozen.resolve("data/pins"), Files.createDirectories(data(0)).resolve("pins"));
     for (int node = 0; node < 3; node++) {
-      pin(node);
-      assertEquals(4, status(node).path("format").asInt());
+      serveReleased(node, replicated(node, 0, 1, 2));
+    }
+    awaitHealthy();
+    token = running.get(0).newOwner("dave");
+    stop(0);
+    serve(0, replicated(0, 0, 1, 2));
+    Await.until(
+        "the status names the upgrade step",
+        () -> cluster(0, "status"),
+        ended -> ended.status() == 1 && ended.errors().contains("`store-format: 5`"));
+    pin(0);
+    assertEquals(4, status(0).path("format").asInt());
+    for (int node = 1; node < 3; node++) {
+      stop(node);
+      serveReleased(node, replicated(node, 0, 1, 2) + "store-format: 5\n");
+      awaitReady(node);
+    }
+
+    for (int node = 1; node < 3; node++) {
+      Await.until("the status exits with 0", () -> cluster(0, "status").status() == 0);
+      String upgraded = "n" + (node - 1);
+      Await.until(upgraded + " leads", () -> cluster(0, "transfer", upgraded).status() == 0);
+      pin(2);
+      assertEquals(5, statistics().path("store_format").asInt());
       stop(node);
       serve(node, replicated(node, 0, 1, 2) + "store-format: 5\n");
       awaitReady(node);
     }
-    pin(0);
-    JsonNode counts =
-        Await.until(
-            "the store is converted",
-            () -> running.get(0).admin().get("/v1/statistics?owner=alice").json(),
-            found ->
-                found.path("store_format").asInt() == 5
-                    && !found.path("store_converting").asBoolean());
-    assertEquals(pins.size(), counts.at("/requests/queued").asInt());
+    Await.until(
+        "the store is marked and converted",
+        this::statistics,
+        found ->
+            found.path("store_format").asInt() == 6 && !found.path("store_converting").asBoolean());
     awaitHealthy();
+
+    stop(2);
+    serveReleased(2, replicated(2, 0, 1, 2));
+    Await.until("the release rejects the format", () -> running.get(2).log().contains("format 6"));
+    pin(0);
+    stop(2);
+    serve(2, replicated(2, 0, 1, 2));
+    awaitHealthy();
+    Await.until("n2 leads", () -> cluster(0, "transfer", "n2").status() == 0);
+    pin(2);
+    assertEquals(pins.size(), statistics().at("/requests/queued").asInt());
+  }
+
+  private JsonNode statistics() throws Exception {
+    return running.get(0).admin().untilAnswered("GET", "/v1/statistics?owner=dave").json();
   }
 
   @Test
@@ -315,6 +341,7 @@ class OneClusterTest {
   // ---- operations
 
   private void serve(int node, String yaml) throws Exception {
+    released.remove(node);
     Files.writeString(config(node), yaml);
     running.put(
         node,
@@ -322,15 +349,12 @@ class OneClusterTest {
   }
 
   private void serveReleased(int node, String yaml) throws Exception {
-    serveReleased(ReleasedBuild.R_9653F685, node, yaml);
-  }
-
-  private void serveReleased(ReleasedBuild release, int node, String yaml) throws Exception {
+    released.add(node);
     Files.writeString(config(node), yaml);
     running.put(
         node,
-        ServerProcess.start(
-            release, log + "-released-n" + node, data(node), "--config", config(node).toString()));
+        ServerProcess.startReleased(
+            log + "-released-n" + node, data(node), "--config", config(node).toString()));
   }
 
   /// Counts the open ports in the range that starts at a node's port.
@@ -396,11 +420,15 @@ class OneClusterTest {
 
   private void awaitHealthy() throws Exception {
     for (int node : running.keySet()) {
+      // The last release raises this alert during a rolling upgrade.
+      boolean isOld = released.contains(node);
       Await.until(
           "n" + node + " reports no alert",
           () -> status(node),
           status ->
-              status.required("alerts").isEmpty() && status.at("/documents/alerts").isEmpty());
+              status.required("alerts").size()
+                      == (isOld && status.at("/alerts").has("versions") ? 1 : 0)
+                  && status.at("/documents/alerts").isEmpty());
     }
   }
 

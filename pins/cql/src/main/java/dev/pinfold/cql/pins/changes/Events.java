@@ -19,13 +19,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The events of each CID, in the table `pin_events`.
 ///
 /// A row's timestamp is its change number, so writes are idempotent. The events of one change
-/// share a row ([PackedEvents]), unless a server of schema 1 may read them.
+/// share a row ([PackedEvents]).
 public final class Events {
 
   /// Maximum number of events returned for a CID, and kept of one change: the values of a byte.
@@ -39,14 +38,11 @@ public final class Events {
 
   private final Cql cql;
   private final Slots slots;
-  private final BooleanSupplier mayPack;
   private final PreparedStatement insert;
   private final PreparedStatement read;
   private final PreparedStatement trim;
 
-  /// @param mayPack whether all servers can read packed rows
-  public Events(Cql cql, Slots slots, BooleanSupplier mayPack) {
-    this.mayPack = mayPack;
+  public Events(Cql cql, Slots slots) {
     this.cql = cql;
     this.slots = slots;
     this.insert =
@@ -71,7 +67,7 @@ public final class Events {
 
   public List<BoundStatement> writes(Cid cid, long number, List<PinEvent> events) {
     // A packed row has the last place, which only a change with the maximum of events also needs.
-    if (events.size() > 1 && events.size() < KEPT && mayPack.getAsBoolean()) {
+    if (events.size() > 1 && events.size() < KEPT) {
       Instant at = events.getFirst().at();
       return List.of(
           row(cid, number, KEPT - 1, at, PACKED)
@@ -152,7 +148,7 @@ public final class Events {
           events.add(new Numbered(number, event));
         }
       } else if (number != packedNumber) {
-        // During an upgrade, a recovered change can have its events in both forms.
+        // A recovered change of a server of schema 1 can have its events in both forms.
         PinEvent.Kind kind = PinEvent.Kind.of(row.getByte("kind"));
         String peer = Objects.requireNonNullElse(row.getString("peer"), "");
         events.add(

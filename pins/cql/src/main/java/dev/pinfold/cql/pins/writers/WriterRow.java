@@ -17,10 +17,13 @@ import org.jspecify.annotations.Nullable;
 record WriterRow(
     int writer, UUID incarnation, @Nullable Instant lease, long horizon, long stamps, String node) {
 
-  /// All columns.
   /// The UUID version of incarnations since schema 2. Earlier servers use version 4.
-  private static final int UPGRADED = 8;
+  private static final int SCHEMA_2 = 8;
 
+  /// The UUID variant of incarnations after release 1.0.0, which uses variant 2.
+  private static final int SCHEMA_3 = 7;
+
+  /// All columns.
   static final String COLUMNS = "writer, incarnation, lease, horizon, stamps, node";
 
   static WriterRow of(Row row) {
@@ -37,16 +40,21 @@ record WriterRow(
     return lease == null;
   }
 
-  /// Draws an incarnation that identifies its holder as a server of schema 2.
+  /// Draws an incarnation that identifies its holder as a server of schema 3.
   static UUID newIncarnation() {
     UUID random = UUID.randomUUID();
     return new UUID(
-        (random.getMostSignificantBits() & ~0xF000L) | (UPGRADED << 12),
-        random.getLeastSignificantBits());
+        (random.getMostSignificantBits() & ~0xF000L) | (SCHEMA_2 << 12),
+        random.getLeastSignificantBits() | ((long) SCHEMA_3 << 61));
   }
 
-  /// Returns whether the id is free or its holder can read schema 2.
+  /// Returns whether a server from before release 1.0.0 holds the id.
+  boolean isOfSchema1() {
+    return !isFree() && incarnation.version() != SCHEMA_2;
+  }
+
+  /// Returns whether the id is free or its holder is newer than release 1.0.0.
   boolean isUpgraded() {
-    return isFree() || incarnation.version() == UPGRADED;
+    return isFree() || incarnation.variant() == SCHEMA_3;
   }
 }

@@ -7,6 +7,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
+import dev.pinfold.cql.schema.UpgradeMark;
 import dev.pinfold.cql.session.Cql;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -63,6 +64,7 @@ public final class Writers implements AutoCloseable {
   /// @param since start of the read, by the monotonic clock
   private record Horizon(long horizon, long since) {}
 
+  private final Cql cql;
   private final WriterTable table;
   private final String node;
   private final LeaseTimes times;
@@ -70,7 +72,11 @@ public final class Writers implements AutoCloseable {
   private final LongSupplier nanos;
   private final WriterLease own;
   private final boolean alone;
+
+  /// Whether no server of release 1.0.0 held a writer id at the last observation.
   private volatile boolean upgraded;
+
+  private volatile boolean marked;
   private final Map<Integer, WriterLease> taken = new ConcurrentHashMap<>();
   private final List<Thread> threads = new ArrayList<>();
 
@@ -88,11 +94,13 @@ public final class Writers implements AutoCloseable {
   /// Takes a writer id, starts the renewal of its lease, and returns when changes may begin.
   ///
   /// @param node name of this node, for people
-  /// @throws ProblemException `store_writers_exhausted`, `store_clock_differs`
+  /// @throws ProblemException `store_writers_exhausted`, `store_clock_differs`,
+  /// `upgrade_incomplete`
   public static Writers open(Cql cql, String node, LeaseTimes times) {
     Writers writers = new Writers(cql, node, times, Clock.systemUTC(), System::nanoTime);
     try {
       writers.start();
+      writers.excludeSchema1();
       return writers;
     } catch (RuntimeException e) {
       writers.close();
@@ -102,6 +110,7 @@ public final class Writers implements AutoCloseable {
 
   /// Takes a writer id; starts no background work before [#start()].
   public Writers(Cql cql, String node, LeaseTimes times, Clock clock, LongSupplier nanos) {
+    this.cql = cql;
     this.table = new WriterTable(cql);
     this.node = node;
     this.times = times;
@@ -195,6 +204,45 @@ public final class Writers implements AutoCloseable {
     threads.add(every("horizon", TELLING, this::tell));
     if (!alone) {
       pause(times.joining());
+    }
+  }
+
+  /// Waits until no server of schema 1 holds an id, because it cannot read this server's writes.
+  /// Such a server keeps running after `cql apply`. The id of a dead one is taken over.
+  private void excludeSchema1() {
+    for (WriterRow first : table.rows()) {
+      WriterRow row = first;
+      while (row.isOfSchema1() && !takeOver(row.writer()) && pause(TELLING)) {
+        row = Objects.requireNonNull(table.now(row.writer()));
+        if (row.isOfSchema1() && !row.equals(first)) {
+          throw new ProblemException(
+              Problem.of(
+                      Kind.CONFLICT,
+                      ErrorCodes.UPGRADE_INCOMPLETE,
+                      "A server from before release 1.0.0 is running on this keyspace: stop it, or"
+                          + " upgrade all servers to 1.0.0 first.")
+                  .with("server", row.node()));
+        }
+      }
+    }
+  }
+
+  /// Sets the [UpgradeMark] now, or in the background once no server of release 1.0.0 holds an id.
+  public void startUpgrade() {
+    try {
+      mark();
+    } catch (ProblemException e) {
+      LOG.log(Level.WARNING, "marking the keyspace as upgraded failed and will be retried", e);
+    }
+    if (!marked) {
+      threads.add(every("upgrade", times.renewal(), this::mark));
+    }
+  }
+
+  private void mark() {
+    if (upgraded && !marked) {
+      UpgradeMark.set(cql);
+      marked = true;
     }
   }
 
@@ -329,10 +377,10 @@ public final class Writers implements AutoCloseable {
 
   // ---- other writers
 
-  /// Returns whether no server of schema 1 held a writer id at the last observation. Such a server
-  /// keeps running after `cql apply`, but cannot start.
-  public boolean areUpgraded() {
-    return upgraded;
+  /// Returns whether the [UpgradeMark] is set, and no server of release 1.0.0 holds an id. One that
+  /// was starting while the mark was set can still acquire one.
+  public boolean isUpgraded() {
+    return marked && upgraded;
   }
 
   /// The least horizon of the other writers, dead ones included until they are recovered;

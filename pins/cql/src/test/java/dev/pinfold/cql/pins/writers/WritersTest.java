@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins.writers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +12,7 @@ import dev.pinfold.cql.Emptying;
 import dev.pinfold.cql.FailingCql;
 import dev.pinfold.cql.SharedKeyspace;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.systems.Poll;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,6 +72,56 @@ class WritersTest {
   private static void assertLost(Runnable action) {
     ProblemException e = assertThrows(ProblemException.class, action::run);
     assertEquals("store_lease_lost", e.problem().code());
+  }
+
+  /// Stores the row of another server, whose incarnation has the given version and variant digits.
+  private static void addServer(String digits) {
+    String insert =
+        "INSERT INTO writers (bucket, writer, incarnation, lease, horizon, stamps, node) VALUES"
+            + " (0, 0, 00000000-0000-%s-000000000000, 1, 0, 0, 'old') IF NOT EXISTS";
+    assertTrue(shared.decide(shared.prepare(insert.formatted(digits)).bind()).orThrow());
+  }
+
+  private static void setLease(String lease) {
+    String update = "UPDATE writers SET lease = %s WHERE bucket = 0 AND writer = 0 IF EXISTS";
+    assertTrue(shared.decide(shared.prepare(update.formatted(lease)).bind()).orThrow());
+  }
+
+  @Test
+  void open_serverOfSchema1RenewsItsLease_isRejected() throws InterruptedException {
+    addServer("4000-8000");
+    CompletableFuture<Writers> opening =
+        CompletableFuture.supplyAsync(() -> Writers.open(shared, "new", LeaseTimes.DEFAULT));
+    for (int lease = 2; !opening.isDone(); lease++) {
+      setLease(Integer.toString(lease));
+      Thread.sleep(200);
+    }
+    ProblemException e = assertInstanceOf(ProblemException.class, opening.exceptionNow());
+    assertEquals("upgrade_incomplete", e.problem().code());
+  }
+
+  @Test
+  void open_serverOfSchema1IsDead_takesItsIdOver() {
+    addServer("4000-8000");
+    Duration step = Duration.ofMillis(500);
+    LeaseTimes brief = new LeaseTimes(step.multipliedBy(8), step, step, step, step);
+    try (Writers writers = Writers.open(shared, "new", brief)) {
+      assertTrue(writers.takeOver(0));
+      assertEquals(List.of(0), writers.expired());
+    }
+  }
+
+  @Test
+  void isUpgraded_serverOfVersion1HoldsAnId_isFalseUntilItStops() {
+    addServer("8000-b000");
+    try (Writers writers = writer()) {
+      writers.startUpgrade();
+      writers.renew();
+      assertFalse(writers.isUpgraded());
+      setLease("null");
+      writers.renew();
+      Poll.every(50, Duration.ofMinutes(1)).until("the mark is set", writers::isUpgraded);
+    }
   }
 
   @Test

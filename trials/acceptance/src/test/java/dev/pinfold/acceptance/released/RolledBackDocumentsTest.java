@@ -3,7 +3,6 @@ package dev.pinfold.acceptance.released;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.FindIterable;
@@ -14,72 +13,58 @@ import com.mongodb.client.model.IndexOptions;
 import com.mongodb.client.model.ReplaceOptions;
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
-import dev.pinfold.acceptance.fixtures.ReleasedBuild;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
 import dev.pinfold.shards.Cluster;
-import dev.pinfold.systems.Ports;
+import java.net.DatagramSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.bson.Document;
-import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Rolls documents with unique, compound and text indexes back to the releases that serve them.
+/// Opens documents with unique, compound and text indexes, which release e2df7b64 did not maintain
+/// during a rollback.
 @Tag("backups")
-class DocumentRollbackTest {
+class RolledBackDocumentsTest {
   private static final String LOG = "document-rollback";
   private static final Document COMPOUND = Document.parse("{email: 1, rank: -1}");
 
-  @TempDir Path data;
+  @TempDir Path directory;
 
-  private final int port = Ports.range(100);
+  @AutoClose private DatagramSocket ports;
+  private Path data;
+
+  private final int port = FixedPorts.FIRST;
   private final List<String> options =
       new ArrayList<>(
           List.of("--set=mongodb.enabled=true", "--set=mongodb.listen=127.0.0.1:" + (port + 99)));
 
-  /// The acknowledged value of `email` for each `_id`.
+  /// The value of `email` for each `_id`.
   private final Map<String, String> ledger = new TreeMap<>();
 
   private interface Session {
     void run(ServerProcess server, MongoCollection<Document> users) throws Exception;
   }
 
-  @Test
-  void rollback_firstComputedIndexWasAdded_isRefused() throws Exception {
-    serve(
-        ReleasedBuild.R_E2DF7B64,
-        (_, users) -> {
-          createUnique(users);
-          put(users, "a", "ann");
-        });
-    serve(null, (_, users) -> put(users, "b", "bob"));
-    serve(
-        ReleasedBuild.R_E2DF7B64,
-        (_, users) -> {
-          put(users, "c", "cat");
-          assertUnique(users);
-        });
-    serve(
-        null,
-        (_, users) -> {
-          createUnique(users);
-          assertUnique(users);
-        });
-    AssertionError rejected =
-        assertThrows(AssertionError.class, () -> serve(ReleasedBuild.R_E2DF7B64, (_, _) -> {}));
-    assertTrue(rejected.getMessage().contains("format_newer"), rejected::getMessage);
-    PinfoldCommand.run("db", "check", "--db=" + data.resolve("documents")).orFail();
+  private void unpack(String kind) throws Exception {
+    ports = FixedPorts.claim();
+    Frozen frozen = Frozen.unpack("e2df7b64", "rollback-" + kind, directory);
+    data = frozen.file("data");
+    frozen
+        .lines("emails.txt")
+        .forEach(line -> ledger.put(line.split(" ", 2)[0], line.split(" ", 2)[1]));
   }
 
+  /// That release added `twin` with the email of `a`, changed `b`, deleted `c`, and gave each
+  /// document more index entries than one repair transaction writes.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void upgrade_indexesWereNotMaintained_repairsThemAndReportsDuplicates(boolean sharded)
@@ -91,39 +76,10 @@ class DocumentRollbackTest {
               "--set=shards.copies=1",
               "--set=shards.initial=2",
               "--set=shards.balance=false"));
-      // This release can run only the replicas that it has created.
-      serve(ReleasedBuild.R_E2DF7B64, (_, users) -> put(users, "a", "ann"));
     }
+    unpack(sharded ? "shards" : "documents");
+    serve((server, _) -> awaitAlert(server, true));
     serve(
-        ReleasedBuild.R_A89AA045,
-        (_, users) -> {
-          createUnique(users);
-          users.createIndex(new Document("email", "text"));
-          users.createIndex(Document.parse("{scores: 1, rank: -1}"));
-          put(users, "a", "ann");
-          put(users, "b", "bob");
-          put(users, "c", "cat");
-        });
-    serve(null, (_, users) -> put(users, "d", "dan"));
-    serve(
-        ReleasedBuild.R_E2DF7B64,
-        (_, users) -> {
-          put(users, "twin", "ann");
-          put(users, "b", "ben");
-          delete(users, "c");
-          // Each document then lacks more entries than one repair transaction writes, and has
-          // several records.
-          users.updateMany(
-              new Document(),
-              new Document(
-                  "$set",
-                  new Document("scores", IntStream.range(0, 150).boxed().toList())
-                      .append("padding", "x".repeat(100_000))));
-        });
-    serve(ReleasedBuild.R_A89AA045, (_, users) -> put(users, "e", "eve"));
-    serve(null, (server, _) -> awaitAlert(server, true));
-    serve(
-        null,
         (server, users) -> {
           awaitAlert(server, true);
           assertFalse(!sharded && server.log().contains("verifying index"), server.log());
@@ -154,15 +110,8 @@ class DocumentRollbackTest {
 
   @Test
   void upgrade_uniquePartWasDropped_raisesTheAlertUntilItIsCreated() throws Exception {
+    unpack("index");
     serve(
-        ReleasedBuild.R_A89AA045,
-        (_, users) -> {
-          createUnique(users);
-          put(users, "a", "ann");
-        });
-    serve(ReleasedBuild.R_E2DF7B64, (_, users) -> users.dropIndex("email_1_rank_-1$keys"));
-    serve(
-        null,
         (server, users) -> {
           awaitAlert(server, true);
           createUnique(users);
@@ -171,13 +120,10 @@ class DocumentRollbackTest {
         });
   }
 
-  /// Runs a session on a release, or on this build if it is null, and then kills the server.
-  private void serve(@Nullable ReleasedBuild release, Session session) throws Exception {
+  /// Runs a session and then kills the server.
+  private void serve(Session session) throws Exception {
     String[] words = options.toArray(String[]::new);
-    try (ServerProcess server =
-        release == null
-            ? ServerProcess.start(LOG, data, words)
-            : ServerProcess.start(release, LOG, data, words)) {
+    try (ServerProcess server = ServerProcess.start(LOG, data, words)) {
       Await.until("it is ready", () -> server.admin().get("/health/ready").status() == 200);
       try (MongoClient client = MongoClients.create("mongodb://127.0.0.1:" + (port + 99))) {
         MongoCollection<Document> users = client.getDatabase("shop").getCollection("users");
@@ -198,11 +144,6 @@ class DocumentRollbackTest {
   private void put(MongoCollection<Document> users, String id, String email) {
     users.replaceOne(new Document("_id", id), user(email), new ReplaceOptions().upsert(true));
     ledger.put(id, email);
-  }
-
-  private void delete(MongoCollection<Document> users, String id) {
-    users.deleteOne(new Document("_id", id));
-    ledger.remove(id);
   }
 
   private void assertUnique(MongoCollection<Document> users) {
