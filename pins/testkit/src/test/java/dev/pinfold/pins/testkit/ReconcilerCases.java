@@ -84,6 +84,42 @@ abstract class ReconcilerCases extends FleetSection {
   }
 
   @Test
+  void repair_morePinsThanTheQueueHolds_copiesLastReplicasFirstAndThenAllOthers() {
+    fleet.services.peers().limitRepairs(new RepairLimits(200, 1 << 20, 100));
+    fleet.join("r", "a", "b", "c", "d");
+    Stream.of("a", "b", "c", "d").forEach(peer -> fleet.host(peer).capacity = 1 << 30);
+    fleet.run(1);
+    fleet.pin(3_000, 3, "a", "b", "c");
+    List<Cid> last = fleet.pin(50, 2, "a", "b");
+    set(PeerMode.CORDONED, "c", "d");
+    fleet.join("r", "spare");
+    fleet.host("spare").capacity = 1 << 30;
+    fleet.host("spare").working = false;
+    fleet.stop("a");
+    fleet.run(10);
+
+    assertTrue(last.stream().allMatch(cid -> pin(cid).allocations().contains("spare")));
+    assertEquals(200, queued("spare"));
+    fleet.host("spare").working = true;
+    fleet.until(fleet::isReplicated);
+    assertEquals(3_050, fleet.copied);
+  }
+
+  @Test
+  void repair_noTarget_isReportedUntilAPeerJoinsAfterAFailover() {
+    fleet.join("r", "a", "b");
+    fleet.pin(3, 2);
+    fleet.stop("a");
+    fleet.until(() -> !reconciler().status().obstacles().isEmpty());
+    fleet.run(5);
+    assertEquals(3, reconciler().status().obstacles().getFirst().pins());
+
+    fleet.failOver();
+    fleet.join("r", "c");
+    fleet.until(() -> fleet.isReplicated() && reconciler().status().obstacles().isEmpty());
+  }
+
+  @Test
   void revisit_misplacedPinAndNoChangeOfThePeers_restoresTheSpread() {
     fleet.join("east", "a", "b");
     fleet.join("west", "c");
