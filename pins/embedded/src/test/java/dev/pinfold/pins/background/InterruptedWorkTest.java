@@ -147,6 +147,7 @@ class InterruptedWorkTest {
     serve(original.pins(), original.registry());
     createPins();
     services.classes().set(owner.number(), "gold", null);
+    clock.advance(Duration.ofSeconds(1));
     for (int i = 0; i < 50 && !isOwnerSweepUnderWay(); i++) {
       housekeeping.round();
     }
@@ -240,6 +241,7 @@ class InterruptedWorkTest {
 
     failing.set(true);
     services.classes().set(owner.number(), "gold", null);
+    clock.advance(Duration.ofSeconds(1));
     runRounds();
 
     assertFalse(failing.get());

@@ -3,10 +3,12 @@ package dev.pinfold.fleet.runtime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.classfile.AccessFlags;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeModel;
 import java.lang.classfile.MethodModel;
 import java.util.HashSet;
 import java.util.List;
@@ -60,11 +62,19 @@ public final class SimulationLoader extends ClassLoader {
             parse(name),
             (type, element) -> {
               if (element instanceof MethodModel method && method.code().isPresent()) {
-                type.withMethodBody(
+                type.withMethod(
                     method.methodName(),
                     method.methodType(),
                     method.flags().flagsMask() & ~ClassFile.ACC_SYNCHRONIZED,
-                    code -> writeBody(name, method, code));
+                    copy -> {
+                      // Jackson needs the generic signatures and the annotations.
+                      method
+                          .elementStream()
+                          .filter(
+                              part -> !(part instanceof CodeModel || part instanceof AccessFlags))
+                          .forEach(copy::with);
+                      copy.withCode(code -> writeBody(name, method, code));
+                    });
               } else {
                 type.with(element);
               }
