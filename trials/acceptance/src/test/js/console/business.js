@@ -238,7 +238,8 @@ await check('a scrub is requested, and peers and replicas show when they were ve
 await check('the system page describes the server, and lists unused features in one card', async () => {
   await tab.follow('System')
   match(await tab.card('Server').innerText(), /Version\s+\S.*\s+Uptime\s+\d+ \w+\s+Store\s+Embedded\s+Data directory\s+[\d.]+\s[KM]iB\s+Disk.*free/s)
-  same(await page.locator('h2:visible').allInnerTexts(), ['Server', 'Alerts', 'Features not in use'])
+  same(await page.locator('h2:visible').allInnerTexts(), ['Server', 'Alerts', 'Features not in use', 'Background tasks'])
+  match(await tab.row('request-expiry').innerText(), /request-expiry\s+Idle\s+[1-9]/)
 })
 
 await check('a peer that is named after its ID is shown in short', async () => {

@@ -25,7 +25,7 @@ public final class PeriodicTask implements AutoCloseable {
   private final String name;
   private final Callable<Duration> step;
   private final Function<Exception, Duration> onFailure;
-  private final TaskStatus.Recorder recorder = new TaskStatus.Recorder();
+  private final TaskStatus.Recorder recorder = new TaskStatus.Recorder(TaskBoard.current().clock());
   private final Seldom seldom = new Seldom();
   private volatile TaskRunner runner;
   private volatile Thread.Builder builder = Thread.ofPlatform().daemon();

@@ -1,6 +1,9 @@
 package dev.pinfold.base;
 
+import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -10,15 +13,16 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Lists the running [PeriodicTask]s of one server. A task belongs to the board within whose
-/// [#call] it was created, and so do the tasks that its step creates. Libraries therefore need no
-/// parameter for it.
+/// [#call] it was created. Every thread that is created there inherits the board, so libraries need
+/// no parameter for it, also if they create tasks later.
 ///
 /// Thread-safe.
 public final class TaskBoard {
 
-  private static final ScopedValue<TaskBoard> CURRENT = ScopedValue.newInstance();
+  private static final ThreadLocal<@Nullable TaskBoard> CURRENT = new InheritableThreadLocal<>();
 
   private static final Comparator<TaskStatus> BY_TROUBLE =
       Comparator.comparing(
@@ -27,19 +31,31 @@ public final class TaskBoard {
           .thenComparingLong(TaskStatus::steps);
 
   private final Set<PeriodicTask> running = ConcurrentHashMap.newKeySet();
+  private final InstantSource clock;
 
-  /// Returns the board of the caller, or one that nobody reads.
-  static TaskBoard current() {
-    return CURRENT.isBound() ? CURRENT.get() : new TaskBoard();
+  /// @param clock times the results of the tasks, but not their delays
+  public TaskBoard(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  /// Returns the board of the calling thread, or a new one if it has none.
+  public static TaskBoard current() {
+    return Objects.requireNonNullElseGet(CURRENT.get(), () -> new TaskBoard(Clock.systemUTC()));
   }
 
   /// Runs code whose tasks this board lists.
   public <T> T call(Supplier<T> code) {
-    return ScopedValue.where(CURRENT, this).call(code::get);
+    TaskBoard outer = CURRENT.get();
+    CURRENT.set(this);
+    try {
+      return code.get();
+    } finally {
+      CURRENT.set(outer);
+    }
   }
 
-  void run(Runnable code) {
-    ScopedValue.where(CURRENT, this).run(code);
+  InstantSource clock() {
+    return clock;
   }
 
   void addAll(List<PeriodicTask> tasks) {
@@ -57,5 +73,20 @@ public final class TaskBoard {
     running.forEach(
         task -> byName.merge(task.name(), task.status(), BinaryOperator.maxBy(BY_TROUBLE)));
     return List.copyOf(byName.values());
+  }
+
+  /// Names the tasks that keep failing, with the error of the one that has been failing for the
+  /// longest time. Returns null if there are none.
+  public @Nullable String warning() {
+    List<TaskStatus> failing = tasks().stream().filter(TaskStatus::keepsFailing).toList();
+    if (failing.isEmpty()) {
+      return null;
+    }
+    TaskStatus oldest = Collections.max(failing, BY_TROUBLE);
+    return "failing tasks: %s. Last error of %s: %s"
+        .formatted(
+            String.join(", ", failing.stream().map(TaskStatus::name).toList()),
+            oldest.name(),
+            oldest.error());
   }
 }

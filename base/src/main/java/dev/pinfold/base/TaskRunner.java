@@ -34,8 +34,9 @@ public final class TaskRunner implements AutoCloseable {
 
   /// Starts the thread. The first runs follow after a delay.
   public void start(Thread.Builder builder, Duration delay) {
-    Thread made = builder.name(name).unstarted(() -> board.run(() -> loop(delay)));
+    Thread made = builder.name(name).unstarted(() -> loop(delay));
     thread = made;
+    board.addAll(tasks);
     made.start();
   }
 
@@ -51,7 +52,6 @@ public final class TaskRunner implements AutoCloseable {
   private void loop(Duration initialDelay) {
     long[] due = new long[tasks.size()];
     Arrays.fill(due, after(initialDelay));
-    board.addAll(tasks);
     try {
       while (!stopped) {
         long now = System.nanoTime();

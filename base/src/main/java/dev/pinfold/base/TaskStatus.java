@@ -1,8 +1,9 @@
 package dev.pinfold.base;
 
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -50,10 +51,12 @@ public record TaskStatus(
     private static final int FAILING_MAX = 100;
 
     /// An item that has been neither retried nor cleared for this long no longer exists.
-    private static final long ITEM_NANOS_MAX = Duration.ofMinutes(2).toNanos();
+    private static final Duration ITEM_AGE_MAX = Duration.ofMinutes(2);
 
-    private record Streak(long first, long last, String error) {}
+    private record Streak(Instant first, Instant last, String error) {}
 
+    private final InstantSource clock;
+    private final InstantSource timer;
     private final Map<String, Streak> failing = new HashMap<>();
     private boolean busy;
     private long steps;
@@ -63,14 +66,19 @@ public record TaskStatus(
     private @Nullable Instant lastFailure;
     private @Nullable String lastError;
 
+    Recorder(InstantSource clock) {
+      this.clock = clock;
+      this.timer = SteadyClock.timer(clock);
+    }
+
     synchronized void succeeded(boolean more) {
       busy = more;
       steps++;
-      lastSuccess = Clock.systemUTC().instant();
+      lastSuccess = clock.instant();
       cleared(STEP);
       if (!failing.isEmpty()) {
-        long now = System.nanoTime();
-        failing.values().removeIf(streak -> now - streak.last() > ITEM_NANOS_MAX);
+        Instant oldest = timer.instant().minus(ITEM_AGE_MAX);
+        failing.values().removeIf(streak -> streak.last().isBefore(oldest));
       }
     }
 
@@ -83,10 +91,10 @@ public record TaskStatus(
     }
 
     synchronized void failed(String item, Throwable failure) {
-      long now = System.nanoTime();
+      Instant now = timer.instant();
       String error = (item.equals(STEP) ? "" : item + ": ") + reason(failure);
       failures++;
-      lastFailure = Clock.systemUTC().instant();
+      lastFailure = clock.instant();
       lastError = error;
       Streak old = failing.get(item);
       if (old != null || item.equals(STEP) || failing.size() < FAILING_MAX) {
@@ -96,9 +104,7 @@ public record TaskStatus(
 
     synchronized TaskStatus status(String name) {
       Streak oldest =
-          failing.values().stream()
-              .reduce((one, other) -> one.first() - other.first() <= 0 ? one : other)
-              .orElse(null);
+          failing.values().stream().min(Comparator.comparing(Streak::first)).orElse(null);
       return new TaskStatus(
           name,
           busy,
@@ -108,7 +114,7 @@ public record TaskStatus(
           lastSuccess,
           lastFailure,
           oldest == null ? lastError : oldest.error(),
-          oldest == null ? null : Duration.ofNanos(oldest.last() - oldest.first()));
+          oldest == null ? null : Duration.between(oldest.first(), oldest.last()));
     }
   }
 }

@@ -4503,6 +4503,45 @@ paths:
                     description: The listen address of the Pinning Service API. Null if it is disabled or has a random port.
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tasks:
+    get:
+      operationId: listTasks
+      tags: [pinset]
+      summary: List the server's background tasks
+      description: In a cluster, each member lists its own tasks, also without a leader. Counts begin when a task starts.
+      responses:
+        "200":
+          description: The tasks, sorted by name. Names can change between releases.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [tasks]
+                properties:
+                  tasks:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, state, runs, items, failures, last_success, last_failure, error]
+                      properties:
+                        name: {type: string}
+                        state:
+                          enum: [idle, running, retrying, failing]
+                          description: A task is `running` while more work is ready, `retrying` after a failure, and `failing` after 5 minutes of failures.
+                        runs:
+                          type: integer
+                          description: The number of successful runs.
+                        items:
+                          type: integer
+                          description: The number of pins, requests or changes processed, if the task counts them.
+                        failures: {type: integer}
+                        last_success: {type: [string, "null"], format: date-time}
+                        last_failure: {type: [string, "null"], format: date-time}
+                        error:
+                          type: [string, "null"]
+                          description: The cause of the current failures, or else of the last one.
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/clock:
     get:
       operationId: getClock

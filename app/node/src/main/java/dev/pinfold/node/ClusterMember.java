@@ -143,6 +143,7 @@ final class ClusterMember implements Deployment, Tenant {
         new MemberAlerts(
             member,
             process.certificates(),
+            process.tasks(),
             SharedSettings.of(config, config, Server.TAKEN),
             () -> shardsReady,
             () -> KeyFile.digestOf(config.webhooks().activeKeyFile()));

@@ -5,6 +5,7 @@ import dev.pinfold.agent.protocol.HttpCoordinator;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TaskBoard;
 import dev.pinfold.model.Pin;
 import dev.pinfold.node.config.CertificateFiles;
 import dev.pinfold.node.config.Endpoint;
@@ -29,6 +30,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,9 +104,13 @@ public final class Server implements AutoCloseable {
   /// @throws dev.pinfold.base.ProblemException if the data directory, an address or a certificate
   ///     is unusable
   public static Server start(NodeConfig config, int instantPeers) {
+    return start(config, instantPeers, new TaskBoard(Clock.systemUTC()));
+  }
+
+  static Server start(NodeConfig config, int instantPeers, TaskBoard tasks) {
     Logs.apply(config.log());
     Logs.driver(config.cql().driverLog());
-    return Closing.orClosed(closing -> start(config, instantPeers, closing));
+    return tasks.call(() -> Closing.orClosed(closing -> start(config, instantPeers, closing)));
   }
 
   private static Server start(NodeConfig config, int instantPeers, Closing closing) {

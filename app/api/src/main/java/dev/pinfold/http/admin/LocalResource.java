@@ -2,15 +2,20 @@ package dev.pinfold.http.admin;
 
 import static dev.pinfold.http.Access.LOCAL_OR_READ;
 import static dev.pinfold.http.Access.OPEN;
+import static dev.pinfold.http.Access.READ;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
 
+import dev.pinfold.base.TaskBoard;
+import dev.pinfold.base.TaskStatus;
 import dev.pinfold.http.ApiDescription;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Greeting;
 import dev.pinfold.http.Handler;
 import dev.pinfold.http.Routes;
+import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.json.Json;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +28,7 @@ public record LocalResource(
     Supplier<List<String>> readiness,
     Supplier<@Nullable String> shards,
     Metrics metrics,
+    TaskBoard tasks,
     Handler console) {
 
   private static final Greeting GREETING =
@@ -43,6 +49,7 @@ public record LocalResource(
           .add("GET /health/live", OPEN, RETRY, api -> api::live)
           .add("GET /health/ready", OPEN, RETRY, api -> api::ready)
           .add("GET /metrics", LOCAL_OR_READ, RETRY, api -> api::scrape)
+          .add("GET /v1/tasks", READ, RETRY, api -> api::listTasks)
           .add("GET /openapi.yaml", OPEN, RETRY, _ -> ApiDescription.of("admin"));
 
   void home(Exchange exchange) {
@@ -78,5 +85,34 @@ public record LocalResource(
   void scrape(Exchange exchange) {
     Metrics.Scrape scrape = metrics.scrape(exchange.header("Accept"));
     exchange.answer(200, scrape.contentType(), scrape.bytes());
+  }
+
+  void listTasks(Exchange exchange) {
+    Parameters.of(exchange);
+    exchange.json(
+        Json.document(
+            json -> {
+              json.beginObject().beginArray("tasks");
+              for (TaskStatus task : tasks.tasks()) {
+                json.beginObject()
+                    .text("name", task.name())
+                    .text("state", stateOf(task))
+                    .number("runs", task.steps())
+                    .number("items", task.items())
+                    .number("failures", task.failures())
+                    .text("last_success", Objects.toString(task.lastSuccess(), null))
+                    .text("last_failure", Objects.toString(task.lastFailure(), null))
+                    .text("error", task.error())
+                    .endObject();
+              }
+              json.endArray().endObject();
+            }));
+  }
+
+  private static String stateOf(TaskStatus task) {
+    if (task.failingFor() != null) {
+      return task.keepsFailing() ? "failing" : "retrying";
+    }
+    return task.busy() ? "running" : "idle";
   }
 }

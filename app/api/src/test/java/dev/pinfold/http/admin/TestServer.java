@@ -5,6 +5,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Sha256;
 import dev.pinfold.base.SteadyClock;
+import dev.pinfold.base.TaskBoard;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.transaction.Durability;
@@ -127,6 +128,7 @@ final class TestServer implements AutoCloseable {
             accept ->
                 new Metrics.Scrape(
                     ("accept " + accept).getBytes(StandardCharsets.UTF_8), "text/plain"),
+            TaskBoard.current(),
             exchange -> exchange.empty(204));
     this.admin =
         new AdminApi(

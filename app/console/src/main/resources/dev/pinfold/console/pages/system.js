@@ -15,6 +15,17 @@ const serverView = server => facts([
   [t('server.disk'), room(server.disk_bytes - server.disk_free_bytes, server.disk_free_bytes)]
 ])
 
+const TASK_STATES = ['failing', 'retrying', 'running', 'idle']
+
+const tasksView = ({ tasks }) => table(tasks.toSorted((a, b) => TASK_STATES.indexOf(a.state) - TASK_STATES.indexOf(b.state)), [
+  [t('name'), task => task.name],
+  [t('status'), task => badge(task.state)],
+  [t('tasks.runs'), task => number(task.runs)],
+  [t('tasks.items'), task => task.items ? number(task.items) : '–'],
+  [t('tasks.success'), task => ago(task.last_success)],
+  [t('tasks.error'), task => [ago(task.last_failure), reason(task.error)], 'wide']
+])
+
 const backupView = ({ backup, restored }) => html`
   ${backup ? [
     facts([
@@ -147,4 +158,5 @@ export default () => html`
     ${card(t('server'), live('server', serverView, { seconds: 15 }))}
     ${card(t('alerts'), [live('alerts', alerts => alertList(alerts)), command`pinfold doctor`])}
   </div>
-  ${featureCards()}`
+  ${featureCards()}
+  ${card(t('tasks'), live('tasks', tasksView, { seconds: 5 }))}`

@@ -126,6 +126,7 @@ export default {
   'alert.content_missing': 'its content is missing.',
   'alert.usage_clock_wrong': 'the clock disagrees with the usage ledger.',
   'alert.not_started': 'failed to start.',
+  'alert.task_failing': 'background tasks keep failing.',
   'alert.webhook_failing': 'a receiver is not accepting messages.',
   'alert.webhook_events_missed': 'some events were not delivered.',
   'alert.webhook_key': 'the key that encrypts secrets is missing.',
@@ -594,6 +595,11 @@ export default {
 
   // System
   'server': 'Server',
+  'tasks': 'Background tasks',
+  'tasks.runs': 'Runs',
+  'tasks.items': 'Items',
+  'tasks.success': 'Last success',
+  'tasks.error': 'Last error',
   'server.version': 'Version',
   'server.unpackaged': 'Development build',
   'server.uptime': 'Uptime',

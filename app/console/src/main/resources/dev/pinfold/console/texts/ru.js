@@ -126,6 +126,7 @@ export default {
   'alert.content_missing': 'содержимое резервной копии отсутствует.',
   'alert.usage_clock_wrong': 'часы расходятся с журналом потребления.',
   'alert.not_started': 'не удалось запустить.',
+  'alert.task_failing': 'фоновые задачи постоянно завершаются с ошибкой.',
   'alert.webhook_failing': 'получатель не принимает сообщения.',
   'alert.webhook_events_missed': 'часть событий не доставлена.',
   'alert.webhook_key': 'нет ключа шифрования секретов.',
@@ -594,6 +595,11 @@ export default {
 
   // System
   'server': 'Сервер',
+  'tasks': 'Фоновые задачи',
+  'tasks.runs': 'Запусков',
+  'tasks.items': 'Обработано',
+  'tasks.success': 'Последний успешный запуск',
+  'tasks.error': 'Последняя ошибка',
   'server.version': 'Версия',
   'server.unpackaged': 'Сборка для разработки',
   'server.uptime': 'Время работы',
@@ -682,7 +688,7 @@ export default {
   'status.degraded': 'Закреплено, сбой реплики',
   'status.pending': 'Ожидает',
   'status.delivered': 'Доставлено',
-  'status.failing': 'Сбои доставки',
+  'status.failing': 'Сбои',
   'status.disabled': 'Отключён',
   'status.pin_queued': 'В очереди',
   'status.pin_error': 'Ошибка',

@@ -130,6 +130,7 @@ public final class Doctor {
     }
     findings.addAll(CertificateCheck.examine(config, running, clock.instant()));
     findings.addAll(AlertCheck.examine(running));
+    findings.addAll(TaskCheck.examine(running));
     findings.addAll(FormatCheck.examine(running));
     parts.forEach(part -> findings.addAll(part.examine(config, running, clock.instant())));
     IpfsCheck.Result ipfs =

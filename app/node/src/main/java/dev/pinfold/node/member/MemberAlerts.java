@@ -1,6 +1,8 @@
 package dev.pinfold.node.member;
 
 import dev.pinfold.base.PeriodicTask;
+import dev.pinfold.base.TaskBoard;
+import dev.pinfold.http.admin.Alert;
 import dev.pinfold.node.config.WebhooksConfig;
 import dev.pinfold.node.role.CertificateMonitor;
 import dev.pinfold.replication.ClusterStatus;
@@ -46,15 +48,18 @@ public final class MemberAlerts implements AutoCloseable {
   /// @param chain the member's certificate and its issuers, in DER
   /// @param shardsReady whether the member's shard replicas have caught up since its start
   /// @param webhookKey the digest of the webhook key file; null on release 1.0.0
+  /// @param failingTasks the result of [TaskBoard#warning]
   private record Metadata(
       Map<String, String> settings,
       List<String> certificateAlerts,
       List<byte[]> chain,
       boolean shardsReady,
-      @Nullable String webhookKey) {}
+      @Nullable String webhookKey,
+      @Nullable String failingTasks) {}
 
   private final Member member;
   private final CertificateMonitor certificates;
+  private final TaskBoard tasks;
   private final BooleanSupplier shardsReady;
   private final Supplier<String> webhookKey;
   private final PeriodicTask task =
@@ -69,11 +74,13 @@ public final class MemberAlerts implements AutoCloseable {
   public MemberAlerts(
       Member member,
       CertificateMonitor certificates,
+      TaskBoard tasks,
       Map<String, Object> settings,
       BooleanSupplier shardsReady,
       Supplier<String> webhookKey) {
     this.webhookKey = webhookKey;
     this.member = member;
+    this.tasks = tasks;
     this.shardsReady = shardsReady;
     this.certificates = certificates;
     this.digests = new SettingDigests(settings);
@@ -113,6 +120,16 @@ public final class MemberAlerts implements AutoCloseable {
         .toList();
   }
 
+  /// Returns an alert for each other member with background tasks that keep failing.
+  List<Alert> ofOthersTasks() {
+    ClusterStatus status = member.status();
+    SortedMap<String, Metadata> others = published(status);
+    others.remove(status.self().name());
+    List<Alert> alerts = new ArrayList<>();
+    others.forEach((name, state) -> alerts.addAll(Alert.ofTasks(name, state.failingTasks())));
+    return alerts;
+  }
+
   private Duration publish() throws CertificateException {
     ClusterStatus status = member.status();
     SortedMap<String, Metadata> members = published(status);
@@ -141,7 +158,8 @@ public final class MemberAlerts implements AutoCloseable {
                     alerts,
                     chain,
                     shardsReady.getAsBoolean(),
-                    webhookKey.get())),
+                    webhookKey.get(),
+                    tasks.warning())),
             StandardCharsets.UTF_8);
     List<String> differences = differences(members);
     if (!differences.isEmpty() && !differences.equals(logged)) {

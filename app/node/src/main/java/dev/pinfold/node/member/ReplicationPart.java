@@ -3,7 +3,6 @@ package dev.pinfold.node.member;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.admin.parts.ClusterResource;
-import dev.pinfold.http.admin.parts.Membership;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.ReplicatedConfig;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Replication of the pin store. The member itself outlives this part, which ends with a leader
 /// term.
 /// @param membership null unless a cluster member is running in this process
-public record ReplicationPart(@Nullable Membership membership) implements Part {
+public record ReplicationPart(@Nullable MemberPort membership) implements Part {
 
   private static final String SUBJECT = "cluster";
 
@@ -37,7 +36,16 @@ public record ReplicationPart(@Nullable Membership membership) implements Part {
     return context ->
         new Running(
             ClusterResource.ROUTES.bind(new ClusterResource(membership, context.audit())),
-            () -> membership == null ? List.of() : Alert.all("members", "", membership.alerts()));
+            this::alerts);
+  }
+
+  private List<Alert> alerts() {
+    List<Alert> alerts = new ArrayList<>();
+    if (membership != null) {
+      alerts.addAll(Alert.all("members", "", membership.alerts()));
+      alerts.addAll(membership.memberAlerts().ofOthersTasks());
+    }
+    return alerts;
   }
 
   @Override

@@ -115,6 +115,7 @@ public record Leader(
     closing.add("metrics", metrics.offer(components));
     running.add(new Part.Running(Router.EMPTY, components::alerts));
     running.add(new Part.Running(Router.EMPTY, store.alerts()));
+    running.add(new Part.Running(Router.EMPTY, () -> Alert.ofTasks("", process.tasks().warning())));
     if (config.member() == null) {
       // A cluster reports the certificates of all its members in one alert.
       running.add(new Part.Running(Router.EMPTY, process.certificates()::alerts));

@@ -1,5 +1,6 @@
 package dev.pinfold.node.role;
 
+import dev.pinfold.base.TaskBoard;
 import dev.pinfold.console.Console;
 import dev.pinfold.http.AccessLog;
 import dev.pinfold.http.RequestObserver;
@@ -11,6 +12,7 @@ import dev.pinfold.node.listen.Apis;
 import dev.pinfold.node.log.LineFile;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.metrics.ResourceMetrics;
+import dev.pinfold.node.metrics.TaskMetrics;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -27,7 +29,8 @@ public record ServerProcess(
     RequestObserver observer,
     Apis.Budgets budgets,
     Readiness startup,
-    CertificateMonitor certificates) {
+    CertificateMonitor certificates,
+    TaskBoard tasks) {
 
   /// Creates the metrics, opens the access log and starts monitoring the certificates.
   public static ServerProcess start(NodeConfig config, Closing closing) {
@@ -41,6 +44,8 @@ public record ServerProcess(
     closing.add("resource metrics", metrics.offer(new ResourceMetrics(config.data())));
     CertificateMonitor certificates = CertificateMonitor.start(config, clock, closing);
     closing.add("certificate metrics", metrics.offer(certificates));
+    TaskBoard tasks = TaskBoard.current();
+    closing.add("task metrics", metrics.offer(new TaskMetrics(tasks)));
     return new ServerProcess(
         config,
         clock,
@@ -48,7 +53,8 @@ public record ServerProcess(
         observer(metrics, access, clock),
         new Apis.Budgets(),
         new Readiness(),
-        certificates);
+        certificates,
+        tasks);
   }
 
   /// Returns an observer that records request metrics and, if enabled, writes the access log.
@@ -79,6 +85,7 @@ public record ServerProcess(
         () -> reasons(readiness),
         readiness::shardsReason,
         metrics::scrape,
+        tasks,
         new Console(config.ipfs().gatewayUrl()));
   }
 

@@ -47,7 +47,8 @@ final class BackgroundTasks {
 
   private void repeat(String name, Callable<Duration> step) {
     PeriodicTask task =
-        new PeriodicTask(name, () -> duringTerm(step), e -> failed(name, e)).on(Thread.ofVirtual());
+        new PeriodicTask("shard-" + name, () -> duringTerm(step), e -> failed(name, e))
+            .on(Thread.ofVirtual());
     tasks.add(task);
     task.start();
   }

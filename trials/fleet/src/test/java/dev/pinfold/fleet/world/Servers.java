@@ -2,6 +2,7 @@ package dev.pinfold.fleet.world;
 
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TaskBoard;
 import dev.pinfold.content.http.Request;
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.runtime.Pipe;
@@ -179,6 +180,7 @@ final class Servers {
                 List::of,
                 () -> null,
                 _ -> new Metrics.Scrape(new byte[0], "text/plain"),
+                TaskBoard.current(),
                 exchange -> exchange.empty(204)),
             List::of,
             "cluster",
