@@ -10,7 +10,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.move.Move;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.state.StateImport;
@@ -91,14 +90,14 @@ class HouseTest {
     slices().matching("dev.pinfold.(**)").should().beFreeOfCycles().check(PRODUCT);
   }
 
-  /// `Move` and `StateImport` copy the kinds that their input names.
+  /// `StateImport` copies the kinds that its input names.
   @Test
   void registry_outsideRecordKind_isNotAccessed() {
     noClasses()
         .that()
         .areNotAssignableTo(Registry.class)
         .and()
-        .doNotBelongToAnyOf(RecordKind.class, RecordTable.class, Move.class, StateImport.class)
+        .doNotBelongToAnyOf(RecordKind.class, RecordTable.class, StateImport.class)
         .and()
         .resideOutsideOfPackage("..testkit..")
         .should()

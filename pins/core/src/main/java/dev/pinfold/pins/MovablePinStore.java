@@ -45,6 +45,13 @@ public interface MovablePinStore extends PinStore {
   /// @throws dev.pinfold.base.ProblemException `store_moment_unclear` if that takes too long
   void awaitSettled();
 
+  /// Starts a watch, of which a store has one at a time. The caller closes it.
+  ///
+  /// @return null if this store cannot report its changes
+  default @Nullable ChangeWatch watchChanges() {
+    return null;
+  }
+
   /// Starts or resumes a bulk load. The caller closes it.
   ///
   /// @return null if this store has no bulk load, or has pins and no unfinished load

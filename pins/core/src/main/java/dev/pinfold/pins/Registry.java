@@ -32,22 +32,13 @@ public interface Registry {
   boolean remove(String kind, String id);
 
   /// Records of a kind with ids after `after`, in the order of their ids.
-  SortedMap<String, byte[]> list(String kind, String after, int max);
-
-  /// Lists like [#list(String, String, int)], but only ids that start with `prefix`.
-  default SortedMap<String, byte[]> list(String kind, String prefix, String after, int max) {
-    boolean first = after.compareTo(prefix) < 0;
-    SortedMap<String, byte[]> records = list(kind, first ? prefix : after, max);
-    records.keySet().removeIf(id -> !id.startsWith(prefix));
-    byte[] exact = first ? get(kind, prefix) : null;
-    if (exact != null) {
-      records.put(prefix, exact);
-    }
-    if (records.size() > max) {
-      records.remove(records.lastKey());
-    }
-    return records;
+  default SortedMap<String, byte[]> list(String kind, String after, int max) {
+    return list(kind, "", after, max);
   }
+
+  /// Lists like [#list(String, String, int)], but only ids that start with `prefix`. The cost
+  /// does not depend on the number of other records.
+  SortedMap<String, byte[]> list(String kind, String prefix, String after, int max);
 
   /// Hands over every record of a kind, in the order of their ids.
   default void forEach(String kind, BiConsumer<String, byte[]> each) {

@@ -30,6 +30,10 @@ public record ComputedIndex(
   private static final int SOURCES_MAX = 100;
   private static final int PATH_CHARS_MAX = 20_000;
 
+  /// The path of an index that sorts documents by id; the collection itself is sorted by hash. The
+  /// engine computes it, from format 6 on.
+  public static final Path DOCUMENT_IDS = new ComputedIndex("id", 1, "-", List.of("_id")).toPath();
+
   private static final class Functions {
     static final List<ComputedKeys> ALL =
         ServiceLoader.load(ComputedKeys.class, ComputedKeys.class.getClassLoader()).stream()

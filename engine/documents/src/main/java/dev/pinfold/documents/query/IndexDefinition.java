@@ -357,6 +357,11 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
     }
   }
 
+  /// Returns whether this is an index of [ComputedIndex#DOCUMENT_IDS].
+  public boolean hasDocumentIds() {
+    return paths.getFirst().equals(ComputedIndex.DOCUMENT_IDS);
+  }
+
   /// Returns whether a function computes the keys of this index.
   public boolean isComputed() {
     return ComputedIndex.of(this) != null;
@@ -365,7 +370,7 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
   /// Throws if this index is computed and its function is not available.
   public void requireKeyFunction() {
     ComputedIndex computed = ComputedIndex.of(this);
-    if (computed != null) {
+    if (computed != null && !hasDocumentIds()) {
       ComputedKeys _ = computed.keys();
     }
   }

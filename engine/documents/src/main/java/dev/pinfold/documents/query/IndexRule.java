@@ -3,6 +3,7 @@ package dev.pinfold.documents.query;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.storage.Keys;
 import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.OrderedKey;
 import dev.pinfold.documents.value.ValueReader;
@@ -58,7 +59,12 @@ public record IndexRule(boolean unique, @Nullable Duration lifetime) {
   }
 
   /// The values of a document's entries, see [IndexDefinition#entriesOf].
-  public List<byte[]> entriesOf(IndexDefinition index, byte[] packed, NodeNames names) {
+  ///
+  /// @param key the document's key
+  public List<byte[]> entriesOf(IndexDefinition index, byte[] key, byte[] packed, NodeNames names) {
+    if (index.hasDocumentIds()) {
+      return List.of(OrderedKey.ofString(Keys.id(key)));
+    }
     if (lifetime == null) {
       return index.entriesOf(packed, names);
     }

@@ -232,7 +232,8 @@ public final class Check {
       }
       for (int i = 0; i < indexes.size(); i++) {
         IndexDefinition index = indexes.get(i);
-        for (byte[] entry : collection.rule(index).entriesOf(index, packed, collection.schema())) {
+        for (byte[] entry :
+            collection.rule(index).entriesOf(index, key, packed, collection.schema())) {
           expected[i]++;
           if (view.get(Table.INDEXES, IndexEntry.key(indexes.get(i).id(), entry, key)) == null) {
             found(

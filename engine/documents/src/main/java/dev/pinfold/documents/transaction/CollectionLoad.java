@@ -214,7 +214,8 @@ public final class CollectionLoad implements AutoCloseable {
         IndexRule rule = collection.rule(index);
         List<Put> made = new ArrayList<>(batch.size());
         for (Put document : batch) {
-          for (byte[] entry : rule.entriesOf(index, document.value(), collection.schema())) {
+          for (byte[] entry :
+              rule.entriesOf(index, document.key(), document.value(), collection.schema())) {
             made.add(new Put(IndexEntry.key(index.id(), entry, document.key()), NOTHING));
           }
         }

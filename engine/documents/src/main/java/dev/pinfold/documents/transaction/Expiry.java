@@ -133,7 +133,10 @@ public final class Expiry implements AutoCloseable {
             if (packed != null && scope.test(id)) {
               bytes += packed.length;
               List<byte[]> ends =
-                  collection.rule(index).entriesOf(index, packed, collection.schema());
+                  collection
+                      .rule(index)
+                      .entriesOf(
+                          index, engine.documentKey(collection, id), packed, collection.schema());
               if (!ends.isEmpty() && Arrays.compareUnsigned(ends.getFirst(), last) <= 0) {
                 transaction.delete(collection, id);
               }

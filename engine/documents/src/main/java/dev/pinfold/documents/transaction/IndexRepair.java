@@ -210,7 +210,7 @@ public final class IndexRepair {
     }
     byte[] key = engine.documentKey(collection, id);
     try {
-      return collection.rule(index).entriesOf(index, packed, collection.schema()).stream()
+      return collection.rule(index).entriesOf(index, key, packed, collection.schema()).stream()
           .map(values -> IndexEntry.key(index.id(), values, key))
           .toList();
     } catch (ProblemException e) {

@@ -42,8 +42,9 @@ final class IndexWrites {
     NodeNames names = collection.schema();
     for (IndexDefinition index : indexes) {
       IndexRule rule = collection.rule(index);
-      List<byte[]> old = before == null ? List.of() : rule.entriesOf(index, before, names);
-      List<byte[]> now = after == null ? List.of() : rule.entriesOf(index, after, names);
+      List<byte[]> old =
+          before == null ? List.of() : rule.entriesOf(index, document, before, names);
+      List<byte[]> now = after == null ? List.of() : rule.entriesOf(index, document, after, names);
       int o = 0;
       int n = 0;
       while (o < old.size() || n < now.size()) {

@@ -16,16 +16,12 @@ import dev.pinfold.pins.PinStore.OperationPage;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
-import dev.pinfold.pins.service.LedgerRecords;
-import dev.pinfold.pins.usage.UsageChange;
 import java.lang.System.Logger;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,9 +47,6 @@ public final class Move implements AutoCloseable {
   /// Pins copied or compared per step.
   private static final int STEP_PINS = 500;
 
-  /// Small records read at a time.
-  private static final int RECORDS_MAX = 1_000;
-
   /// The number of comparison passes with differences after which the move pauses.
   private static final int PASSES_MAX = 5;
 
@@ -69,7 +62,6 @@ public final class Move implements AutoCloseable {
   private final Backend from;
   private final Backend to;
   private final Serving serving;
-  private final List<String> kinds;
   private final Clock clock;
   private final Thread thread;
   private final CountDownLatch closing = new CountDownLatch(1);
@@ -102,12 +94,10 @@ public final class Move implements AutoCloseable {
   @GuardedBy("lock")
   private boolean mayLoad = true;
 
-  private Move(
-      Backend from, Backend to, Serving serving, List<String> kinds, Clock clock, MoveState state) {
+  private Move(Backend from, Backend to, Serving serving, Clock clock, MoveState state) {
     this.from = from;
     this.to = to;
     this.serving = serving;
-    this.kinds = List.copyOf(kinds);
     this.clock = clock;
     this.state = state;
     this.follower = follower(state);
@@ -127,10 +117,10 @@ public final class Move implements AutoCloseable {
 
   /// Begins to move all pins from the store that serves to an empty one.
   ///
-  /// @param kinds of the small records that go with the pins
+
   /// @param rate the most pins copied or compared per second; 0 for no limit
   /// @throws ProblemException `move_under_way`, `target_not_empty`
-  static Move begin(Backend to, Serving serving, List<String> kinds, int rate, Clock clock) {
+  static Move begin(Backend to, Serving serving, int rate, Clock clock) {
     Backend from = serving.now();
     checkIdle(from, to);
     checkEmpty(from, to);
@@ -138,7 +128,7 @@ public final class Move implements AutoCloseable {
         MoveState.begin(from.name(), to.name(), from.pins().lastChange(), rate, clock.instant());
     STATE.put(from.registry(), ID, state);
     STATE.put(to.registry(), ID, state);
-    return start(new Move(from, to, serving, kinds, clock, state));
+    return start(new Move(from, to, serving, clock, state));
   }
 
   /// Checks that neither store is part of a move in progress.
@@ -183,13 +173,12 @@ public final class Move implements AutoCloseable {
   /// Resumes a recorded move.
   ///
   /// @param state the valid one of the two records, see [#latest]
-  static Move resume(
-      Backend from, Backend to, Serving serving, List<String> kinds, Clock clock, MoveState state) {
+  static Move resume(Backend from, Backend to, Serving serving, Clock clock, MoveState state) {
     // A crash may have come between the two records.
     STATE.put(to.registry(), ID, state);
     STATE.put(from.registry(), ID, state);
     serving.serve(state.serving().equals(to.name()) ? to : from);
-    return start(new Move(from, to, serving, kinds, clock, state));
+    return start(new Move(from, to, serving, clock, state));
   }
 
   private static Move start(Move move) {
@@ -301,32 +290,21 @@ public final class Move implements AutoCloseable {
     try {
       require(when);
       RecordKind.clearOmitted(comes.registry());
-      // There is a record per pin, so reads from now until the switch are not copied.
-      bringRecords(
-          List.of(RecordKind.PIN_ACCESS.storedName()), leaves.registry(), comes.registry());
-      // Most changes are replicated before the gate is closed.
-      follower.catchUp();
-      bringOperations(leaves.pins(), comes.pins());
-      bringAudit(leaves.registry(), comes.registry(), Integer.MAX_VALUE);
-      LedgerRecords ledger = new LedgerRecords(leaves.registry());
-      LedgerRecords.Progress copied = ledger.progress();
-      ledger.copyTo(comes.registry());
-      serving.gate().close();
-      try {
-        follower.catchUp();
+      try (RecordCopy records = new RecordCopy(leaves, comes, clock, follower::catchUp)) {
+        // Nearly everything is copied before the gate is closed.
+        records.copyAll();
         bringOperations(leaves.pins(), comes.pins());
-        bringRecords(kinds, leaves.registry(), comes.registry());
-        bringAudit(leaves.registry(), comes.registry(), 1);
-        LocalDate today = UsageChange.dayOf(clock.instant());
-        ledger.copyClosedSince(copied, today, comes.registry());
-        ledger.forEachOpenChange(
-            leaves.pins(),
-            today,
-            (owner, day, change) -> comes.pins().usage().install(owner, day, change));
-        decide(state.switched(next, comes.pins().lastChange()));
-        serving.serve(comes);
-      } finally {
-        serving.gate().open();
+        records.catchUp();
+        serving.gate().close();
+        try {
+          follower.catchUp();
+          bringOperations(leaves.pins(), comes.pins());
+          records.finish();
+          decide(state.switched(next, comes.pins().lastChange()));
+          serving.serve(comes);
+        } finally {
+          serving.gate().open();
+        }
       }
       follower = follower(state);
       failure = null;
@@ -375,40 +353,6 @@ public final class Move implements AutoCloseable {
       token = page.next();
     } while (token != null);
     state = state.withOperations(now);
-  }
-
-  private static void bringRecords(List<String> kinds, Registry leaves, Registry comes) {
-    for (String kind : kinds) {
-      leaves.forEach(kind, (id, record) -> comes.put(kind, id, record));
-      comes.forEach(
-          kind,
-          (id, _) -> {
-            if (leaves.get(kind, id) == null) {
-              comes.remove(kind, id);
-            }
-          });
-    }
-  }
-
-  /// Copies events that the other store lacks.
-  ///
-  /// @param pages how many to look at, from the newest on
-  private static void bringAudit(Registry leaves, Registry comes, int pages) {
-    String after = "";
-    for (int page = 0; page < pages; page++) {
-      SortedMap<String, byte[]> records = RecordKind.AUDIT.list(leaves, after, RECORDS_MAX);
-      Set<String> known = RecordKind.AUDIT.list(comes, after, RECORDS_MAX).keySet();
-      records.forEach(
-          (id, record) -> {
-            if (!known.contains(id)) {
-              RecordKind.AUDIT.put(comes, id, record);
-            }
-          });
-      if (records.size() < RECORDS_MAX) {
-        return;
-      }
-      after = records.lastKey();
-    }
   }
 
   // ---- the work

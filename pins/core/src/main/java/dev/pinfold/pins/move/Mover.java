@@ -84,7 +84,7 @@ public final class Mover implements AutoCloseable {
     if (right.phase() == Phase.FINALISED && first) {
       throw moved(right);
     }
-    move = Move.resume(from, to, serving, Backend.RECORDS, clock, right);
+    move = Move.resume(from, to, serving, clock, right);
   }
 
   /// The store that serves.
@@ -103,7 +103,7 @@ public final class Mover implements AutoCloseable {
     if (before != null && before.status().state().phase().isOver()) {
       before.close();
     }
-    Move begun = Move.begin(other, serving, Backend.RECORDS, rate, clock);
+    Move begun = Move.begin(other, serving, rate, clock);
     move = begun;
     return begun.status();
   }

@@ -58,8 +58,8 @@ final class ServingRegistry implements Registry {
   }
 
   @Override
-  public SortedMap<String, byte[]> list(String kind, String after, int max) {
-    return now().list(kind, after, max);
+  public SortedMap<String, byte[]> list(String kind, String prefix, String after, int max) {
+    return now().list(kind, prefix, after, max);
   }
 
   @Override

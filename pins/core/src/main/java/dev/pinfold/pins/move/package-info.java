@@ -9,8 +9,9 @@
 ///    the target is empty and offers one.
 /// 2. It follows the change feed and copies every changed pin again.
 /// 3. It compares every pin in both stores.
-/// 4. The switch blocks writes, waits for the follower to reach the end of the feed, copies
-///    operations and registry records, records the new active store, and unblocks writes.
+/// 4. The switch compares the registry records and the usage. It then blocks writes, waits for the
+///    follower to reach the end of the feed, copies the operations and what has changed since the
+///    comparison, records the new active store, and unblocks writes.
 /// 5. The follower then replicates in the opposite direction, so switching back loses nothing.
 ///
 /// A crash loses nothing, because every step is idempotent and its progress is recorded in the

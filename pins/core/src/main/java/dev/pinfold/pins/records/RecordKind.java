@@ -60,7 +60,6 @@ public enum RecordKind {
   /// Single records, each with a fixed id or prefix and its own format.
   SERVER("server", Transfer.EXPORTED),
 
-  // These kinds grow, so a migration copies most of their records before it pauses writes.
   AUDIT("audit", Transfer.EXPORTED),
   USAGE("usage", Transfer.EXPORTED),
   PIN_ACCESS("pin-access", Transfer.EXPORTED),

@@ -17,7 +17,6 @@ import java.time.LocalDate;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -174,12 +173,17 @@ public final class LedgerRecords {
   /// Visits the changes of all owners on all open days, including empty changes. A copy of the
   /// ledger needs them in addition to the records. Does nothing if the ledger has not been started.
   public void forEachOpenChange(PinStore store, LocalDate today, OpenChange visitor) {
+    forEachOpenChange(store, numbers(), today, visitor);
+  }
+
+  /// Visits the changes of some owners and accounts on all open days.
+  public void forEachOpenChange(PinStore store, int[] owners, LocalDate today, OpenChange visitor) {
     Progress progress = progress();
     if (progress == null) {
       return;
     }
     LocalDate first = progress.firstOpen();
-    for (int owner : numbers()) {
+    for (int owner : owners) {
       LocalDate day = first;
       for (UsageChange change : store.usage().read(owner, first, today).changes()) {
         visitor.accept(owner, day, change);
@@ -188,37 +192,17 @@ public final class LedgerRecords {
     }
   }
 
+  /// Returns a value that changes whenever the ledger starts, reopens days or discards changes. A
+  /// copy of the open days is then outdated for all owners.
+  public String revision() {
+    State state = state();
+    return state == null ? "" : state.generation() + " " + state.clock().aheadThrough();
+  }
+
   /// Returns the numbers of all owners and of their storage class accounts.
   public int[] numbers() {
     return IntStream.concat(OwnerNumbers.assigned(registry), new ClassRecords(registry).accounts())
         .toArray();
-  }
-
-  /// Copies all monthly records to another registry.
-  public void copyTo(Registry target) {
-    RecordKind.USAGE.forEach(registry, (id, record) -> copy(id, record, target));
-  }
-
-  /// Copies the records to which days may have been added since the ledger had this progress.
-  ///
-  /// @param earlier null if the ledger had not been started
-  public void copyClosedSince(@Nullable Progress earlier, LocalDate today, Registry target) {
-    if (earlier == null || !earlier.firstOpen().isBefore(today)) {
-      return;
-    }
-    int[] owners = numbers();
-    YearMonth month = YearMonth.from(earlier.firstOpen());
-    for (; !month.isAfter(YearMonth.from(today)); month = month.plusMonths(1)) {
-      for (int owner : owners) {
-        copy(id(owner, month), RecordKind.USAGE.get(registry, id(owner, month)), target);
-      }
-    }
-  }
-
-  private static void copy(String id, byte @Nullable [] record, Registry target) {
-    if (record != null && !Arrays.equals(record, RecordKind.USAGE.get(target, id))) {
-      RecordKind.USAGE.put(target, id, record);
-    }
   }
 
   private static String id(int owner, YearMonth month) {

@@ -17,6 +17,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.ChangeWatch;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore.PinChange;
@@ -126,24 +127,14 @@ public final class ChangeHistory {
   /// @throws ProblemException `changes_gone`, `pin_too_large`. The caller must then discard the
   ///     lines
   public long read(long after, long target, ObjLongConsumer<byte[]> sink) {
-    requireRetained(after);
-    long limit = Math.min(target, after + SPAN_MICROS);
-    List<PinChange> page = feed.changes(after, limit + 1, CHANGES_MAX).changes();
-    long last = page.size() < CHANGES_MAX ? limit : page.getLast().number();
+    Span span = span(after, target);
     Map<Cid, List<Step>> byPin = new LinkedHashMap<>();
-    List<PinChange> included = new ArrayList<>();
-    int items = 0;
-    for (Step step : steps(page)) {
-      PinChange change = step.change();
-      if (change.number() <= last) {
-        byPin.computeIfAbsent(change.cid(), _ -> new ArrayList<>()).add(step);
-        included.add(change);
-        items += step.items();
-        last = items < ITEMS_MAX ? last : change.number();
-      }
-    }
+    span.steps()
+        .forEach(
+            step -> byPin.computeIfAbsent(step.change().cid(), _ -> new ArrayList<>()).add(step));
+    long last = span.last();
     runAll(byPin.values(), steps -> write(steps, sink));
-    writeOperations(byPin(included), sink);
+    writeOperations(byPin(span.steps().stream().map(Step::change).toList()), sink);
     registry.changes(
         after,
         last,
@@ -153,6 +144,44 @@ public final class ChangeHistory {
     // Rows that have expired during the read look as if nothing had changed.
     requireRetained(after);
     return last;
+  }
+
+  /// All steps up to the number `last`.
+  private record Span(List<Step> steps, long last) {}
+
+  /// Returns the next steps, within the limits of one read.
+  private Span span(long after, long target) {
+    requireRetained(after);
+    long limit = Math.min(target, after + SPAN_MICROS);
+    List<PinChange> page = feed.changes(after, limit + 1, CHANGES_MAX).changes();
+    long last = page.size() < CHANGES_MAX ? limit : page.getLast().number();
+    List<Step> included = new ArrayList<>();
+    int items = 0;
+    for (Step step : steps(page)) {
+      if (step.change().number() <= last) {
+        included.add(step);
+        items += step.items();
+        last = items < ITEMS_MAX ? last : step.change().number();
+      }
+    }
+    return new Span(included, last);
+  }
+
+  /// Starts a watch.
+  ///
+  /// @param awaitSettled waits until all acknowledged changes are final
+  ChangeWatch watch(Runnable awaitSettled) {
+    long[] position = {settled()};
+    return (records, accounts) -> {
+      awaitSettled.run();
+      for (long target = settled(); position[0] < target; ) {
+        Span span = span(position[0], target);
+        span.steps().forEach(step -> step.charges().keySet().forEach(accounts::accept));
+        registry.changes(
+            position[0], span.last(), entry -> records.accept(entry.kind(), entry.id()));
+        position[0] = span.last();
+      }
+    };
   }
 
   private void requireRetained(long number) {

@@ -38,6 +38,7 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.BulkLoad;
+import dev.pinfold.pins.ChangeWatch;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
@@ -600,6 +601,11 @@ public final class CqlPinStore implements MovablePinStore {
   /// Returns the names of the other processes that use the keyspace.
   public List<String> otherNodes() {
     return writers.others();
+  }
+
+  @Override
+  public ChangeWatch watchChanges() {
+    return changeHistory.watch(this::awaitSettled);
   }
 
   /// Returns the source of the changes that a backup archives.

@@ -81,7 +81,7 @@ final class CqlRegistry implements Registry {
   /// Limits the effect of a write that arrives after its server has given up on it.
   private static final Duration CACHED_FOR = Duration.ofMinutes(10);
 
-  private record Range(String kind, String after, int max) {}
+  private record Range(String kind, String prefix, String after, int max) {}
 
   /// The records of a range, as of the last change of its kind.
   private record Listing(long lastChange, NavigableMap<String, byte[]> records) {
@@ -103,7 +103,8 @@ final class CqlRegistry implements Registry {
       "SELECT json, marks FROM registry WHERE kind = ? AND bucket = ? AND id = ?";
 
   private static final String LIST =
-      "SELECT id, json FROM registry WHERE kind = ? AND bucket = ? AND id > ? LIMIT ?";
+      "SELECT id, json FROM registry WHERE kind = ? AND bucket = ? AND id >= ? AND id < ?"
+          + " LIMIT ?";
 
   private static final String INSERT =
       "INSERT INTO registry (kind, bucket, id, json, marks) VALUES (?, ?, ?, ?, ?) IF NOT EXISTS";
@@ -380,8 +381,8 @@ final class CqlRegistry implements Registry {
   }
 
   @Override
-  public SortedMap<String, byte[]> list(String kind, String after, int max) {
-    Range range = new Range(kind, after, max);
+  public SortedMap<String, byte[]> list(String kind, String prefix, String after, int max) {
+    Range range = new Range(kind, prefix, after, max);
     long lastChange = log.lastChange(kind);
     Listing cached = listings.getIfPresent(range);
     if (cached != null && cached.lastChange() == lastChange) {
@@ -389,7 +390,7 @@ final class CqlRegistry implements Registry {
     }
     // This check precedes the read, so that the read cannot miss a change in flight.
     boolean settled = log.isSettled(lastChange);
-    NavigableMap<String, byte[]> records = read(kind, after, max);
+    NavigableMap<String, byte[]> records = read(kind, prefix, after, max);
     if (settled) {
       listings.put(range, new Listing(lastChange, copy(records)));
     }
@@ -402,16 +403,18 @@ final class CqlRegistry implements Registry {
     return copy;
   }
 
-  private NavigableMap<String, byte[]> read(String kind, String after, int max) {
+  private NavigableMap<String, byte[]> read(String kind, String prefix, String after, int max) {
     Comparator<String> order = CqlRegistry::compare;
     TreeMap<String, byte[]> records = new TreeMap<>(order);
     int buckets = buckets(kind);
-    int limit = Math.clamp(2L * max / buckets, BLOCK_MIN, BLOCK_MAX);
+    int limit = Math.min(max, Math.clamp(2L * max / buckets, BLOCK_MIN, BLOCK_MAX));
+    String end = prefix + Character.toString(Character.MAX_CODE_POINT);
     String from = after;
     while (from != null && records.size() < max) {
+      String first = compare(from, prefix) < 0 ? prefix : from + '\0';
       List<BoundStatement> reads = new ArrayList<>();
       for (short bucket = 0; bucket < buckets; bucket++) {
-        reads.add(list.bind(kind, bucket, from, limit));
+        reads.add(list.bind(kind, bucket, first, end, limit));
       }
       TreeMap<String, byte[]> some = new TreeMap<>(order);
       String covered = null;

@@ -104,11 +104,11 @@ final class CommandWriter {
       }
     }
     counting.addTo(transaction, aliases);
-    return new Written(outcomes, written);
+    return new Written(outcomes, written, counting.accounts());
   }
 
   /// The outcomes of the submissions that a transaction applied, and their changes.
-  record Written(List<Outcome> outcomes, List<Change> changes) {}
+  record Written(List<Outcome> outcomes, List<Change> changes, Set<Integer> accounts) {}
 
   static long heapBytes(Outcome outcome) {
     return outcome instanceof Outcome.Done(Pin pin, PinRequest request, _)

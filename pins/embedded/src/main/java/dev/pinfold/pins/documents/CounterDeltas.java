@@ -8,6 +8,7 @@ import dev.pinfold.pins.usage.PeerBytes;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the updates of all [counters][CounterSet] in one transaction.
@@ -43,6 +44,11 @@ final class CounterDeltas {
   /// @param at the time of a command, or null if the pin comes from another store
   void usage(@Nullable Pin before, @Nullable Pin after, @Nullable Instant at) {
     usage.add(before, after, at);
+  }
+
+  /// Returns the owners and accounts whose usage has changed.
+  Set<Integer> accounts() {
+    return usage.accounts();
   }
 
   /// Adds what was counted to the counters.

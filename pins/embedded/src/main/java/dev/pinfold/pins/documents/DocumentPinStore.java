@@ -17,6 +17,7 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.ChangeWatch;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
@@ -91,6 +92,7 @@ public final class DocumentPinStore implements MovablePinStore {
   private final boolean transactional;
   private final boolean writable;
   private final DocumentUsage usage;
+  private volatile @Nullable DocumentWatch watch;
   private final PlacementIndex placements;
   private final DigestTable digests = new DigestTable();
 
@@ -204,8 +206,23 @@ public final class DocumentPinStore implements MovablePinStore {
         database.transact(
             access,
             transaction -> writing.apply(transaction, submissions, MemoryPool.batchBytes()));
+    return committed(written);
+  }
+
+  private List<Outcome> committed(CommandWriter.Written written) {
     written.changes().forEach(digests::add);
+    DocumentWatch open = watch;
+    if (open != null) {
+      open.charged(written.accounts());
+    }
     return written.outcomes();
+  }
+
+  @Override
+  public ChangeWatch watchChanges() {
+    DocumentWatch opened = new DocumentWatch(database);
+    watch = opened;
+    return opened;
   }
 
   @Override
@@ -225,8 +242,7 @@ public final class DocumentPinStore implements MovablePinStore {
           database.transact(
               access,
               transaction -> requireAllDone(writing.apply(transaction, batch, Long.MAX_VALUE)));
-      written.changes().forEach(digests::add);
-      return written.outcomes();
+      return committed(written);
     } catch (ProblemException e) {
       if (isOfOne(e.problem().kind())) {
         return List.of();

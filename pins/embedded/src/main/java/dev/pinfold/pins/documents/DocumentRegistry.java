@@ -1,12 +1,19 @@
 package dev.pinfold.pins.documents;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Seldom;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.IndexCursor;
-import dev.pinfold.documents.IndexOptions;
 import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.query.ComputedIndex;
+import dev.pinfold.documents.transaction.Engine;
+import dev.pinfold.documents.value.OrderedKey;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import java.lang.System.Logger;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -14,31 +21,31 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A registry in the document engine, with one collection per kind.
+///
+/// A collection is sorted by a hash. The first list that finds more than [#SCANNED_MAX] records
+/// therefore creates an index of the ids. Earlier releases have indexed the field `id` of three
+/// kinds under the same name, and those indexes stay in use.
 public final class DocumentRegistry implements Registry {
 
-  /// Kinds of which there can be many. Their records have their ids in a member, which is indexed.
-  private static final Set<String> ORDERED =
-      Set.of(
-          RecordKind.AUDIT.storedName(),
-          RecordKind.CONTENT_PACKS.storedName(),
-          RecordKind.TIER_DUE.storedName());
+  private static final Logger LOG = System.getLogger(DocumentRegistry.class.getName());
+
+  /// The most records that a list scans.
+  private static final int SCANNED_MAX = 64;
 
   private static final String BY_ID = "by-id";
 
   private final Database database;
+  private final Set<String> building = ConcurrentHashMap.newKeySet();
+  private final Seldom seldom = new Seldom();
 
   public DocumentRegistry(Database database) {
     this.database = database;
-    ensureIndex(RecordKind.AUDIT.storedName());
-  }
-
-  private void ensureIndex(String kind) {
-    PinIndexes.ensure(database.collection(kind), BY_ID, IndexOptions.DEFAULT, "id");
   }
 
   @Override
@@ -72,17 +79,66 @@ public final class DocumentRegistry implements Registry {
   }
 
   @Override
-  public SortedMap<String, byte[]> list(String kind, String after, int max) {
-    if (ORDERED.contains(kind)) {
-      return ordered(kind, after, max);
+  public SortedMap<String, byte[]> list(String kind, String prefix, String after, int max) {
+    if (!isBound(prefix) || !isBound(after) || !ensureIndex(kind)) {
+      return scan(kind, prefix, after, max);
     }
-    // Sorted by id in memory: other kinds are small.
+    TreeMap<String, byte[]> records = new TreeMap<>();
+    List<String> ids = new ArrayList<>();
+    try (ReadView view = database.readView();
+        IndexCursor cursor = view.entries(kind, BY_ID).prefix(prefix).moreThan(after).open()) {
+      while (ids.size() < max && cursor.next()) {
+        ids.add(cursor.id());
+      }
+      List<byte @Nullable []> documents = view.get(kind, ids);
+      for (int i = 0; i < ids.size(); i++) {
+        records.put(ids.get(i), Objects.requireNonNull(documents.get(i)));
+      }
+    }
+    return records;
+  }
+
+  private static boolean isBound(String text) {
+    return text.getBytes(UTF_8).length <= OrderedKey.TEXT_BYTES_MAX;
+  }
+
+  private boolean hasIndex(String kind) {
+    return PinIndexes.has(database.collection(kind), BY_ID);
+  }
+
+  /// Creates the index of a large collection if possible, and returns whether it can be read. A
+  /// member on release 1.0.0 cannot maintain it, so it waits for the upgrade of the format.
+  private boolean ensureIndex(String kind) {
+    if (!hasIndex(kind)
+        && database.collection(kind).count() > SCANNED_MAX
+        && database.format() == Engine.FORMAT_MAX
+        && !database.isFollower()
+        && building.add(kind)) {
+      try {
+
+        if (!hasIndex(kind)) {
+          database.collection(kind).createIndex(BY_ID, ComputedIndex.DOCUMENT_IDS);
+        }
+      } catch (ProblemException e) {
+        // Reads must not depend on writes, which fail on a full disk.
+        seldom.say(
+            kind,
+            more -> LOG.log(Logger.Level.WARNING, "cannot index the records " + kind + more, e));
+      } finally {
+        building.remove(kind);
+      }
+    }
+    return hasIndex(kind);
+  }
+
+  private SortedMap<String, byte[]> scan(String kind, String prefix, String after, int max) {
     TreeMap<String, byte[]> records = new TreeMap<>();
     try (ReadView view = database.readView();
         DocumentCursor cursor = view.scan(kind, null)) {
       while (cursor.next()) {
-        if (cursor.id().compareTo(after) > 0) {
-          records.put(cursor.id(), cursor.json());
+        String id = cursor.id();
+        if (id.startsWith(prefix) && id.compareTo(after) > 0) {
+          records.put(id, cursor.json());
           if (records.size() > max) {
             records.pollLastEntry();
           }
@@ -96,7 +152,7 @@ public final class DocumentRegistry implements Registry {
   /// too many to sort, and are visited in storage order.
   @Override
   public void forEach(String kind, BiConsumer<String, byte[]> each) {
-    if (ORDERED.contains(kind)) {
+    if (hasIndex(kind)) {
       Registry.super.forEach(kind, each);
       return;
     }
@@ -118,23 +174,5 @@ public final class DocumentRegistry implements Registry {
         each.accept(id, record);
       }
     }
-  }
-
-  private SortedMap<String, byte[]> ordered(String kind, String after, int max) {
-    // The collection of an optional part is created by its first use.
-    ensureIndex(kind);
-    TreeMap<String, byte[]> records = new TreeMap<>();
-    List<String> ids = new ArrayList<>();
-    try (ReadView view = database.readView();
-        IndexCursor cursor = view.entries(kind, BY_ID).moreThan(after).open()) {
-      while (ids.size() < max && cursor.next()) {
-        ids.add(cursor.id());
-      }
-      List<byte @Nullable []> documents = view.get(kind, ids);
-      for (int i = 0; i < ids.size(); i++) {
-        records.put(ids.get(i), Objects.requireNonNull(documents.get(i)));
-      }
-    }
-    return records;
   }
 }

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +96,10 @@ final class DocumentUsage implements UsageCounters {
                   addToDay(owner, difference, at);
                 }
               });
+    }
+
+    Set<Integer> accounts() {
+      return current.keySet();
     }
 
     private void addToDay(int owner, Usage difference, Instant at) {

@@ -77,7 +77,7 @@ final class PinIndexes {
         .createIndex(BY_PEER, List.of(Path.parse("allocations")), progress);
   }
 
-  private static boolean has(Collection collection, String name) {
+  static boolean has(Collection collection, String name) {
     return collection.indexes().stream().anyMatch(index -> index.name().equals(name));
   }
 

@@ -49,7 +49,6 @@ import org.junit.jupiter.api.io.TempDir;
 class MoveTest {
 
   private static final int ALICE = 1;
-  private static final List<String> KINDS = List.of("owners");
   private static final Clock CLOCK = Clock.systemUTC();
   private static final Allocator ON_AB = Allocator.fixed(List.of("a", "b"), List.of("a", "b"));
   private static final PinSpec SPEC = new PinSpec.Builder().replication(1, 2).build();
@@ -118,7 +117,7 @@ class MoveTest {
   }
 
   private Move begin() {
-    return Move.begin(fresh, serving, KINDS, 0, CLOCK);
+    return Move.begin(fresh, serving, 0, CLOCK);
   }
 
   private static void await(Move move, Phase phase) {
@@ -334,7 +333,7 @@ class MoveTest {
         stops++;
         MoveState ofOld = Objects.requireNonNull(Move.onRecord(old.registry()));
         MoveState state = Move.latest(ofOld, Move.onRecord(fresh.registry()));
-        move = Move.resume(old, fresh, serving, KINDS, CLOCK, state);
+        move = Move.resume(old, fresh, serving, CLOCK, state);
         crowd.more(20);
       }
       assertTrue(stops > 1);
@@ -342,7 +341,7 @@ class MoveTest {
       move.close();
       MoveState ofOld = Objects.requireNonNull(Move.onRecord(old.registry()));
       serving = new Serving(old);
-      move = Move.resume(old, fresh, serving, KINDS, CLOCK, ofOld);
+      move = Move.resume(old, fresh, serving, CLOCK, ofOld);
       assertEquals("new", serving.now().name());
     } finally {
       move.close();
@@ -352,7 +351,7 @@ class MoveTest {
   @Test
   void aPauseStopsTheCopyNotTheFollower() {
     fill(600);
-    try (Move move = Move.begin(fresh, serving, KINDS, 1, CLOCK)) {
+    try (Move move = Move.begin(fresh, serving, 1, CLOCK)) {
       move.pause();
       long copied = move.status().state().copied();
       serving.pins().apply(want(9_000, "later")).orThrow();

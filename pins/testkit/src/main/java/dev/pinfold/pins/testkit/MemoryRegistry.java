@@ -49,10 +49,14 @@ public final class MemoryRegistry implements Registry {
   }
 
   @Override
-  public SortedMap<String, byte[]> list(String kind, String after, int max) {
+  public SortedMap<String, byte[]> list(String kind, String prefix, String after, int max) {
     SortedMap<String, byte[]> listed = new TreeMap<>();
-    for (Map.Entry<String, byte[]> entry : of(kind).tailMap(after, false).entrySet()) {
-      if (listed.size() == max) {
+    Map<String, byte[]> tail =
+        after.compareTo(prefix) < 0
+            ? of(kind).tailMap(prefix, true)
+            : of(kind).tailMap(after, false);
+    for (Map.Entry<String, byte[]> entry : tail.entrySet()) {
+      if (listed.size() == max || !entry.getKey().startsWith(prefix)) {
         break;
       }
       listed.put(entry.getKey(), entry.getValue());

@@ -270,6 +270,31 @@ public abstract class RegistryContract {
     assertEquals(List.of("a", "c"), List.copyOf(registry.list(kind, "", 2).keySet()));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {3, 80})
+  void listsOnlyTheIdsWithAPrefix(int others) {
+    for (int i = 0; i < others; i++) {
+      registry.put("k", (i % 2 == 0 ? "a" : "c") + i, json("{}"));
+    }
+    for (String id : List.of("b", "b1", "b2", "b\u00f6")) {
+      registry.put("k", id, json("{}"));
+    }
+
+    assertEquals(List.of("b", "b1", "b2", "b\u00f6"), ids("b", "", 10));
+    assertEquals(List.of("b", "b1"), ids("b", "a0", 2));
+    assertEquals(List.of("b1", "b2"), ids("b", "b", 2));
+    assertEquals(List.of(), ids("b", "c", 10));
+    assertEquals(List.of("b2"), ids("b", "b1" + "z".repeat(600), 1));
+    registry.remove("k", "b1");
+    registry.put("k", "b0", json("{}"));
+    registry = reopen();
+    assertEquals(List.of("b0", "b2"), ids("b", "b", 2));
+  }
+
+  private List<String> ids(String prefix, String after, int max) {
+    return List.copyOf(registry.list("k", prefix, after, max).keySet());
+  }
+
   @Test
   void changesARecordAsOneStep() {
     try (ExecutorService threads = Executors.newFixedThreadPool(8)) {

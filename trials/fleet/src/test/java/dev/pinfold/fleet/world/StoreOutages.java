@@ -127,9 +127,9 @@ final class StoreOutages {
       }
 
       @Override
-      public SortedMap<String, byte[]> list(String kind, String after, int max) {
+      public SortedMap<String, byte[]> list(String kind, String prefix, String after, int max) {
         requireStore();
-        return registry.list(kind, after, max);
+        return registry.list(kind, prefix, after, max);
       }
     };
   }
