@@ -49,11 +49,19 @@ record Frozen(String release, Path directory) {
         .forEachEntry((owner, token) -> tokens.put(owner, token.asText()));
     SortedMap<String, JsonNode> today =
         ServerAnswers.of(server, tokens, Set.copyOf(lines("cids.txt")));
-    // That release reported a pin as `pinned` although its holders were down.
-    List<String> differences =
-        release.equals("e2df7b64")
-            ? Answers.differences(lines("answers.txt"), today)
-            : Answers.exactDifferences(lines("answers.txt"), today);
-    assertEquals("", String.join("\n", differences), release);
+    assertEquals("", String.join("\n", differences(lines("answers.txt"), today)), release);
+  }
+
+  private List<String> differences(List<String> released, SortedMap<String, JsonNode> today)
+      throws IOException {
+    if (!release.equals("e2df7b64")) {
+      return Answers.exactDifferences(released, today);
+    }
+    // That release reported a pin as `pinned` although its holders were down, and omitted the
+    // running
+    // attempt from `attempt_count`. The stored states and attempts of the placements are compared.
+    return Answers.differences(
+        released.stream().map(line -> line.replaceAll(",\"attempt_count\":\\d+", "")).toList(),
+        today);
   }
 }
