@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -88,6 +90,14 @@ class RecordSamplesTest {
 
   private static List<Sample> samples() throws IOException {
     return JSON.readerFor(Sample.class).<Sample>readValues(Files.readAllBytes(SAMPLES)).readAll();
+  }
+
+  @Test
+  void everyKindHasAType() {
+    Set<RecordKind> missing = EnumSet.allOf(RecordKind.class);
+    TABLES.values().forEach(table -> missing.remove(table.kind()));
+
+    assertEquals(Set.of(), missing);
   }
 
   @Test

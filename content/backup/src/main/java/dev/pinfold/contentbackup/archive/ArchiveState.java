@@ -1,9 +1,7 @@
 package dev.pinfold.contentbackup.archive;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
 import java.time.Clock;
@@ -150,22 +148,5 @@ final class ArchiveState {
                   return new Items(items.stream().limit(LIST_MAX).toList());
                 })
             .items());
-  }
-
-  ObjectNode read(String id) {
-    return RecordJson.readOrEmpty(RecordKind.CONTENT_ARCHIVE.get(registry, id));
-  }
-
-  /// Changes a record atomically, and returns the result. The change may run more than once.
-  ObjectNode edit(String id, Consumer<ObjectNode> change) {
-    return RecordJson.readOrEmpty(
-        RecordKind.CONTENT_ARCHIVE.update(
-            registry,
-            id,
-            stored -> {
-              ObjectNode json = RecordJson.readOrEmpty(stored);
-              change.accept(json);
-              return RecordJson.write(json);
-            }));
   }
 }

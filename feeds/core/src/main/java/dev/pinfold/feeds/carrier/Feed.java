@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.carrier;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -8,6 +9,8 @@ import dev.pinfold.feeds.Row;
 import dev.pinfold.feeds.Sink;
 import dev.pinfold.feeds.Source;
 import dev.pinfold.feeds.carrier.FeedStatus.State;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -27,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Safe for use by many threads.
 public final class Feed implements AutoCloseable {
+  private static final RecordTable<StatusLease.Stored<FeedStatus>> LEASES =
+      RecordTable.of(RecordKind.FEED_LEASES, new TypeReference<>() {});
+
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
   private static final Duration LEASE = Duration.ofSeconds(30);
 
@@ -72,7 +78,7 @@ public final class Feed implements AutoCloseable {
         new StatusLease<>(
             () -> notes.get(Notes.Kind.LEASE),
             change -> notes.update(Notes.Kind.LEASE, change::apply),
-            FeedStatus.class,
+            LEASES,
             timing);
     this.status = FeedStatus.starting(clock.millis());
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.carrier;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,6 +48,12 @@ public record FeedStatus(
     PAUSED,
     /// The feed would delete nearly all rows in the sink, and waits for confirmation.
     HELD;
+
+    /// Returns the name in stored records.
+    @JsonValue
+    String stored() {
+      return name();
+    }
 
     public String word() {
       return name().toLowerCase(Locale.ROOT);

@@ -1,10 +1,9 @@
 package dev.pinfold.feeds.carrier;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.Interval;
 import dev.pinfold.base.SteadyClock;
-import dev.pinfold.feeds.RowJson;
 import dev.pinfold.pins.background.Lease;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -71,11 +70,11 @@ public final class StatusLease<S> {
   private static final String STANDBY = "standby-";
 
   /// @param turn increases with each renewal
-  record Stored<S>(String holder, long turn, S status) implements Lease.Held {}
+  public record Stored<S>(String holder, long turn, S status) implements Lease.Held {}
 
   private final Supplier<byte @Nullable []> reader;
   private final Updater updater;
-  private final Class<S> statusType;
+  private final RecordTable<Stored<S>> table;
   private final Timing timing;
   private final Interval accesses;
   private Lease<Stored<S>> lease;
@@ -84,11 +83,15 @@ public final class StatusLease<S> {
   private @Nullable S own;
 
   /// @param reader returns the lease record, or null
+  /// @param table defines its format
   public StatusLease(
-      Supplier<byte @Nullable []> reader, Updater updater, Class<S> statusType, Timing timing) {
+      Supplier<byte @Nullable []> reader,
+      Updater updater,
+      RecordTable<Stored<S>> table,
+      Timing timing) {
     this.reader = reader;
     this.updater = updater;
-    this.statusType = statusType;
+    this.table = table;
     this.timing = timing;
     this.accesses = new Interval(timing.clock(), timing.renewal());
     this.lease = create();
@@ -108,7 +111,7 @@ public final class StatusLease<S> {
                 updater.update(
                     json -> {
                       Stored<S> next = change.apply(parse(json));
-                      return RowJson.write(
+                      return table.encode(
                           next == null ? new Stored<>("", 0, Objects.requireNonNull(own)) : next);
                     }));
           }
@@ -168,13 +171,6 @@ public final class StatusLease<S> {
   }
 
   private @Nullable Stored<S> parse(byte @Nullable [] json) {
-    if (json == null) {
-      return null;
-    }
-    JsonNode stored = RowJson.read(json, JsonNode.class);
-    return new Stored<>(
-        stored.path("holder").asText(),
-        stored.path("turn").asLong(),
-        RowJson.MAPPER.convertValue(stored.path("status"), statusType));
+    return json == null ? null : table.decode(json);
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.webhooks;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
@@ -9,6 +10,7 @@ import dev.pinfold.feeds.webhooks.Subscriptions.Owned;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.service.Services;
 import java.lang.System.Logger;
 import java.time.Clock;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// Runs the [EventCollector], the [AvailabilityCollector] and one [Sender] per webhook. Without
 /// webhooks it only polls one registry record, as it does on a restored copy.
 public final class Dispatcher implements AutoCloseable {
+
+  private static final RecordTable<StatusLease.Stored<DispatcherStatus>> LEASES =
+      RecordTable.of(RecordKind.WEBHOOK_LEASE, new TypeReference<>() {});
 
   private static final Logger LOG = System.getLogger(Dispatcher.class.getName());
 
@@ -111,7 +116,7 @@ public final class Dispatcher implements AutoCloseable {
             change ->
                 Objects.requireNonNull(
                     RecordKind.WEBHOOK_LEASE.update(registry, LEASE_ID, change::apply)),
-            DispatcherStatus.class,
+            LEASES,
             timing);
     this.workedAt = clock.millis();
     this.task = new PeriodicTask("webhooks", this::step, this::failed);

@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.webhooks;
 
+import dev.pinfold.pins.records.CamelCase;
 import org.jspecify.annotations.Nullable;
 
 /// The state of all webhooks of a store.
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param overflowing the number of enabled webhooks that dropped messages and have not caught up
 /// @param gapAt the Unix time in milliseconds of the last gap in the change log, or 0
 /// @param stalled why events have not been collected for a minute; otherwise null
+@CamelCase
 public record DispatcherStatus(
     long enabled,
     long disabled,

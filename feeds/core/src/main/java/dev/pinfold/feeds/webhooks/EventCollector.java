@@ -16,6 +16,7 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.background.FeedFollower;
 import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 final class EventCollector {
 
   private static final String CURSOR = "cursor";
+  private static final RecordTable<Position> POSITIONS =
+      RecordTable.of(RecordKind.WEBHOOK_STATE, Position.class);
+
   private static final int PAGE = 1_000;
   private static final int CONCURRENCY = 16;
   private static final int REMEMBERED_MAX = 100_000;
@@ -69,7 +73,7 @@ final class EventCollector {
   private record Changed(Cid cid, Instant firstAt, long lastNumber) {}
 
   private final Supplier<MovablePinStore> stores;
-  private final Records<Position> cursor;
+  private final Registry registry;
   private final Recipients recipients;
   private final Clock clock;
 
@@ -86,11 +90,10 @@ final class EventCollector {
   EventCollector(
       Supplier<MovablePinStore> stores, Registry registry, Recipients recipients, Clock clock) {
     this.stores = stores;
-    this.cursor =
-        new Records<>(registry, RecordKind.WEBHOOK_STATE, Position.class, new Position("", 0, 0));
+    this.registry = registry;
     this.recipients = recipients;
     this.clock = clock;
-    this.saved = cursor.get(CURSOR);
+    this.saved = POSITIONS.getOrDefault(registry, CURSOR);
   }
 
   /// Processes one page of changes, and returns whether there may be more.
@@ -122,7 +125,7 @@ final class EventCollector {
         || !saved.history().equals(history)
         || feed.number() - saved.number() >= UNSAVED_MAX) {
       Position next = new Position(history, feed.number(), clock.millis());
-      saved = cursor.update(CURSOR, _ -> next);
+      saved = POSITIONS.edit(registry, CURSOR, _ -> next);
       unsaved = false;
     }
     return more;

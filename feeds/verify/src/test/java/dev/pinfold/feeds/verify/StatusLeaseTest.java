@@ -3,7 +3,10 @@ package dev.pinfold.feeds.verify;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import dev.pinfold.feeds.carrier.StatusLease;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -18,7 +21,7 @@ class StatusLeaseTest {
     return new StatusLease<>(
         stored::get,
         change -> stored.updateAndGet(change::apply),
-        String.class,
+        RecordTable.of(RecordKind.FEED_LEASES, new TypeReference<StatusLease.Stored<String>>() {}),
         new StatusLease.Timing(
             Duration.ofSeconds(30), () -> Duration.ofSeconds(seconds).toNanos()));
   }

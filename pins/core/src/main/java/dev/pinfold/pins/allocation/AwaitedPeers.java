@@ -1,10 +1,9 @@
 package dev.pinfold.pins.allocation;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.allocation.Candidates.Absence;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,10 +17,18 @@ import java.util.function.Predicate;
 /// Thread-safe.
 public final class AwaitedPeers {
 
-  private record Key(RecordKind kind, String peer) {
+  /// @param bytes the smallest size that did not fit
+  private record Awaited(long bytes) {}
+
+  private static final RecordTable<Awaited> PEERS =
+      RecordTable.of(RecordKind.AWAITED_PEERS, Awaited.class);
+  private static final RecordTable<Awaited> ROOM =
+      RecordTable.of(RecordKind.AWAITED_ROOM, Awaited.class);
+
+  private record Key(RecordTable<Awaited> table, String peer) {
 
     Absence absence(long bytes) {
-      return new Absence(peer, kind == RecordKind.AWAITED_ROOM, bytes);
+      return new Absence(peer, table.equals(ROOM), bytes);
     }
   }
 
@@ -42,8 +49,8 @@ public final class AwaitedPeers {
   /// Notes absences without accessing the store.
   public void miss(List<Absence> absences) {
     for (Absence absence : absences) {
-      RecordKind kind = absence.full() ? RecordKind.AWAITED_ROOM : RecordKind.AWAITED_PEERS;
-      missed.merge(new Key(kind, absence.peer()), absence.bytes(), Math::min);
+      missed.merge(
+          new Key(absence.full() ? ROOM : PEERS, absence.peer()), absence.bytes(), Math::min);
     }
   }
 
@@ -52,15 +59,12 @@ public final class AwaitedPeers {
     missed.forEach(
         (key, bytes) -> {
           if (bytes < stored.getOrDefault(key, Long.MAX_VALUE)) {
-            byte[] record =
-                RecordJson.write(JsonNodeFactory.instance.objectNode().put("bytes", bytes));
-            byte[] kept =
-                key.kind()
-                    .update(
-                        registry,
-                        key.peer(),
-                        old -> old != null && bytes(old) <= bytes ? old : record);
-            stored.put(key, bytes(Objects.requireNonNull(kept)));
+            Awaited kept =
+                key.table.update(
+                    registry,
+                    key.peer,
+                    old -> old != null && old.bytes <= bytes ? old : new Awaited(bytes));
+            stored.put(key, Objects.requireNonNull(kept).bytes);
           }
           missed.remove(key, bytes);
         });
@@ -68,12 +72,7 @@ public final class AwaitedPeers {
 
   /// Returns the smallest size that waits for room on a peer, or 0 if none does.
   public static long awaitedBytes(Registry registry, String peer) {
-    byte[] record = RecordKind.AWAITED_ROOM.get(registry, peer);
-    return record == null ? 0 : bytes(record);
-  }
-
-  private static long bytes(byte[] record) {
-    return RecordJson.read(record).path("bytes").asLong();
+    return ROOM.getOrDefault(registry, peer).bytes;
   }
 
   /// Forgets the absences that are over, because another server may have removed their records.
@@ -86,13 +85,13 @@ public final class AwaitedPeers {
     store();
     List<Key> over = new ArrayList<>();
     Map<Key, Long> vanished = new HashMap<>(stored);
-    for (RecordKind kind : List.of(RecordKind.AWAITED_PEERS, RecordKind.AWAITED_ROOM)) {
-      kind.forEach(
+    for (RecordTable<Awaited> table : List.of(PEERS, ROOM)) {
+      table.forEach(
           registry,
           (peer, record) -> {
-            Key key = new Key(kind, peer);
+            Key key = new Key(table, peer);
             vanished.remove(key);
-            if (isOver.test(key.absence(bytes(record)))) {
+            if (isOver.test(key.absence(record.bytes))) {
               over.add(key);
             }
           });
@@ -108,7 +107,7 @@ public final class AwaitedPeers {
     store();
     for (Key key : over) {
       stored.remove(key);
-      key.kind().remove(registry, key.peer());
+      key.table.remove(registry, key.peer());
     }
     return !over.isEmpty();
   }

@@ -102,9 +102,7 @@ public final class Lease<R extends Lease.Held> {
 
       @Override
       public @Nullable R update(UnaryOperator<@Nullable R> change) {
-        R written = table.update(registry, id, change);
-        // The stored form may be less precise.
-        return written == null ? null : table.decode(table.encode(written));
+        return table.update(registry, id, change);
       }
     };
   }

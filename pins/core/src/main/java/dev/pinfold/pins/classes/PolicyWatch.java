@@ -1,10 +1,9 @@
 package dev.pinfold.pins.classes;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Topology;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -19,6 +18,10 @@ public final class PolicyWatch {
   /// Replaces the stored policy while the servers disagree. A server with the old configuration may
   /// run the visit, so each server of a rolling restart requests another one.
   private static final String MIXED = "mixed";
+
+  private record Stored(String policy) {}
+
+  private static final RecordTable<Stored> TABLE = RecordTable.of(RecordKind.SERVER, Stored.class);
 
   private final Registry registry;
   private final List<String> allocateBy;
@@ -37,8 +40,7 @@ public final class PolicyWatch {
   /// Compares this server's policy with the stored one. There is never more work to do.
   public boolean step() {
     String own = describe();
-    byte[] record = RecordKind.SERVER.get(registry, ID);
-    String stored = record == null ? "" : RecordJson.read(record).path("policy").asText();
+    String stored = TABLE.getOrDefault(registry, ID).policy;
     if (!own.equals(stored) && !own.equals(applied)) {
       visitAll.run();
       store(own);
@@ -59,9 +61,6 @@ public final class PolicyWatch {
   }
 
   private void store(String policy) {
-    RecordKind.SERVER.put(
-        registry,
-        ID,
-        RecordJson.write(JsonNodeFactory.instance.objectNode().put("policy", policy)));
+    TABLE.put(registry, ID, new Stored(policy));
   }
 }

@@ -1,11 +1,10 @@
 package dev.pinfold.pins.egress;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RecentReads;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.Marker;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
 import java.time.Instant;
@@ -48,6 +47,8 @@ public final class AccessCounts {
 
   private static final RecordTable<Stored> COUNTS =
       RecordTable.of(RecordKind.PIN_ACCESS, Stored.class);
+
+  private static final RecordTable<Marker> MARK = RecordTable.of(RecordKind.SERVER, Marker.class);
 
   private final PinStore store;
   private final Registry registry;
@@ -126,7 +127,7 @@ public final class AccessCounts {
   /// Enables the cleanup, which a store without a gateway does not need.
   void markUsed() {
     if (!isUsed()) {
-      RecordKind.SERVER.put(registry, ID, RecordJson.write(JsonNodeFactory.instance.objectNode()));
+      MARK.put(registry, ID, new Marker());
     }
   }
 
@@ -143,7 +144,7 @@ public final class AccessCounts {
   }
 
   boolean isUsed() {
-    return RecordKind.SERVER.get(registry, ID) != null;
+    return MARK.contains(registry, ID);
   }
 
   void remove(PinStore.PinChange removal) {

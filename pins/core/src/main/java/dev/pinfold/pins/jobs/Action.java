@@ -1,5 +1,6 @@
 package dev.pinfold.pins.jobs;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
 /// The action that a job applies to each pin. The constant names are part of the stored format.
@@ -9,6 +10,12 @@ public enum Action {
   CHANGE,
   RETRY,
   REMOVE;
+
+  /// Returns the name in stored records.
+  @JsonValue
+  String stored() {
+    return name();
+  }
 
   /// Its name on the wire.
   public String word() {

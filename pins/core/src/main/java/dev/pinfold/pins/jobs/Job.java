@@ -1,6 +1,8 @@
 package dev.pinfold.pins.jobs;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.pinfold.model.Cid;
+import dev.pinfold.pins.records.AsText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -21,11 +23,11 @@ public record Job(
     Origin origin,
     long total,
     boolean exact,
-    Instant begun,
+    @AsText Instant begun,
     String restore,
     State state,
     Progress progress,
-    Instant updated,
+    @AsText Instant updated,
     String runner,
     @Nullable String reason) {
 
@@ -41,6 +43,12 @@ public record Job(
     DONE,
     STOPPED,
     FAILED;
+
+    /// Returns the name in stored records.
+    @JsonValue
+    String stored() {
+      return name();
+    }
 
     /// Its name on the wire.
     public String word() {

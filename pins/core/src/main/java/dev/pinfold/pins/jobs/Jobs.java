@@ -11,6 +11,7 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.background.Lease;
 import dev.pinfold.pins.background.StoreFailures;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.state.StateJson;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,14 @@ public final class Jobs implements AutoCloseable {
   /// The hash of a job's token. It has its own record, because release 1.0.0 rejects a job or an
   /// order with an unknown field.
   private record Authority(String token) {}
+
+  private static final RecordTable<Job> JOBS = RecordTable.of(RecordKind.JOBS, Job.class);
+  private static final RecordTable<Authority> AUTHORITIES =
+      RecordTable.of(RecordKind.JOB_ORDERS, Authority.class);
+
+  /// An order with an unknown field is rejected, because the field may narrow its selection.
+  private static final RecordTable<Order> ORDERS =
+      RecordTable.of(RecordKind.JOB_ORDERS, Order.class).withMapper(StateJson.MAPPER);
 
   private final Services services;
   private final Registry registry;
@@ -110,11 +120,11 @@ public final class Jobs implements AutoCloseable {
             null);
     synchronized (this) {
       makeRoom(origin.owner());
-      RecordKind.JOB_ORDERS.put(registry, id, StateJson.write(order));
+      ORDERS.put(registry, id, order);
       if (token != null) {
-        RecordKind.JOB_ORDERS.put(registry, id + TOKEN, StateJson.write(new Authority(token)));
+        AUTHORITIES.put(registry, id + TOKEN, new Authority(token));
       }
-      RecordKind.JOBS.put(registry, id, StateJson.write(job));
+      JOBS.put(registry, id, job);
     }
     task.wake();
     return job;
@@ -133,20 +143,18 @@ public final class Jobs implements AutoCloseable {
     }
     for (Job old : all.stream().filter(job -> !job.isRunning()).skip(ENDED_MAX).toList()) {
       removeOrder(old);
-      RecordKind.JOBS.remove(registry, old.id());
+      JOBS.remove(registry, old.id());
     }
   }
 
   private void removeOrder(Job job) {
-    RecordKind.JOB_ORDERS.remove(registry, job.id());
-    RecordKind.JOB_ORDERS.remove(registry, job.id() + TOKEN);
+    ORDERS.remove(registry, job.id());
+    AUTHORITIES.remove(registry, job.id() + TOKEN);
   }
 
   private boolean hasLostToken(Job job) {
-    byte[] stored = RecordKind.JOB_ORDERS.get(registry, job.id() + TOKEN);
-    return stored != null
-        && services.owners().tokens().holding(StateJson.read(stored, Authority.class).token())
-            == null;
+    Authority stored = AUTHORITIES.get(registry, job.id() + TOKEN);
+    return stored != null && services.owners().tokens().holding(stored.token()) == null;
   }
 
   private String restore() {
@@ -157,7 +165,7 @@ public final class Jobs implements AutoCloseable {
   /// Running jobs and the last that have ended, the newest first.
   public List<Job> all() {
     List<Job> all = new ArrayList<>();
-    RecordKind.JOBS.forEach(registry, (_, record) -> all.add(StateJson.read(record, Job.class)));
+    JOBS.forEach(registry, (_, job) -> all.add(job));
     return all.reversed();
   }
 
@@ -167,13 +175,9 @@ public final class Jobs implements AutoCloseable {
   }
 
   private Job update(Job job, UnaryOperator<Job> change) {
-    byte[] record =
-        RecordKind.JOBS.update(
-            registry,
-            job.id(),
-            old ->
-                old == null ? null : StateJson.write(change.apply(StateJson.read(old, Job.class))));
-    Job changed = record == null ? job : StateJson.read(record, Job.class);
+    Job changed =
+        Objects.requireNonNullElse(
+            JOBS.update(registry, job.id(), old -> old == null ? null : change.apply(old)), job);
     if (!changed.isRunning()) {
       removeOrder(job);
     }
@@ -215,13 +219,13 @@ public final class Jobs implements AutoCloseable {
       update(job, now -> now.ended(Job.State.STOPPED, reason, clock.instant()));
       return false;
     }
-    byte[] order = RecordKind.JOB_ORDERS.get(registry, job.id());
+    Order order = ORDERS.get(registry, job.id());
     if (order == null) {
       return fail(job, "the job's specification is missing from the store");
     }
     Job.Progress progress;
     try {
-      JobPage page = new JobPage(services, job, StateJson.read(order, Order.class));
+      JobPage page = new JobPage(services, job, order);
       progress = Actor.named("job:" + job.id()).call(page::run);
     } catch (ProblemException e) {
       if (StoreFailures.isRetryable(e.problem())) {

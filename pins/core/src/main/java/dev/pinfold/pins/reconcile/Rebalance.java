@@ -1,12 +1,10 @@
 package dev.pinfold.pins.reconcile;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /// The stored settings and progress of the last rebalance.
 ///
@@ -26,8 +24,9 @@ public record Rebalance(
     long movedBytes,
     long remainingBytes) {
 
-  private static final Rebalance NONE =
-      new Rebalance("", State.IDLE, "", 0, false, Instant.EPOCH, 0, 0, 0);
+  static final RecordTable<Rebalance> TABLE =
+      RecordTable.of(RecordKind.SERVER, Rebalance.class)
+          .withDefault(new Rebalance("", State.IDLE, "", 0, false, Instant.EPOCH, 0, 0, 0));
 
   /// The states. Their words are stored.
   public enum State {
@@ -76,37 +75,5 @@ public record Rebalance(
         movedPins + pins,
         movedBytes + bytes,
         remaining);
-  }
-
-  byte[] encode() {
-    return RecordJson.write(
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("run", run)
-            .put("state", state.word())
-            .put("reason", reason)
-            .put("bytes_per_second", bytesPerSecond)
-            .put("continuous", continuous)
-            .put("started", started.toEpochMilli())
-            .put("moved_pins", movedPins)
-            .put("moved_bytes", movedBytes)
-            .put("remaining_bytes", remainingBytes));
-  }
-
-  static Rebalance decode(byte @Nullable [] stored) {
-    if (stored == null) {
-      return NONE;
-    }
-    JsonNode json = RecordJson.read(stored);
-    return new Rebalance(
-        json.path("run").asText(),
-        State.valueOf(json.path("state").asText().toUpperCase(Locale.ROOT)),
-        json.path("reason").asText(),
-        json.path("bytes_per_second").asLong(),
-        json.path("continuous").asBoolean(),
-        Instant.ofEpochMilli(json.path("started").asLong()),
-        json.path("moved_pins").asLong(),
-        json.path("moved_bytes").asLong(),
-        json.path("remaining_bytes").asLong());
   }
 }

@@ -7,7 +7,6 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
-import dev.pinfold.pins.records.RecordKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -48,7 +47,7 @@ public final class Rebalancer {
   private final Interval ticks;
   private final Interval measurements;
 
-  private volatile Rebalance job = Rebalance.decode(null);
+  private volatile Rebalance job = Rebalance.TABLE.orDefault(null);
   private @Nullable RebalanceMoves moves;
   private @Nullable MoveFinder finder;
 
@@ -72,7 +71,7 @@ public final class Rebalancer {
 
   /// Reads the state of the last rebalance.
   public Rebalance status() {
-    return Rebalance.decode(RecordKind.SERVER.get(registry, ID));
+    return Rebalance.TABLE.getOrDefault(registry, ID);
   }
 
   /// Returns the state as of the last step, without reading the store.
@@ -109,9 +108,7 @@ public final class Rebalancer {
   }
 
   private Rebalance update(UnaryOperator<Rebalance> change) {
-    return Rebalance.decode(
-        RecordKind.SERVER.update(
-            registry, ID, old -> change.apply(Rebalance.decode(old)).encode()));
+    return Rebalance.TABLE.edit(registry, ID, change);
   }
 
   /// Computes the moves of a rebalance without starting any.

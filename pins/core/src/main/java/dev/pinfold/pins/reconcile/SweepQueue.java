@@ -1,11 +1,10 @@
 package dev.pinfold.pins.reconcile;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +16,12 @@ final class SweepQueue {
 
   private static final RecordTable<SweepRecord> SWEEPS =
       RecordTable.of(RecordKind.SWEEPS, SweepRecord.class);
+
+  /// A record that consists of one time.
+  record Time(@JsonValue Instant time) {}
+
+  private static final RecordTable<Time> REPEATS =
+      RecordTable.of(RecordKind.SWEEP_REPEATS, Time.class);
 
   private static final int SWEEPS_MAX = 20_000;
 
@@ -44,26 +49,20 @@ final class SweepQueue {
   /// Starts a sweep now, and restarts it once all servers know its cause. Until then, they can
   /// allocate pins behind its cursor by their outdated view of the peers.
   void beginTwice(SweepId id) {
-    RecordKind.SWEEP_REPEATS.put(registry, id.stored(), encode(fleet.now()));
+    REPEATS.put(registry, id.stored(), new Time(fleet.now()));
     begin(id);
   }
 
   /// Restarts the sweeps whose causes all servers have read by now.
   void repeatDue() {
-    RecordKind.SWEEP_REPEATS.forEach(
+    REPEATS.forEach(
         registry,
         (id, started) -> {
-          if (fleet.isKnownToAllServers(
-              Instant.ofEpochMilli(Long.parseLong(new String(started, StandardCharsets.UTF_8))))) {
+          if (fleet.isKnownToAllServers(started.time)) {
             begin(SweepId.parse(id));
-            RecordKind.SWEEP_REPEATS.update(
-                registry, id, stored -> Arrays.equals(stored, started) ? null : stored);
+            REPEATS.replaceIf(registry, id, started::equals, null);
           }
         });
-  }
-
-  static byte[] encode(Instant time) {
-    return Long.toString(time.toEpochMilli()).getBytes(StandardCharsets.UTF_8);
   }
 
   @Nullable SweepRecord get(SweepId id) {

@@ -5,11 +5,11 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.Marker;
 import dev.pinfold.pins.records.RecordKind;
-import java.nio.charset.StandardCharsets;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +23,11 @@ public final class SweepTriggers {
   private static final String RULES_VERSION = "2";
   private static final long REVISIT_SECONDS_MIN = Duration.ofMinutes(10).toSeconds();
   private static final long REVISIT_SECONDS_MAX = Duration.ofHours(6).toSeconds();
-  private static final byte[] MARK = "{}".getBytes(StandardCharsets.UTF_8);
+
+  private static final RecordTable<Marker> LOST = RecordTable.of(RecordKind.LOST, Marker.class);
+  private static final RecordTable<Marker> RULES = RecordTable.of(RecordKind.RULES, Marker.class);
+  private static final RecordTable<SweepQueue.Time> SWEPT =
+      RecordTable.of(RecordKind.SWEPT_CONFIRMATIONS, SweepQueue.Time.class);
 
   private final PinStore store;
   private final Registry registry;
@@ -67,7 +71,7 @@ public final class SweepTriggers {
 
   public void removed(String peer) {
     queue.beginTwice(new SweepId(SweepId.Reason.REMOVED, peer));
-    RecordKind.SWEPT_CONFIRMATIONS.remove(registry, peer);
+    SWEPT.remove(registry, peer);
     confirmed.remove(peer);
   }
 
@@ -129,14 +133,13 @@ public final class SweepTriggers {
   }
 
   private void checkLost(FleetState.Member peer, boolean isLost) {
-    boolean wasLost =
-        lost.computeIfAbsent(peer.id(), id -> RecordKind.LOST.get(registry, id) != null);
+    boolean wasLost = lost.computeIfAbsent(peer.id(), id -> LOST.get(registry, id) != null);
     if (isLost && !wasLost) {
       queue.beginTwice(new SweepId(SweepId.Reason.LOST, peer.id()));
-      RecordKind.LOST.put(registry, peer.id(), MARK);
+      LOST.put(registry, peer.id(), new Marker());
     } else if (!isLost && wasLost) {
       visitPeer(peer.id());
-      RecordKind.LOST.remove(registry, peer.id());
+      LOST.remove(registry, peer.id());
     }
     lost.put(peer.id(), isLost);
   }
@@ -150,12 +153,12 @@ public final class SweepTriggers {
         || !state.isLive(peer.id())) {
       return;
     }
-    byte[] mark = SweepQueue.encode(time);
-    if (!Arrays.equals(mark, RecordKind.SWEPT_CONFIRMATIONS.get(registry, peer.id()))) {
+    SweepQueue.Time mark = new SweepQueue.Time(time);
+    if (!mark.equals(SWEPT.get(registry, peer.id()))) {
       if (store.placementCounts(peer.id()).getOrDefault(PlacementStatus.PINNED, 0L) > 0) {
         queue.begin(SweepId.ofPeer(peer.id()));
       }
-      RecordKind.SWEPT_CONFIRMATIONS.put(registry, peer.id(), mark);
+      SWEPT.put(registry, peer.id(), mark);
     }
     confirmed.put(peer.id(), time);
   }
@@ -167,7 +170,7 @@ public final class SweepTriggers {
       queue.beginTwice(SweepId.RETURNED);
     }
     if (!current) {
-      if (RecordKind.RULES.get(registry, RULES_VERSION) == null) {
+      if (RULES.get(registry, RULES_VERSION) == null) {
         queue.begin(new SweepId(SweepId.Reason.RULES, ""));
         markRules();
       }
@@ -181,7 +184,7 @@ public final class SweepTriggers {
   /// restore.
   private boolean checkDirectPins() {
     String subject = SweepId.DIRECT.subject();
-    boolean swept = RecordKind.RULES.get(registry, subject) != null;
+    boolean swept = RULES.get(registry, subject) != null;
     boolean held = fleet.holdsUnpins();
     if (held && swept) {
       requireDirectSweep(registry);
@@ -194,7 +197,7 @@ public final class SweepTriggers {
 
   /// Makes a store sweep its direct pins once it no longer holds unpins.
   public static void requireDirectSweep(Registry registry) {
-    RecordKind.RULES.remove(registry, SweepId.DIRECT.subject());
+    RULES.remove(registry, SweepId.DIRECT.subject());
   }
 
   /// Revisits the pins that stay misplaced, at intervals that double. No event marks the end of a
@@ -222,7 +225,7 @@ public final class SweepTriggers {
 
   /// Records that no pin needs a sweep for the rules of this version.
   public void markRules() {
-    RecordKind.RULES.put(registry, RULES_VERSION, MARK);
-    RecordKind.RULES.put(registry, SweepId.DIRECT.subject(), MARK);
+    RULES.put(registry, RULES_VERSION, new Marker());
+    RULES.put(registry, SweepId.DIRECT.subject(), new Marker());
   }
 }

@@ -1,8 +1,9 @@
 package dev.pinfold.pins.records;
 
-import static dev.pinfold.pins.records.RecordMapper.JSON;
-
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
@@ -31,30 +32,42 @@ import org.jspecify.annotations.Nullable;
 public final class RecordTable<T> {
 
   private final RecordKind kind;
-  private final Class<T> type;
+  private final JavaType type;
+  private final JsonMapper mapper;
   private final @Nullable T absent;
 
-  private RecordTable(RecordKind kind, Class<T> type, @Nullable T absent) {
+  private RecordTable(RecordKind kind, JavaType type, JsonMapper mapper, @Nullable T absent) {
     this.kind = kind;
     this.type = type;
+    this.mapper = mapper;
     this.absent = absent;
   }
 
   public static <T> RecordTable<T> of(RecordKind kind, Class<T> type) {
-    return new RecordTable<>(kind, type, null);
+    return new RecordTable<>(kind, RecordMapper.JSON.constructType(type), RecordMapper.JSON, null);
+  }
+
+  /// Creates a table of a generic type.
+  public static <T> RecordTable<T> of(RecordKind kind, TypeReference<T> type) {
+    return new RecordTable<>(kind, RecordMapper.JSON.constructType(type), RecordMapper.JSON, null);
   }
 
   /// Returns a table with this default record, instead of the one that has only absent fields.
   public RecordTable<T> withDefault(T record) {
-    return new RecordTable<>(kind, type, record);
+    return new RecordTable<>(kind, type, mapper, record);
+  }
+
+  /// Returns a table whose records follow the rules of another stored format.
+  public RecordTable<T> withMapper(JsonMapper other) {
+    return new RecordTable<>(kind, type, other, absent);
   }
 
   public RecordKind kind() {
     return kind;
   }
 
-  public Class<T> type() {
-    return type;
+  public Class<?> type() {
+    return type.getRawClass();
   }
 
   public @Nullable T get(Registry registry, String id) {
@@ -89,24 +102,20 @@ public final class RecordTable<T> {
   /// Changes a record atomically, and keeps the fields that another release has added to it.
   ///
   /// @param change maps the record or null to the new one or null; it may run more than once
-  /// @return the last result of `change`
+  /// @return the new record as it is stored, or null
   public @Nullable T update(Registry registry, String id, UnaryOperator<@Nullable T> change) {
-    var result =
-        new Object() {
-          @Nullable T record;
-        };
-    registry.update(
-        kind.storedName(),
-        id,
-        stored -> {
-          T before = stored == null ? null : decode(stored);
-          // Most records have no unknown field, and need no merge.
-          boolean known = before == null || Arrays.equals(encode(before), stored);
-          T after = change.apply(before);
-          result.record = after;
-          return after == null ? null : encode(after, known ? null : stored);
-        });
-    return result.record;
+    byte[] written =
+        registry.update(
+            kind.storedName(),
+            id,
+            stored -> {
+              T before = stored == null ? null : decode(stored);
+              // Most records have no unknown field, and need no merge.
+              boolean known = before == null || Arrays.equals(encode(before), stored);
+              T after = change.apply(before);
+              return after == null ? null : encode(after, known ? null : stored);
+            });
+    return written == null ? null : decode(written);
   }
 
   /// Changes a record like [#update], with the [default][#withDefault] in place of null.
@@ -169,7 +178,7 @@ public final class RecordTable<T> {
 
   public T decode(byte[] json) {
     try {
-      return JSON.readValue(json, type);
+      return mapper.readValue(json, type);
     } catch (IOException e) {
       throw new ProblemException(
           Problem.of(
@@ -181,7 +190,7 @@ public final class RecordTable<T> {
 
   public byte[] encode(T record) {
     try {
-      return JSON.writeValueAsBytes(record);
+      return mapper.writeValueAsBytes(record);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -193,9 +202,9 @@ public final class RecordTable<T> {
       return encode(record);
     }
     try {
-      JsonNode changed = JSON.valueToTree(record);
-      keepUnknown(JSON.readTree(stored), JSON.valueToTree(decode(stored)), changed);
-      return JSON.writeValueAsBytes(changed);
+      JsonNode changed = mapper.valueToTree(record);
+      keepUnknown(mapper.readTree(stored), mapper.valueToTree(decode(stored)), changed);
+      return mapper.writeValueAsBytes(changed);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

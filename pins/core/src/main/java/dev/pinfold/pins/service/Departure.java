@@ -1,11 +1,7 @@
 package dev.pinfold.pins.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -15,27 +11,13 @@ import org.jspecify.annotations.Nullable;
 /// @param requests the number of requests when the removal started
 public record Departure(String owner, @Nullable String to, Instant begun, long requests) {
 
-  private static final JsonMapper JSON = new JsonMapper();
+  /// The stored form. The id is the owner's name.
+  record Stored(@Nullable String to, Instant begun, long requests) {
 
-  byte[] encode() {
-    ObjectNode json =
-        JSON.createObjectNode().put("begun", begun.toEpochMilli()).put("requests", requests);
-    if (to != null) {
-      json.put("to", to);
-    }
-    return json.toString().getBytes(StandardCharsets.UTF_8);
-  }
-
-  static Departure decode(String owner, byte[] record) {
-    try {
-      JsonNode json = JSON.readTree(record);
-      return new Departure(
-          owner,
-          json.path("to").textValue(),
-          Instant.ofEpochMilli(json.path("begun").asLong()),
-          json.path("requests").asLong());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    Departure of(String owner) {
+      return new Departure(owner, to, begun, requests);
     }
   }
+
+  static final RecordTable<Stored> TABLE = RecordTable.of(RecordKind.DEPARTURES, Stored.class);
 }

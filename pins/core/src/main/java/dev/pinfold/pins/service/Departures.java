@@ -18,7 +18,6 @@ import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.egress.OwnerGateways;
 import dev.pinfold.pins.records.RecordCache;
-import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
@@ -104,8 +103,8 @@ public final class Departures {
 
   /// How an owner goes; null if it stays.
   public @Nullable Departure find(String owner) {
-    byte[] record = RecordKind.DEPARTURES.get(registry, owner);
-    return record == null ? null : Departure.decode(owner, record);
+    Departure.Stored record = Departure.TABLE.get(registry, owner);
+    return record == null ? null : record.of(owner);
   }
 
   // ---- beginning
@@ -197,7 +196,8 @@ public final class Departures {
       }
     }
     Departure departure = new Departure(owner.name(), to, clock.instant(), requests);
-    RecordKind.DEPARTURES.put(registry, owner.name(), departure.encode());
+    Departure.TABLE.put(
+        registry, owner.name(), new Departure.Stored(to, departure.begun(), requests));
     owners.leave(owner.name());
     polls.expire();
     cleanups.forEach(cleanup -> cleanup.accept(owner));
@@ -205,8 +205,8 @@ public final class Departures {
   }
 
   private List<Departure> all() {
-    return RecordKind.DEPARTURES.list(registry, "", OWNERS_MAX).entrySet().stream()
-        .map(entry -> Departure.decode(entry.getKey(), entry.getValue()))
+    return Departure.TABLE.list(registry, "", OWNERS_MAX).entrySet().stream()
+        .map(entry -> entry.getValue().of(entry.getKey()))
         .toList();
   }
 
@@ -235,7 +235,7 @@ public final class Departures {
     String name = departure.owner();
     Owner owner = owners.find(name);
     if (owner == null) {
-      RecordKind.DEPARTURES.remove(registry, name);
+      Departure.TABLE.remove(registry, name);
       return false;
     }
     if (!owner.leaving()) {
@@ -267,7 +267,7 @@ public final class Departures {
     Owner heir = departure.to() == null ? null : owners.find(departure.to());
     classes.depart(owner.number(), heir == null ? null : heir.number());
     owners.remove(name);
-    RecordKind.DEPARTURES.remove(registry, name);
+    Departure.TABLE.remove(registry, name);
     return false;
   }
 

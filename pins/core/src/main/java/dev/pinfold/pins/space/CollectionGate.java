@@ -1,9 +1,9 @@
 package dev.pinfold.pins.space;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
+import dev.pinfold.pins.records.Marker;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -19,23 +19,24 @@ public record CollectionGate(Registry registry) {
   private static final String PAUSE_KEY = "gc-paused";
   private static final String UNCHECKED_KEY = "gc-unchecked ";
 
+  private record Pause(Instant at) {}
+
+  private static final RecordTable<Pause> PAUSE = RecordTable.of(RecordKind.SERVER, Pause.class);
+  private static final RecordTable<Marker> MARKS = RecordTable.of(RecordKind.SERVER, Marker.class);
+
   /// Pauses collection. A repeated call keeps the first time.
   public void pause(Instant now) {
-    byte[] record =
-        RecordJson.write(JsonNodeFactory.instance.objectNode().put("at", now.toEpochMilli()));
-    RecordKind.SERVER.update(registry, PAUSE_KEY, stored -> stored == null ? record : stored);
+    PAUSE.putIfAbsent(registry, PAUSE_KEY, new Pause(now));
   }
 
   public void resume() {
-    RecordKind.SERVER.remove(registry, PAUSE_KEY);
+    PAUSE.remove(registry, PAUSE_KEY);
   }
 
   /// Returns null unless collection is paused.
   public @Nullable Instant pausedSince() {
-    byte[] record = RecordKind.SERVER.get(registry, PAUSE_KEY);
-    return record == null
-        ? null
-        : Instant.ofEpochMilli(RecordJson.read(record).path("at").asLong());
+    Pause pause = PAUSE.get(registry, PAUSE_KEY);
+    return pause == null ? null : pause.at;
   }
 
   /// Records whether a peer's agent checks its daemon before it deletes blocks.
@@ -44,16 +45,15 @@ public record CollectionGate(Registry registry) {
       return;
     }
     if (checks) {
-      RecordKind.SERVER.remove(registry, UNCHECKED_KEY + peer);
+      MARKS.remove(registry, UNCHECKED_KEY + peer);
     } else {
-      RecordKind.SERVER.put(
-          registry, UNCHECKED_KEY + peer, RecordJson.write(JsonNodeFactory.instance.objectNode()));
+      MARKS.put(registry, UNCHECKED_KEY + peer, new Marker());
     }
   }
 
   /// Returns whether a peer's agent would delete blocks without a check.
   public boolean isUnchecked(String peer) {
-    return RecordKind.SERVER.get(registry, UNCHECKED_KEY + peer) != null;
+    return MARKS.get(registry, UNCHECKED_KEY + peer) != null;
   }
 
   /// Returns why a peer may not collect, or null if it may.

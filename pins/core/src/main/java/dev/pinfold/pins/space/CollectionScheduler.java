@@ -1,7 +1,5 @@
 package dev.pinfold.pins.space;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.pinfold.base.SteadyClock;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
@@ -9,8 +7,8 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.allocation.AwaitedPeers;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.hosts.PeerSpace;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,30 +67,23 @@ public final class CollectionScheduler {
       Instant at, String error, Duration rest, long baseline, long used, boolean provisional) {}
 
   private record Lease(String peer, Instant started, Instant renewed) {
+
     String id() {
       return PREFIX + started.toEpochMilli();
-    }
-
-    byte[] encode() {
-      return RecordJson.write(
-          JsonNodeFactory.instance
-              .objectNode()
-              .put("peer", peer)
-              .put("started", started.toEpochMilli())
-              .put("renewed", renewed.toEpochMilli()));
-    }
-
-    static @Nullable Lease decode(byte @Nullable [] record) {
-      if (record == null) {
-        return null;
-      }
-      JsonNode json = RecordJson.read(record);
-      return new Lease(json.path("peer").asText(), time(json, "started"), time(json, "renewed"));
     }
   }
 
   /// The monotonic time at which a peer acquired a lease, and the bytes that its daemon had pinned.
   private record Start(String lease, Duration elapsed, long protectedBytes) {}
+
+  private record Refusal(Instant at) {}
+
+  private static final RecordTable<Lease> LEASES =
+      RecordTable.of(RecordKind.FLEET_SPACE, Lease.class);
+  private static final RecordTable<Refusal> REFUSALS =
+      RecordTable.of(RecordKind.FLEET_SPACE, Refusal.class);
+  private static final RecordTable<Result> RESULTS =
+      RecordTable.of(RecordKind.PEER_COLLECTIONS, Result.class);
 
   private final PinStore store;
   private final Registry registry;
@@ -204,8 +195,8 @@ public final class CollectionScheduler {
   }
 
   private boolean isAnnounced(String peer, Duration within) {
-    byte[] record = RecordKind.FLEET_SPACE.get(registry, REFUSED + peer);
-    return record != null && age(time(RecordJson.read(record), "at")).compareTo(within) < 0;
+    Refusal refusal = REFUSALS.get(registry, REFUSED + peer);
+    return refusal != null && age(refusal.at).compareTo(within) < 0;
   }
 
   /// Announces this server's refusals to the servers that receive the peers' heartbeats.
@@ -214,10 +205,7 @@ public final class CollectionScheduler {
       if (watermark > 0
           && fleet.spaces().apply(peer).hasRejected()
           && !isAnnounced(peer, RENEW_AFTER)) {
-        RecordKind.FLEET_SPACE.put(
-            registry,
-            REFUSED + peer,
-            RecordJson.write(JsonNodeFactory.instance.objectNode().put("at", clock.millis())));
+        REFUSALS.put(registry, REFUSED + peer, new Refusal(clock.instant()));
       }
     }
   }
@@ -234,7 +222,8 @@ public final class CollectionScheduler {
     boolean isOvercounted = growth < -threshold;
     boolean hasGrown = space.usedBytes() - last.used() > threshold;
     if (isOvercounted && !hasGrown) {
-      store(
+      RESULTS.put(
+          registry,
           peer,
           new Result(
               last.at(), last.error(), last.rest(), excess(peer), last.used(), last.provisional()));
@@ -285,7 +274,7 @@ public final class CollectionScheduler {
 
   private void finish(Lease lease, String error) {
     String peer = lease.peer();
-    RecordKind.FLEET_SPACE.remove(registry, REFUSED + peer);
+    REFUSALS.remove(registry, REFUSED + peer);
     if (fleet.peers().get().contains(peer)) {
       long rest =
           Math.clamp(
@@ -294,7 +283,8 @@ public final class CollectionScheduler {
               DAY.toMillis());
       long before = baseline(peer);
       long after = error.isEmpty() ? remainder(lease) : before;
-      store(
+      RESULTS.put(
+          registry,
           peer,
           new Result(
               clock.instant(),
@@ -309,16 +299,12 @@ public final class CollectionScheduler {
 
   /// Replaces the lease unless another server has changed it, and returns the stored one.
   private @Nullable Lease replace(@Nullable Lease expected, @Nullable Lease next) {
-    byte[] record = next == null ? null : next.encode();
-    return Lease.decode(
-        RecordKind.FLEET_SPACE.update(
-            registry,
-            LEASE,
-            stored -> Objects.equals(Lease.decode(stored), expected) ? record : stored));
+    return LEASES.update(
+        registry, LEASE, stored -> Objects.equals(stored, expected) ? next : stored);
   }
 
   private @Nullable Lease lease() {
-    return Lease.decode(RecordKind.FLEET_SPACE.get(registry, LEASE));
+    return LEASES.get(registry, LEASE);
   }
 
   private boolean isExpired(Lease lease) {
@@ -349,41 +335,11 @@ public final class CollectionScheduler {
 
   /// Returns null if no scheduled collection has ended on the peer.
   public @Nullable Result last(String peer) {
-    byte[] record = RecordKind.PEER_COLLECTIONS.get(registry, peer);
-    if (record == null) {
-      return null;
-    }
-    JsonNode json = RecordJson.read(record);
-    return new Result(
-        time(json, "at"),
-        json.path("error").asText(),
-        Duration.ofMillis(json.path("rest").asLong()),
-        json.path("baseline").asLong(),
-        json.path("used").asLong(),
-        json.path("provisional").asBoolean());
-  }
-
-  private void store(String peer, Result result) {
-    RecordKind.PEER_COLLECTIONS.put(
-        registry,
-        peer,
-        RecordJson.write(
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("at", result.at().toEpochMilli())
-                .put("error", result.error())
-                .put("rest", result.rest().toMillis())
-                .put("baseline", result.baseline())
-                .put("used", result.used())
-                .put("provisional", result.provisional())));
+    return RESULTS.get(registry, peer);
   }
 
   /// The time may come from a clock that was ahead.
   private Duration age(Instant time) {
     return Duration.between(time, clock.instant()).abs();
-  }
-
-  private static Instant time(JsonNode json, String field) {
-    return Instant.ofEpochMilli(json.path(field).asLong());
   }
 }

@@ -1,13 +1,12 @@
 package dev.pinfold.pins.space;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -18,14 +17,20 @@ record GrowthHistory(Registry registry, Clock clock) {
   private static final int HOURS_KEPT = 7 * 24;
   private static final int SAMPLES_MIN = 3;
 
+  private record Sample(long hour, long bytes) {}
+
+  private record Samples(List<Sample> samples) {}
+
+  private static final RecordTable<Samples> TABLE =
+      RecordTable.of(RecordKind.FLEET_SPACE, Samples.class);
+
   /// Records a sample, unless this hour has one.
   void record(long usedBytes) {
     SortedMap<Long, Long> samples = samples();
     if (samples.putIfAbsent(hour(), usedBytes) == null) {
-      ObjectNode json = JsonNodeFactory.instance.objectNode();
-      ArrayNode list = json.putArray("samples");
-      samples.forEach((hour, bytes) -> list.addObject().put("hour", hour).put("bytes", bytes));
-      RecordKind.FLEET_SPACE.put(registry, ID, RecordJson.write(json));
+      List<Sample> list = new ArrayList<>();
+      samples.forEach((hour, bytes) -> list.add(new Sample(hour, bytes)));
+      TABLE.put(registry, ID, new Samples(list));
     }
   }
 
@@ -57,12 +62,7 @@ record GrowthHistory(Registry registry, Clock clock) {
 
   private SortedMap<Long, Long> samples() {
     SortedMap<Long, Long> samples = new TreeMap<>();
-    byte[] record = RecordKind.FLEET_SPACE.get(registry, ID);
-    if (record != null) {
-      RecordJson.read(record)
-          .path("samples")
-          .forEach(each -> samples.put(each.path("hour").asLong(), each.path("bytes").asLong()));
-    }
+    TABLE.getOrDefault(registry, ID).samples.forEach(each -> samples.put(each.hour, each.bytes));
     long now = hour();
     return new TreeMap<>(samples.subMap(now - HOURS_KEPT, now + 1));
   }

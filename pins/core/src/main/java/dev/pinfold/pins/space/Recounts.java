@@ -1,8 +1,5 @@
 package dev.pinfold.pins.space;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
@@ -11,8 +8,8 @@ import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.background.Listing;
 import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.hosts.PeerSpace;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.usage.PeerBytes;
 import java.time.Clock;
 import java.time.Duration;
@@ -53,6 +50,20 @@ final class Recounts {
     }
   }
 
+  /// The time of the last write by an older version.
+  private record Uncounted(long at) {}
+
+  /// The result of a peer's last recount.
+  ///
+  /// @param uncounted the last write by an older version that it includes
+  /// @param exact false if the peer's pins changed meanwhile
+  private record Recount(long at, long uncounted, @Nullable Boolean exact, List<Long> correction) {}
+
+  private static final RecordTable<Uncounted> MARK =
+      RecordTable.of(RecordKind.FLEET_SPACE, Uncounted.class);
+  private static final RecordTable<Recount> RECOUNTS =
+      RecordTable.of(RecordKind.PEER_RECOUNTS, Recount.class);
+
   private final PinStore store;
   private final Registry registry;
   private final Function<String, PeerSpace> spaces;
@@ -76,45 +87,39 @@ final class Recounts {
   ///
   /// @param olderWrite the last write of an older version that this server has seen
   void check(List<String> peers, Instant olderWrite) {
-    byte[] mark = RecordKind.FLEET_SPACE.get(registry, UNCOUNTED);
-    uncounted = mark == null ? 0 : RecordJson.read(mark).path("at").asLong();
+    uncounted = MARK.getOrDefault(registry, UNCOUNTED).at;
     if (olderWrite.toEpochMilli() > uncounted) {
       uncounted = olderWrite.toEpochMilli();
-      RecordKind.FLEET_SPACE.put(
-          registry,
-          UNCOUNTED,
-          RecordJson.write(JsonNodeFactory.instance.objectNode().put("at", uncounted)));
+      MARK.put(registry, UNCOUNTED, new Uncounted(uncounted));
     }
-    Map<String, JsonNode> records = new HashMap<>();
-    RecordKind.PEER_RECOUNTS.forEach(
-        registry, (peer, json) -> records.put(peer, RecordJson.read(json)));
+    Map<String, Recount> records = new HashMap<>();
+    RECOUNTS.forEach(registry, records::put);
     suspects.keySet().retainAll(Set.copyOf(peers));
     due.clear();
     for (String peer : peers) {
-      if (needsRecount(peer, records.getOrDefault(peer, JsonNodeFactory.instance.missingNode()))) {
+      if (needsRecount(peer, RECOUNTS.orDefault(records.get(peer)))) {
         due.add(peer);
       }
     }
   }
 
-  private boolean needsRecount(String peer, JsonNode record) {
+  private boolean needsRecount(String peer, Recount record) {
     PeerBytes correction =
-        new PeerBytes(
-            record.path("correction").valueStream().mapToLong(JsonNode::asLong).toArray());
+        new PeerBytes(record.correction.stream().mapToLong(Long::longValue).toArray());
     PeerSpace space = spaces.apply(peer);
     space.correct(correction);
     PeerBytes stored = space.refresh(store, peer);
-    if (record.path("uncounted").asLong() < uncounted) {
+    if (record.uncounted < uncounted) {
       return true;
     }
     long replicas = store.placementCounts(peer).getOrDefault(PlacementStatus.PINNED, 0L);
-    if (record.path("exact").asBoolean(true) && stored.plus(correction).replicas() == replicas) {
+    if (!Boolean.FALSE.equals(record.exact) && stored.plus(correction).replicas() == replicas) {
       suspects.remove(peer);
       return false;
     }
     // The two counters are not read atomically, so only those of an idle peer are comparable.
     return stored.equals(suspects.put(peer, stored))
-        && Math.abs(clock.millis() - record.path("at").asLong()) > REPEAT_AFTER.toMillis();
+        && Math.abs(clock.millis() - record.at) > REPEAT_AFTER.toMillis();
   }
 
   void cancel() {
@@ -147,14 +152,14 @@ final class Recounts {
     PeerSpace space = spaces.apply(done.peer);
     PeerBytes stored = space.refresh(store, done.peer);
     PeerBytes correction = found.minus(stored);
-    ObjectNode record =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("at", clock.millis())
-            .put("uncounted", done.uncounted)
-            .put("exact", stored.equals(done.before));
-    Arrays.stream(correction.values()).forEach(record.putArray("correction")::add);
-    RecordKind.PEER_RECOUNTS.put(registry, done.peer, RecordJson.write(record));
+    RECOUNTS.put(
+        registry,
+        done.peer,
+        new Recount(
+            clock.millis(),
+            done.uncounted,
+            stored.equals(done.before),
+            Arrays.stream(correction.values()).boxed().toList()));
     space.correct(correction);
     due.remove(done.peer);
   }

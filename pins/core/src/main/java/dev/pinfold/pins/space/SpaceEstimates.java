@@ -1,7 +1,5 @@
 package dev.pinfold.pins.space;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.base.Problem;
@@ -17,19 +15,19 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.background.StoreFailures;
 import dev.pinfold.pins.hosts.PeerSpace;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.UnaryOperator;
 
 /// Finds room for pins that share blocks with a peer's content.
 ///
@@ -51,14 +49,20 @@ public final class SpaceEstimates {
 
   private static final int REMEMBERED_MAX = 100_000;
 
-  /// Maps each CID to the peer's [Load#mark] at its last result, or to an empty string.
-  private static final String PINS = "pins";
+  /// The open questions for a peer.
+  ///
+  /// @param pins maps each CID to the peer's [Load#mark] at its last result, or to an empty string
+  /// @param overflowed whether pins were dropped because the record was full
+  /// @param useful whether a pin has fitted
+  private record Open(Map<String, String> pins, boolean overflowed, boolean useful) {
 
-  /// Set if pins were dropped because the record was full.
-  private static final String OVERFLOWED = "overflowed";
+    boolean has(Cid cid) {
+      return pins.containsKey(cid.toString());
+    }
+  }
 
-  /// Set once a pin has fitted.
-  private static final String USEFUL = "useful";
+  private static final RecordTable<Open> TABLE =
+      RecordTable.of(RecordKind.PEER_ESTIMATES, Open.class);
 
   /// A question for an agent.
   ///
@@ -129,25 +133,21 @@ public final class SpaceEstimates {
   }
 
   private void store(String peer, PeerSpace space, List<Cid> cids, boolean overflowed) {
-    JsonNode stored =
+    Open stored =
         update(
             peer,
-            json -> {
-              ObjectNode pins = json.withObjectProperty(PINS);
+            old -> {
+              boolean full = overflowed;
               for (Cid cid : cids) {
-                if (pins.size() < PeerSpace.UNESTIMATED_MAX || pins.has(cid.toString())) {
-                  pins.put(cid.toString(), "");
+                if (old.pins.size() < PeerSpace.UNESTIMATED_MAX || old.has(cid)) {
+                  old.pins.put(cid.toString(), "");
                 } else {
-                  json.put(OVERFLOWED, true);
+                  full = true;
                 }
               }
-              if (overflowed) {
-                json.put(OVERFLOWED, true);
-              }
+              return new Open(old.pins, old.overflowed || full, old.useful);
             });
-    cids.stream()
-        .filter(cid -> stored.path(PINS).has(cid.toString()))
-        .forEach(cid -> remember(peer, cid, space));
+    cids.stream().filter(stored::has).forEach(cid -> remember(peer, cid, space));
   }
 
   private void remember(String peer, Cid cid, PeerSpace space) {
@@ -166,25 +166,24 @@ public final class SpaceEstimates {
 
   /// Returns whether a peer has an open question about a pin.
   public boolean isAsked(String peer, Cid cid) {
-    return read(peer).path(PINS).has(cid.toString());
+    return read(peer).has(cid);
   }
 
   /// Allocates the pins that fit according to an agent's results, and returns its next questions.
   ///
   /// @param results the absent bytes of each pin; negative if the agent could not read it
   public List<Question> heartbeat(String peer, Map<Cid, Long> results) {
-    JsonNode record = read(peer);
-    if (record.isEmpty()) {
+    Open record = read(peer);
+    if (record.pins.isEmpty()) {
       return List.of();
     }
     PeerSpace space = fleet.spaces().apply(peer);
-    List<Cid> answered =
-        results.keySet().stream().filter(cid -> isOpen(record, cid)).limit(BATCH_MAX).toList();
-    JsonNode open = answered.isEmpty() ? record : apply(peer, space, answered, results);
+    List<Cid> answered = results.keySet().stream().filter(record::has).limit(BATCH_MAX).toList();
+    Open open = answered.isEmpty() ? record : apply(peer, space, answered, results);
     Load load = Load.of(space);
     List<Cid> next =
-        open.path(PINS).properties().stream()
-            .filter(pin -> !pin.getValue().asText().equals(load.mark()))
+        open.pins.entrySet().stream()
+            .filter(pin -> !pin.getValue().equals(load.mark()))
             .limit(BATCH_MAX)
             .map(pin -> Cid.parse(pin.getKey()))
             .toList();
@@ -199,14 +198,13 @@ public final class SpaceEstimates {
     if (!obsolete.isEmpty()) {
       update(
           peer,
-          json -> obsolete.forEach(cid -> json.withObjectProperty(PINS).remove(cid.toString())));
+          old -> {
+            obsolete.forEach(cid -> old.pins.remove(cid.toString()));
+            return old;
+          });
     }
     pinnedAtStart.put(peer, load.pinned());
     return questions;
-  }
-
-  private static boolean isOpen(JsonNode record, Cid cid) {
-    return record.path(PINS).has(cid.toString());
   }
 
   private boolean hasLiveHolder(Pin pin) {
@@ -218,7 +216,7 @@ public final class SpaceEstimates {
   }
 
   /// Returns the record afterwards.
-  private JsonNode apply(String peer, PeerSpace space, List<Cid> cids, Map<Cid, Long> results) {
+  private Open apply(String peer, PeerSpace space, List<Cid> cids, Map<Cid, Long> results) {
     Load load = Load.of(space);
     // The result does not include the blocks that arrived after the agent had looked for them.
     long arrived =
@@ -244,13 +242,10 @@ public final class SpaceEstimates {
     String mark = load.pending() > 0 ? load.mark() : "";
     return update(
         peer,
-        json -> {
-          ObjectNode pins = json.withObjectProperty(PINS);
-          cids.forEach(cid -> pins.remove(cid.toString()));
-          waiting.forEach(cid -> pins.put(cid.toString(), mark));
-          if (!fitting.isEmpty()) {
-            json.put(USEFUL, true);
-          }
+        old -> {
+          cids.forEach(cid -> old.pins.remove(cid.toString()));
+          waiting.forEach(cid -> old.pins.put(cid.toString(), mark));
+          return new Open(old.pins, old.overflowed, old.useful || !fitting.isEmpty());
         });
   }
 
@@ -268,28 +263,29 @@ public final class SpaceEstimates {
     }
   }
 
-  private JsonNode read(String peer) {
-    return RecordJson.readOrEmpty(RecordKind.PEER_ESTIMATES.get(registry, peer));
+  private Open read(String peer) {
+    return TABLE.getOrDefault(registry, peer);
   }
 
   /// Changes a record, and removes it after its last pin. The pins that it had to drop are then
   /// searched again, as long as that finds room for some.
-  private JsonNode update(String peer, Consumer<ObjectNode> change) {
+  private Open update(String peer, UnaryOperator<Open> change) {
     boolean[] searchAgain = {false};
-    byte @Nullable [] stored =
-        RecordKind.PEER_ESTIMATES.update(
+    Open stored =
+        TABLE.update(
             registry,
             peer,
             old -> {
-              ObjectNode json = RecordJson.readOrEmpty(old);
-              change.accept(json);
-              boolean done = json.path(PINS).isEmpty();
-              searchAgain[0] = done && json.has(OVERFLOWED) && json.has(USEFUL);
-              return done ? null : RecordJson.write(json);
+              Open before = TABLE.orDefault(old);
+              Open after =
+                  change.apply(
+                      new Open(new LinkedHashMap<>(before.pins), before.overflowed, before.useful));
+              searchAgain[0] = after.pins.isEmpty() && after.overflowed && after.useful;
+              return after.pins.isEmpty() ? null : after;
             });
     if (searchAgain[0]) {
       visitAll.run();
     }
-    return RecordJson.readOrEmpty(stored);
+    return TABLE.orDefault(stored);
   }
 }

@@ -25,11 +25,12 @@ import java.time.Instant;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Serializes [state lines][StateLine] and jobs as JSON. The field names are the names of the
+/// Serializes [state lines][StateLine] and the orders of jobs as JSON. The field names are the
+/// names of the
 /// record components, so renaming a component changes the stored format.
 public final class StateJson {
 
-  static final JsonMapper MAPPER = mapper();
+  public static final JsonMapper MAPPER = mapper();
 
   /// A placement with its evidence as an [EvidenceNote].
   private record StoredPlacement(
@@ -72,7 +73,7 @@ public final class StateJson {
 
   private StateJson() {}
 
-  public static byte[] write(Record record) {
+  public static byte[] write(Object record) {
     try {
       return MAPPER.writeValueAsBytes(record);
     } catch (IOException e) {
@@ -80,7 +81,7 @@ public final class StateJson {
     }
   }
 
-  public static <T extends Record> T read(byte[] json, Class<T> type) {
+  public static <T> T read(byte[] json, Class<T> type) {
     try {
       return MAPPER.readValue(json, type);
     } catch (IOException e) {

@@ -1,20 +1,17 @@
 package dev.pinfold.pins.tiers;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.ConcurrentWrites;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RecordTable;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
-import org.jspecify.annotations.Nullable;
 
 /// The pins whose tier must be reviewed, by time. An entry's id is `SECONDS CID`. Entries are only
 /// reminders, so an outdated or duplicate one costs a lookup and changes nothing.
@@ -29,11 +26,26 @@ record DueIndex(Registry registry) {
   private static final String HEAD = "head";
   private static final String NEVER = "999999999999";
 
+  /// @param id repeats the id of the record, for the index that release 1.0.0 has created
   record Entry(String id) {
     Cid cid() {
       return Cid.parse(id.substring(NEVER.length() + 1));
     }
   }
+
+  /// @param after the lower bound
+  /// @param writes the number of changes
+  private record Head(String after, long writes) {
+
+    Head moved(String bound) {
+      return new Head(bound, writes + 1);
+    }
+  }
+
+  private static final RecordTable<Entry> ENTRIES =
+      RecordTable.of(RecordKind.TIER_DUE, Entry.class);
+  private static final RecordTable<Head> HEADS =
+      RecordTable.of(RecordKind.TIER_PROGRESS, Head.class).withDefault(new Head(NEVER, 0));
 
   private static String prefix(Instant time) {
     return String.format(Locale.ROOT, "%012d", time.getEpochSecond());
@@ -41,16 +53,6 @@ record DueIndex(Registry registry) {
 
   private static Instant timeOf(String id) {
     return Instant.ofEpochSecond(Long.parseLong(id, 0, NEVER.length(), 10));
-  }
-
-  private static String bound(byte @Nullable [] head) {
-    return RecordJson.readOrEmpty(head).path("after").asText(NEVER);
-  }
-
-  private static byte[] moved(byte @Nullable [] head, String bound) {
-    ObjectNode node = RecordJson.readOrEmpty(head);
-    return RecordJson.write(
-        node.put("after", bound).put("writes", node.path("writes").asLong() + 1));
   }
 
   void add(Map<Cid, Instant> times) {
@@ -61,31 +63,28 @@ record DueIndex(Registry registry) {
     times.forEach((cid, time) -> writes.add(() -> putIfAbsent(prefix(time) + " " + cid)));
     ConcurrentWrites.runAll(writes);
     String first = prefix(Collections.min(times.values()));
-    RecordKind.TIER_PROGRESS.update(
-        registry, HEAD, head -> moved(head, Collections.min(List.of(first, bound(head)))));
+    HEADS.edit(registry, HEAD, head -> head.moved(Collections.min(List.of(first, head.after))));
   }
 
   private void putIfAbsent(String id) {
-    if (RecordKind.TIER_DUE.get(registry, id) == null) {
-      RecordKind.TIER_DUE.put(
-          registry, id, RecordJson.write(RecordJson.readOrEmpty(null).put("id", id)));
+    if (!ENTRIES.contains(registry, id)) {
+      ENTRIES.put(registry, id, new Entry(id));
     }
   }
 
   /// Returns a time before which no entry is due.
   Instant earliest() {
-    return timeOf(bound(RecordKind.TIER_PROGRESS.get(registry, HEAD)));
+    return timeOf(HEADS.getOrDefault(registry, HEAD).after);
   }
 
   /// Returns the first entries that are due. They stay until they are [removed][#remove].
   List<Entry> due(Instant now, int max) {
-    byte[] head = RecordKind.TIER_PROGRESS.get(registry, HEAD);
-    SortedMap<String, byte[]> page = RecordKind.TIER_DUE.list(registry, bound(head), max);
+    Head head = HEADS.getOrDefault(registry, HEAD);
+    SortedMap<String, Entry> page = ENTRIES.list(registry, head.after, max);
     String raised =
         page.isEmpty() ? NEVER : page.firstKey().substring(0, page.firstKey().length() - 1);
-    if (!raised.equals(bound(head))) {
-      RecordKind.TIER_PROGRESS.update(
-          registry, HEAD, stored -> Arrays.equals(stored, head) ? moved(head, raised) : stored);
+    if (!raised.equals(head.after)) {
+      HEADS.edit(registry, HEAD, stored -> stored.equals(head) ? head.moved(raised) : stored);
     }
     return page.keySet().stream()
         .takeWhile(id -> !timeOf(id).isAfter(now))
@@ -96,7 +95,7 @@ record DueIndex(Registry registry) {
   void remove(List<Entry> entries) {
     ConcurrentWrites.runAll(
         entries.stream()
-            .<Runnable>map(entry -> () -> RecordKind.TIER_DUE.remove(registry, entry.id()))
+            .<Runnable>map(entry -> () -> ENTRIES.remove(registry, entry.id()))
             .toList());
   }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
@@ -17,13 +18,13 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.hosts.PeerSpace;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.space.CollectionGate;
 import dev.pinfold.pins.space.CollectionScheduler;
 import dev.pinfold.pins.space.FleetSpace;
 import dev.pinfold.pins.space.ProtectedPins;
 import dev.pinfold.pins.space.SpaceAlerts;
+import dev.pinfold.pins.state.StateJson;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -278,7 +279,9 @@ class FleetSpaceTest {
       RecordKind.PEERS.update(
           stage.registry,
           "a",
-          json -> RecordJson.write(RecordJson.read(Objects.requireNonNull(json)).without("disk")));
+          json ->
+              StateJson.write(
+                  StateJson.read(Objects.requireNonNull(json), ObjectNode.class).without("disk")));
       stage = stage.reopen();
       settle();
       assertEquals(300, space("a").allocatedBytes());

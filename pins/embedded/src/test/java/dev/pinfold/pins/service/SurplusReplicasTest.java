@@ -18,8 +18,8 @@ import dev.pinfold.pins.Findings;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.hosts.HostReport;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.state.StateJson;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -286,10 +286,10 @@ class SurplusReplicasTest {
 
   @Test
   void start_recordOfAnOutdatedAgent_confirmsNoReplica() {
-    ObjectNode record = RecordJson.read(RecordKind.PEERS.get(stage.registry, "a"));
+    ObjectNode record = StateJson.read(RecordKind.PEERS.get(stage.registry, "a"), ObjectNode.class);
     record.withObjectProperty("host").put("generation", -1);
     assertTrue(record.path("host").has("confirmed"));
-    RecordKind.PEERS.put(stage.registry, "a", RecordJson.write(record));
+    RecordKind.PEERS.put(stage.registry, "a", StateJson.write(record));
 
     stage = stage.reopen();
 

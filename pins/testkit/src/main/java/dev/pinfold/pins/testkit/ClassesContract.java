@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.Cid;
@@ -27,7 +28,6 @@ import dev.pinfold.pins.names.NamePath;
 import dev.pinfold.pins.names.TrackedName;
 import dev.pinfold.pins.names.TrackedName.Settings;
 import dev.pinfold.pins.names.Versions;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.Housekeeping;
 import dev.pinfold.pins.service.Owner;
@@ -39,6 +39,7 @@ import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.UsageLedger;
 import dev.pinfold.pins.service.Wish;
+import dev.pinfold.pins.state.StateJson;
 import dev.pinfold.pins.tracking.NameScheduler;
 import dev.pinfold.pins.tracking.TrackedNames;
 import dev.pinfold.pins.tracking.TrackingLimits;
@@ -377,7 +378,9 @@ abstract class ClassesContract extends ContractSection {
     RecordKind.PEERS.update(
         registry,
         "eu1",
-        json -> RecordJson.write(RecordJson.read(Objects.requireNonNull(json)).without("disk")));
+        json ->
+            StateJson.write(
+                StateJson.read(Objects.requireNonNull(json), ObjectNode.class).without("disk")));
     startServer();
     run();
     assertHolders(A, "us1");

@@ -4,14 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.hosts.PeerMode;
 import dev.pinfold.pins.reconcile.ModeChanges.DrainState;
 import dev.pinfold.pins.reconcile.Obstacle;
 import dev.pinfold.pins.reconcile.Rebalance;
-import dev.pinfold.pins.records.RecordJson;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.state.StateJson;
 import dev.pinfold.pins.usage.PeerBytes;
 import java.util.Arrays;
 import java.util.List;
@@ -84,7 +85,9 @@ abstract class RepairsContract extends FleetSection {
     RecordKind.PEERS.update(
         registry,
         "a",
-        json -> RecordJson.write(RecordJson.read(Objects.requireNonNull(json)).without("disk")));
+        json ->
+            StateJson.write(
+                StateJson.read(Objects.requireNonNull(json), ObjectNode.class).without("disk")));
     assertEquals(bytes, allocatedOnNewServer("a"));
     assertEquals(bytes, allocatedOnNewServer("a"));
   }
