@@ -1,8 +1,8 @@
 package dev.pinfold.replication;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.base.Threads;
 import dev.pinfold.replication.link.Dialer;
 import dev.pinfold.replication.link.Link;
 import dev.pinfold.replication.link.Topic;
@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -66,15 +65,16 @@ final class PeerPoller implements AutoCloseable {
           0);
 
   private final Dialer dialer;
-  private final Duration every;
   private final Function<String, Link> call;
   private final Supplier<Set<String>> addresses;
   private final Consumer<Report> returned;
   private final BooleanSupplier relaxed;
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
   private final Set<String> asking = ConcurrentHashMap.newKeySet();
-  private final Thread thread =
-      Thread.ofVirtual().name("member-survey").unstarted(Threads.restarting(this::run));
+  private final PeriodicTask task;
+
+  /// Accessed only by the task.
+  private long round;
 
   /// @param call opens a [Topic#REPORT] link to an address
   /// @param returned is called when a member responds again after several timeouts
@@ -87,28 +87,26 @@ final class PeerPoller implements AutoCloseable {
       Consumer<Report> returned,
       BooleanSupplier relaxed) {
     this.dialer = dialer;
-    this.every = election.compareTo(EVERY_MAX) < 0 ? election : EVERY_MAX;
+    Duration every = election.compareTo(EVERY_MAX) < 0 ? election : EVERY_MAX;
     this.call = call;
     this.addresses = addresses;
     this.returned = returned;
     this.relaxed = relaxed;
+    this.task = PeriodicTask.every("member-polls", every, this::run).on(Thread.ofVirtual());
   }
 
   void start() {
-    thread.start();
+    task.start();
   }
 
   private void run() {
-    for (long round = 0; !Thread.currentThread().isInterrupted(); round++) {
-      boolean all = round % RELAXED_ROUNDS == 0 || !relaxed.getAsBoolean();
-      Set<String> wanted = addresses.get();
-      heard.keySet().retainAll(wanted);
-      for (String address : wanted) {
-        if ((all || !isInGroup(address)) && asking.add(address)) {
-          Thread.startVirtualThread(() -> ask(address));
-        }
+    boolean all = round++ % RELAXED_ROUNDS == 0 || !relaxed.getAsBoolean();
+    Set<String> wanted = addresses.get();
+    heard.keySet().retainAll(wanted);
+    for (String address : wanted) {
+      if ((all || !isInGroup(address)) && asking.add(address)) {
+        Thread.startVirtualThread(() -> ask(address));
       }
-      LockSupport.parkNanos(every.toNanos());
     }
   }
 
@@ -203,6 +201,6 @@ final class PeerPoller implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.interrupt();
+    task.cancel();
   }
 }

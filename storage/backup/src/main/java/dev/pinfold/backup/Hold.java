@@ -1,5 +1,6 @@
 package dev.pinfold.backup;
 
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.ProblemException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -7,8 +8,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// A marker in the archive that blocks pruning. It protects a running restore, and the chunks of a
@@ -26,7 +25,7 @@ final class Hold implements AutoCloseable {
   private final InstantSource clock;
   private final long id = new SecureRandom().nextLong();
   private final List<String> names = new ArrayList<>();
-  private final CountDownLatch closed = new CountDownLatch(1);
+  private final PeriodicTask renewal;
   private long renewed;
 
   Hold(Archive archive, InstantSource clock) {
@@ -37,25 +36,16 @@ final class Hold implements AutoCloseable {
   Hold(Archive archive, InstantSource clock, Duration interval) {
     this.archive = archive;
     this.clock = clock;
+    this.renewal = PeriodicTask.every("backup-hold", interval, this::keep).on(Thread.ofVirtual());
     keep();
-    Thread.ofVirtual().name("backup-hold").start(() -> keepUntilClosed(interval));
-  }
-
-  private void keepUntilClosed(Duration interval) {
-    try {
-      while (!closed.await(interval.toMillis(), TimeUnit.MILLISECONDS)) {
-        keep();
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    renewal.startAfter(interval);
   }
 
   /// Renews the hold if a third of its lifetime has passed. If the target is read-only or full, the
   /// caller continues without a hold, and objects pruned in the meantime are reported as missing.
   private synchronized void keep() {
     long now = clock.millis();
-    if (closed.getCount() > 0 && Math.abs(now - renewed) > LENGTH / 3) {
+    if (!renewal.isStopped() && Math.abs(now - renewed) > LENGTH / 3) {
       renewed = now;
       String name = Names.of(FOLDER, now + LENGTH, id);
       try {
@@ -84,7 +74,7 @@ final class Hold implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    closed.countDown();
+    renewal.stop();
     boolean interrupted = Thread.interrupted();
     try {
       archive.delete(names);

@@ -1,9 +1,9 @@
 package dev.pinfold.http.limit;
 
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.base.Threads;
 import dev.pinfold.http.transport.Transport;
 import java.time.Duration;
 import java.util.Map;
@@ -11,7 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +34,7 @@ public final class TimeLimit implements AutoCloseable {
 
   static {
     TIMER.setRemoveOnCancelPolicy(true);
-    Thread.ofPlatform()
-        .daemon()
-        .name("request-disconnects")
-        .start(Threads.restarting(TimeLimit::pollClients));
+    PeriodicTask.every("request-disconnects", POLL, () -> WATCHED.forEach(TimeLimit::poll)).start();
   }
 
   private final Thread thread = Thread.currentThread();
@@ -81,13 +77,6 @@ public final class TimeLimit implements AutoCloseable {
   /// Also stops the request if its client disconnects.
   public void watch(BooleanSupplier clientGone) {
     WATCHED.put(this, clientGone);
-  }
-
-  private static void pollClients() {
-    while (true) {
-      LockSupport.parkNanos(POLL.toNanos());
-      WATCHED.forEach(TimeLimit::poll);
-    }
   }
 
   /// Skips the first poll, so that short requests cost no system call.

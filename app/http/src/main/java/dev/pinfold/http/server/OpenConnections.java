@@ -1,13 +1,13 @@
 package dev.pinfold.http.server;
 
+import dev.pinfold.base.Interval;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Seldom;
-import dev.pinfold.base.Threads;
 import java.nio.channels.SelectableChannel;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.SelectorManager;
@@ -41,8 +41,9 @@ final class OpenConnections implements SelectorManager.AcceptListener {
   private final int max;
   private final Duration headTimeout;
   private final Consumer<Boolean> accepting;
-  private final Thread watcher;
-  private final Semaphore crowded = new Semaphore(0);
+  private final PeriodicTask watcher;
+  private final Duration headsEvery;
+  private final Interval headChecks;
   private final Seldom seldom = new Seldom();
 
   /* Guarded by this. */
@@ -56,10 +57,10 @@ final class OpenConnections implements SelectorManager.AcceptListener {
     this.max = max;
     this.headTimeout = headTimeout;
     this.accepting = accepting;
+    this.headsEvery = headTimeout.dividedBy(4).plusMillis(1);
+    this.headChecks = new Interval(Clock.systemUTC(), headsEvery);
     this.watcher =
-        Thread.ofVirtual()
-            .name(listener + "-connections")
-            .unstarted(Threads.restarting(this::watch));
+        new PeriodicTask(listener + "-connections", this::watch, LOOK).on(Thread.ofVirtual());
   }
 
   void start() {
@@ -67,7 +68,7 @@ final class OpenConnections implements SelectorManager.AcceptListener {
   }
 
   void stop() {
-    watcher.interrupt();
+    watcher.cancel();
   }
 
   void add(Tracked connection) {
@@ -87,7 +88,7 @@ final class OpenConnections implements SelectorManager.AcceptListener {
     if (count > max && !full) {
       full = true;
       accepting.accept(false);
-      crowded.release();
+      watcher.wake();
     }
   }
 
@@ -115,24 +116,14 @@ final class OpenConnections implements SelectorManager.AcceptListener {
 
   // ---- eviction
 
-  private void watch() {
-    Duration pause = headTimeout.dividedBy(4).plusMillis(1);
-    long lookedNanos = System.nanoTime();
-    try {
-      while (true) {
-        boolean _ = crowded.tryAcquire((isFull() ? LOOK : pause).toNanos(), TimeUnit.NANOSECONDS);
-        if (isFull()) {
-          makeRoom();
-        }
-        if (System.nanoTime() - lookedNanos >= pause.toNanos()) {
-          lookedNanos = System.nanoTime();
-          closeLateHeads();
-        }
-      }
-    } catch (InterruptedException e) {
-      // The listener is stopping.
-      Thread.currentThread().interrupt();
+  private Duration watch() {
+    if (isFull()) {
+      makeRoom();
     }
+    if (headChecks.take()) {
+      closeLateHeads();
+    }
+    return isFull() ? LOOK : headsEvery;
   }
 
   private void closeLateHeads() {

@@ -1,10 +1,9 @@
 package dev.pinfold.node.volume;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.base.Threads;
 import dev.pinfold.documents.Database;
 import dev.pinfold.http.admin.parts.Checkpoints;
 import dev.pinfold.volumes.checkpoint.Catalogue;
@@ -14,6 +13,7 @@ import dev.pinfold.volumes.checkpoint.SnapshotSpace;
 import dev.pinfold.volumes.spec.Grid;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
@@ -41,13 +41,10 @@ public final class CheckpointScheduler implements Checkpoints, AutoCloseable {
   private final Grid grid;
   private final Catalogue catalogue;
   private final Pruning pruning;
-  private final Thread thread;
+  private final PeriodicTask task;
 
   /// Held while a checkpoint is created.
   private final Object making = new Object();
-
-  @GuardedBy("this")
-  private boolean closed;
 
   /// @param database supplies the database on the volume, or null while no store uses it
   /// @param clockConfirmed whether a new checkpoint may cause old ones to be destroyed
@@ -66,35 +63,23 @@ public final class CheckpointScheduler implements Checkpoints, AutoCloseable {
     this.grid = Grid.parse(volume.spec().checkpoints().keep());
     this.catalogue = new Catalogue(volume.zfs().tool());
     this.pruning = new Pruning(volume.zfs(), volume.place());
-    this.thread =
-        Thread.ofPlatform()
-            .daemon()
-            .name("pinfold-checkpoints")
-            .unstarted(Threads.restarting(this::run));
+    Duration retry = Collections.min(List.of(volume.spec().checkpoints().every(), AGAIN_AFTER));
+    this.task = new PeriodicTask("checkpoints", this::step, retry);
   }
 
   /// Starts the schedule, if one is configured.
   public void start() {
     if (!volume.spec().checkpoints().every().isZero()) {
-      thread.start();
+      task.start();
     }
   }
 
-  private void run() {
-    while (true) {
-      Duration wait = attempt(this::untilDue, AGAIN_AFTER);
-      if (!await(wait)) {
-        return;
-      }
-      if (wait.isZero()) {
-        Duration rest = volume.spec().checkpoints().every();
-        Duration after =
-            attempt(this::makeAndPrune, rest.compareTo(AGAIN_AFTER) < 0 ? rest : AGAIN_AFTER);
-        if (!await(after)) {
-          return;
-        }
-      }
+  private Duration step() {
+    Duration wait = untilDue();
+    if (wait.isZero()) {
+      make();
     }
+    return wait;
   }
 
   /// Returns the time until the next checkpoint, or zero if it is due.
@@ -113,36 +98,6 @@ public final class CheckpointScheduler implements Checkpoints, AutoCloseable {
     return catalogue.of(volume.place().dataset()).stream()
         .filter(one -> one.state() == Checkpoint.State.MADE)
         .toList();
-  }
-
-  private Duration makeAndPrune() {
-    make();
-    return Duration.ZERO;
-  }
-
-  /// Runs one step of the schedule and returns the time to wait afterwards.
-  private Duration attempt(Supplier<Duration> part, Duration afterFailure) {
-    try {
-      return part.get();
-    } catch (RuntimeException e) {
-      // No checkpoint failure may stop the server.
-      warn("checkpoint failed; will retry", e);
-      return afterFailure;
-    }
-  }
-
-  /// @return false if it is closed
-  private synchronized boolean await(Duration wait) {
-    long end = System.nanoTime() + wait.toNanos();
-    try {
-      for (long left = wait.toNanos(); !closed && left > 0; left = end - System.nanoTime()) {
-        wait(left / 1_000_000 + 1);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
-    return !closed;
   }
 
   @Override
@@ -187,7 +142,10 @@ public final class CheckpointScheduler implements Checkpoints, AutoCloseable {
         destroyDue();
       }
     } catch (RuntimeException e) {
-      warn("cannot destroy expired checkpoints", e);
+      LOG.atWarn()
+          .setCause(e)
+          .addKeyValue("dataset", volume.place().dataset())
+          .log("cannot destroy expired checkpoints");
     }
   }
 
@@ -215,10 +173,6 @@ public final class CheckpointScheduler implements Checkpoints, AutoCloseable {
     return decision.reclaimed();
   }
 
-  private void warn(String what, RuntimeException e) {
-    LOG.atWarn().setCause(e).addKeyValue("dataset", volume.place().dataset()).log(what);
-  }
-
   @Override
   public List<View> list() {
     return catalogue.of(volume.place().dataset()).stream().map(CheckpointScheduler::view).toList();
@@ -237,16 +191,6 @@ public final class CheckpointScheduler implements Checkpoints, AutoCloseable {
   /// Stops the schedule and waits for a checkpoint in progress.
   @Override
   public void close() {
-    synchronized (this) {
-      closed = true;
-      notifyAll();
-    }
-    try {
-      if (thread.isAlive()) {
-        thread.join();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    task.finish();
   }
 }

@@ -1,8 +1,7 @@
 package dev.pinfold.documents.transaction;
 
 import dev.pinfold.base.MemoryPool;
-import dev.pinfold.base.ProblemException;
-import dev.pinfold.base.Threads;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.documents.index.IndexEntry;
 import dev.pinfold.documents.lock.rules.LockRequest;
 import dev.pinfold.documents.query.IndexDefinition;
@@ -17,14 +16,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /// A background thread that deletes expired documents every few seconds, using the TTL indexes.
 public final class Expiry implements AutoCloseable {
-
-  private static final System.Logger LOG = System.getLogger(Expiry.class.getName());
 
   private static final Duration EVERY = Duration.ofSeconds(5);
   private static final int AT_ONCE = 500;
@@ -32,9 +27,7 @@ public final class Expiry implements AutoCloseable {
   private final Engine engine;
   private final Clock clock;
   private final Predicate<String> scope;
-  private final CountDownLatch closing = new CountDownLatch(1);
-  private final Thread thread;
-  private String told = "";
+  private final PeriodicTask task = PeriodicTask.every("document-expiry", EVERY, this::run);
 
   /// Begins with it.
   public Expiry(Engine engine, Clock clock) {
@@ -46,40 +39,21 @@ public final class Expiry implements AutoCloseable {
     this.scope = scope;
     this.engine = engine;
     this.clock = clock;
-    this.thread = Thread.ofPlatform().daemon().name("expiry").start(Threads.restarting(this::run));
+    task.start();
   }
 
   private void run() {
-    do {
-      try {
-        for (CollectionState collection : engine.collections()) {
-          for (IndexDefinition index : collection.readableIndexes()) {
-            if (collection.rule(index).lifetime() != null) {
-              end(collection, index, clock.instant());
-            }
+    try {
+      for (CollectionState collection : engine.collections()) {
+        for (IndexDefinition index : collection.readableIndexes()) {
+          if (collection.rule(index).lifetime() != null) {
+            end(collection, index, clock.instant());
           }
         }
-        told = "";
-      } catch (ProblemException | OutOfMemoryError e) {
-        // The next round tries it again.
-        String message = String.valueOf(e.getMessage());
-        if (!message.equals(told)) {
-          LOG.log(
-              System.Logger.Level.WARNING,
-              "Cannot delete expired documents; will retry: " + message);
-          told = message;
-        }
       }
-    } while (awaitNext());
-  }
-
-  /// Waits for the next round; returns false if the task was closed.
-  private boolean awaitNext() {
-    try {
-      return !closing.await(EVERY.toSeconds(), TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      // Nobody interrupts it: it ends when it is closed.
-      throw new IllegalStateException(e);
+    } catch (OutOfMemoryError e) {
+      // The next run can succeed, whereas an Error would stop the server.
+      throw new IllegalStateException("not enough memory to delete expired documents", e);
     }
   }
 
@@ -91,7 +65,7 @@ public final class Expiry implements AutoCloseable {
         RecordCursor ended = view.scan(Table.INDEXES, IndexEntry.start(index.id()), to)) {
       List<String> ids = new ArrayList<>();
       boolean more = true;
-      while (more && closing.getCount() > 0) {
+      while (more && !task.isStopped()) {
         more = ended.next();
         if (more) {
           String id = IndexEntry.documentId(ended.key(), index.fields());
@@ -152,7 +126,6 @@ public final class Expiry implements AutoCloseable {
   /// Stops the task and waits for a deletion in progress.
   @Override
   public void close() {
-    closing.countDown();
-    Threads.join(thread);
+    task.finish();
   }
 }

@@ -2,6 +2,7 @@ package dev.pinfold.feeds.carrier;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
@@ -15,9 +16,6 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -46,13 +44,13 @@ public final class Feed implements AutoCloseable {
   private final Clock clock;
   private final FeedCopies copies;
   private final StatusLease<FeedStatus> lease;
-  private final Semaphore news = new Semaphore(0);
+  private final PeriodicTask delivery;
+  private final PeriodicTask leaseKeeper;
   private volatile FeedStatus status;
   private volatile FeedCommands orders = FeedCommands.NONE;
-  private volatile boolean closed;
   private volatile Supplier<@Nullable String> suspension = () -> null;
-  private volatile @Nullable Thread thread;
-  private volatile @Nullable Thread leaseKeeper;
+  private volatile BooleanSupplier isShared = () -> false;
+  private volatile boolean started;
   private long ordersNanos = System.nanoTime();
 
   /// A feed that does nothing yet. Closing it closes the sink.
@@ -81,13 +79,20 @@ public final class Feed implements AutoCloseable {
             LEASES,
             timing);
     this.status = FeedStatus.starting(clock.millis());
+    this.delivery = new PeriodicTask("feed-" + plan.name(), this::deliver, this::failed);
+    this.leaseKeeper =
+        new PeriodicTask(delivery.name() + "-lease", this::keepLease, this::showFailure)
+            .on(Thread.ofVirtual());
   }
 
   /// Starts its thread.
   ///
   /// @param isShared whether other servers may have the same feed now, so that it needs a lease
   public void start(BooleanSupplier isShared) {
-    thread = Thread.ofPlatform().name("feed-" + plan.name()).daemon().start(() -> run(isShared));
+    this.isShared = isShared;
+    started = true;
+    leaseKeeper.start();
+    delivery.start();
   }
 
   /// Makes the feed take its lease at once, without waiting for the holder to time out. Call it
@@ -102,58 +107,50 @@ public final class Feed implements AutoCloseable {
   }
 
   /// Keeps the lease during a step that takes longer than it lasts.
-  private void keepLease(BooleanSupplier isShared) {
-    while (!closed) {
-      try {
-        if (isShared.getAsBoolean()) {
-          lease.keep(status);
-        }
-      } catch (ProblemException e) {
-        status = status.with(status.state(), FeedCopies.reason(e));
-      }
-      LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+  private Duration keepLease() {
+    if (isShared.getAsBoolean()) {
+      lease.keep(status);
+    }
+    return LOOK_AGAIN;
+  }
+
+  private Duration showFailure(Exception e) {
+    status = status.with(status.state(), FeedCopies.reason(e));
+    return LOOK_AGAIN;
+  }
+
+  private Duration deliver() throws IOException {
+    try {
+      return Duration.ofNanos(Math.min(LOOK_AGAIN.toNanos(), step()));
+    } catch (Error e) {
+      // The copies may be inconsistent, so no later step may save their position.
+      delivery.stop();
+      leaseKeeper.stop();
+      throw e;
     }
   }
 
-  private void run(BooleanSupplier isShared) {
-    Thread keeper = Thread.startVirtualThread(() -> keepLease(isShared));
-    leaseKeeper = keeper;
-    try {
-      while (!closed) {
-        long wait = Math.min(LOOK_AGAIN.toNanos(), step(isShared.getAsBoolean()));
-        boolean _ = news.tryAcquire(wait, TimeUnit.NANOSECONDS);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    } finally {
-      closed = true;
-      LockSupport.unpark(keeper);
-      Threads.join(keeper);
-      end();
-    }
-  }
-
-  private long step(boolean isShared) {
-    try {
-      readOrders();
-      String suspended = suspension.get();
-      FeedStatus told = isShared ? lease.claim(status) : null;
-      if (told != null) {
-        copies.abandon();
-        status = told;
-      } else if (orders.paused() || suspended != null) {
-        copies.leave();
-        status = status.with(State.PAUSED, suspended);
-      } else {
-        long wait = copies.step(orders, this::order);
-        status = copies.status(status, orders);
-        return wait;
-      }
-    } catch (IOException | RuntimeException e) {
-      copies.failed(e);
-      status = status.with(status.state(), FeedCopies.reason(e));
+  private long step() throws IOException {
+    readOrders();
+    String suspended = suspension.get();
+    FeedStatus told = isShared.getAsBoolean() ? lease.claim(status) : null;
+    if (told != null) {
+      copies.abandon();
+      status = told;
+    } else if (orders.paused() || suspended != null) {
+      copies.leave();
+      status = status.with(State.PAUSED, suspended);
+    } else {
+      long wait = copies.step(orders, this::order);
+      status = copies.status(status, orders);
+      return wait;
     }
     return LOOK_AGAIN.toNanos();
+  }
+
+  private Duration failed(Exception e) {
+    copies.failed(e);
+    return showFailure(e);
   }
 
   private synchronized void readOrders() {
@@ -165,7 +162,7 @@ public final class Feed implements AutoCloseable {
 
   private synchronized void order(UnaryOperator<FeedCommands> change) {
     orders = FeedCommands.change(notes, change);
-    news.release();
+    delivery.wake();
   }
 
   /// Delivers on the calling thread until the sink durably has all changes and all commands are
@@ -174,7 +171,12 @@ public final class Feed implements AutoCloseable {
   public FeedStatus catchUp() {
     while (true) {
       long rebuildSteps = copies.rebuildSteps();
-      long wait = step(false);
+      long wait;
+      try {
+        wait = step();
+      } catch (IOException | RuntimeException e) {
+        wait = failed(e).toNanos();
+      }
       FeedStatus now = status();
       // A rebuild can replace a live copy that fails.
       if ((now.failure() != null && copies.rebuildSteps() == rebuildSteps)
@@ -288,21 +290,29 @@ public final class Feed implements AutoCloseable {
 
   @Override
   public void close() {
-    closed = true;
-    Thread running = thread;
-    if (running == null) {
+    if (!started) {
       end();
       return;
     }
-    news.release();
+    Thread ending =
+        Thread.ofPlatform()
+            .name(delivery.name() + "-close")
+            .daemon()
+            .start(
+                () -> {
+                  delivery.finish();
+                  leaseKeeper.finish();
+                  end();
+                });
     try {
-      running.join(GRACE);
+      boolean _ = ending.join(GRACE);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
-    running.interrupt();
-    // The keeper may be waiting for an unavailable store, and the feed's thread for the keeper.
-    Optional.ofNullable(leaseKeeper).ifPresent(Thread::interrupt);
-    Threads.join(running);
+    // Each of them may be waiting for an unavailable store or sink.
+    delivery.cancel();
+    leaseKeeper.cancel();
+    ending.interrupt();
+    Threads.join(ending);
   }
 }
