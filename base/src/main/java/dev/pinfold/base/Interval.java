@@ -18,8 +18,22 @@ public final class Interval {
     this.length = length;
   }
 
-  public synchronized boolean isDue() {
-    return started == null || !timer.instant().isBefore(started.plus(length));
+  /// Returns an interval that is first due after its length.
+  public static Interval started(InstantSource clock, Duration length) {
+    Interval interval = new Interval(clock, length);
+    interval.restart();
+    return interval;
+  }
+
+  /// Returns the time until the interval is due, which is not positive once it is.
+  public synchronized Duration remaining() {
+    return started == null
+        ? Duration.ZERO
+        : Duration.between(timer.instant(), started.plus(length));
+  }
+
+  public boolean isDue() {
+    return !remaining().isPositive();
   }
 
   /// Returns whether the interval is due, and if so, restarts it.

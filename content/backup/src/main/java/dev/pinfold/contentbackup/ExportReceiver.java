@@ -1,6 +1,7 @@
 package dev.pinfold.contentbackup;
 
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.contentbackup.ExportSlots.Rejection;
@@ -14,6 +15,7 @@ import dev.pinfold.model.PinMode;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.work.BackupTransfers;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -25,7 +27,7 @@ import java.util.function.BooleanSupplier;
 /// Passes the body of an export to the archive, and records the result for the planner.
 /// Thread-safe.
 final class ExportReceiver {
-  private static final long CHECK_MILLIS = 10_000;
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
   final LongAdder storedPins = new LongAdder();
   final LongAdder storedBytes = new LongAdder();
@@ -125,14 +127,7 @@ final class ExportReceiver {
 
   /// Ends an endless or trickling body once the planner has given the export up.
   private BooleanSupplier whileRunning(String peer, String id) {
-    long[] checked = {services.clock().millis()};
-    return () -> {
-      long now = services.clock().millis();
-      if (Math.abs(now - checked[0]) < CHECK_MILLIS) {
-        return true;
-      }
-      checked[0] = now;
-      return slots.running(peer, id) != null;
-    };
+    Interval checks = Interval.started(services.clock(), CHECK_INTERVAL);
+    return () -> !checks.take() || slots.running(peer, id) != null;
   }
 }

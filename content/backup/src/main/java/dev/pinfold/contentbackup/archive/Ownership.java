@@ -3,15 +3,14 @@ package dev.pinfold.contentbackup.archive;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.ArchiveOwner;
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Sha256;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Services;
 import java.nio.ByteBuffer;
-import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what this server may do to the archive. Any server may read. The servers of the owning
@@ -41,11 +40,12 @@ final class Ownership {
   private final ArchiveState state;
   private final RestoreMark mark;
   private final ArchiveOptions options;
-  private final Clock clock;
   private final ArchiveOwner owner;
 
-  /// The time of the last check that reached the target, and the role for which it ran.
-  private Instant checked = Instant.EPOCH;
+  /// Restarts after each check that reached the target.
+  private final Interval checks;
+
+  /// The role for which the last check ran.
   private boolean checkedAsCopy;
   private boolean checkedAsMaintainer;
 
@@ -66,10 +66,11 @@ final class Ownership {
     this.state = state;
     this.mark = services.work().restoreMark();
     this.options = options;
-    this.clock = services.clock();
+    this.checks = new Interval(services.clock(), CHECK_INTERVAL);
     long timeline = ByteBuffer.wrap(Sha256.of(options.identity() + restoreId())).getLong();
     this.owner =
-        new ArchiveOwner(archive, options.identity(), timeline, options.server(), LEASE, clock);
+        new ArchiveOwner(
+            archive, options.identity(), timeline, options.server(), LEASE, services.clock());
   }
 
   /// Returns the id of the store's last restore, or an empty string.
@@ -145,15 +146,13 @@ final class Ownership {
   }
 
   private synchronized boolean isDue(boolean maintainer) {
-    return maintainer != checkedAsMaintainer
-        || mark.isCopy() != checkedAsCopy
-        || Duration.between(checked, clock.instant()).abs().compareTo(CHECK_INTERVAL) >= 0;
+    return maintainer != checkedAsMaintainer || mark.isCopy() != checkedAsCopy || checks.isDue();
   }
 
   private synchronized void check(boolean maintainer) {
     boolean wasLeased = leased;
     leased = false;
-    checked = Instant.EPOCH;
+    checks.expire();
     checkedAsMaintainer = maintainer;
     checkedAsCopy = mark.isCopy();
     boolean readable = false;
@@ -175,7 +174,7 @@ final class Ownership {
     } catch (ProblemException e) {
       obstacle = obstacleFrom(e, readable);
     }
-    checked = clock.instant();
+    checks.restart();
   }
 
   /// Claims an unused target, and distrusts the index, which may list content that is gone.

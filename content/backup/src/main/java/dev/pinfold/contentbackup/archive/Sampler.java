@@ -1,5 +1,7 @@
 package dev.pinfold.contentbackup.archive;
 
+import dev.pinfold.base.Interval;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -13,10 +15,11 @@ final class Sampler {
   /// The least that an object counts for the rate, because object stores also bill requests.
   private static final int OBJECT_BYTES_MIN = 64 << 10;
 
-  private static final long SAVE_INTERVAL_MILLIS = 60_000;
+  private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
 
   private final ArchiveParts parts;
   private final LongAdder verifiedBytes;
+  private final Interval saves;
   private String position;
   private @Nullable Manifest current;
   private int nextObject;
@@ -25,14 +28,13 @@ final class Sampler {
   /// The bytes that may be read now. It is negative after a large object.
   private double allowance;
   private long refilled;
-  private long saved;
 
   Sampler(ArchiveParts parts, LongAdder verifiedBytes) {
     this.parts = parts;
     this.verifiedBytes = verifiedBytes;
     this.position = parts.state().progress().sampled;
     this.refilled = parts.services().clock().millis();
-    this.saved = refilled;
+    this.saves = Interval.started(parts.services().clock(), SAVE_INTERVAL);
   }
 
   /// Reads at most one object, and returns whether the rate allows another.
@@ -44,7 +46,7 @@ final class Sampler {
     if (allowance <= 0) {
       return false;
     }
-    Manifest manifest = current == null ? nextPack(now) : current;
+    Manifest manifest = current == null ? nextPack() : current;
     if (manifest == null) {
       return false;
     }
@@ -52,15 +54,15 @@ final class Sampler {
     return allowance > 0;
   }
 
-  private @Nullable Manifest nextPack(long now) {
+  private @Nullable Manifest nextPack() {
     List<ContentIndex.Pack> next = parts.index().packs(position, 1);
     position = next.isEmpty() ? "" : next.getFirst().id();
     if (next.isEmpty() || !next.getFirst().indexed()) {
       return null;
     }
-    if (Math.abs(now - saved) >= SAVE_INTERVAL_MILLIS) {
+    if (saves.isDue()) {
       parts.state().changeProgress(progress -> progress.sampled = position);
-      saved = now;
+      saves.restart();
     }
     nextObject = 0;
     intact = true;

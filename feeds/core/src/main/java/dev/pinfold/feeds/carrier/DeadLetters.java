@@ -83,13 +83,15 @@ final class DeadLetters {
   }
 
   /// Returns the newest keys if a retry is due, and otherwise none. Call it at each heartbeat.
+  ///
+  /// @param nowMillis a reading of a monotonic timer
   List<String> due(long nowMillis, Duration heartbeat) {
     if (listed.isEmpty() || retriedMillis == 0) {
       retriedMillis = nowMillis;
       return List.of();
     }
     long delay = Backoff.delay(heartbeat, RETRY_MAX, retries / 2).toMillis();
-    if (Math.abs(nowMillis - retriedMillis) < Math.max(1, delay)) {
+    if (nowMillis - retriedMillis < Math.max(1, delay)) {
       return List.of();
     }
     retriedMillis = nowMillis;

@@ -2,6 +2,7 @@ package dev.pinfold.feeds.carrier;
 
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.SteadyClock;
 import dev.pinfold.feeds.Copy;
 import dev.pinfold.feeds.Page;
 import dev.pinfold.feeds.Row;
@@ -9,6 +10,7 @@ import dev.pinfold.feeds.Source;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -41,6 +43,7 @@ final class SinkSynchronizer {
   private final Delivery delivery;
   private final DeadLetters aside;
   private final Clock clock;
+  private final InstantSource timer;
   private final long build;
 
   /// Null while the copy has no valid progress.
@@ -62,6 +65,7 @@ final class SinkSynchronizer {
     this.delivery = new Delivery(source, plan.pace(), aside, carried);
     this.aside = aside;
     this.clock = clock;
+    this.timer = SteadyClock.timer(clock);
     this.build = build;
   }
 
@@ -309,7 +313,7 @@ final class SinkSynchronizer {
   /// Retries some dead letters. If the sink accepts one, it was repaired, and all are retried.
   private void retryDeadLetters(Copy copy, FeedCommands orders) throws IOException {
     long before = aside.count();
-    delivery.carry(copy, asOfNow(aside.due(clock.millis(), plan.pace().heartbeat())));
+    delivery.carry(copy, asOfNow(aside.due(timer.millis(), plan.pace().heartbeat())));
     if (aside.count() >= before) {
       return;
     }

@@ -1,6 +1,7 @@
 package dev.pinfold.pins.classes;
 
 import com.github.benmanes.caffeine.cache.Cache;
+import dev.pinfold.base.Interval;
 import dev.pinfold.model.Tier;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
@@ -10,7 +11,6 @@ import dev.pinfold.pins.allocation.Candidates;
 import dev.pinfold.pins.records.RecordCache;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -35,8 +35,7 @@ public final class ClassAlerts {
   private final Supplier<Candidates> candidates;
   private final int defaultMin;
   private final Cache<String, Boolean> inUse = RecordCache.create();
-  private final Clock clock;
-  private Instant refreshed = Instant.EPOCH;
+  private final Interval refreshes;
   private volatile List<String> used = List.of();
 
   public ClassAlerts(
@@ -45,7 +44,7 @@ public final class ClassAlerts {
       Supplier<Candidates> candidates,
       int defaultMin,
       Clock clock) {
-    this.clock = clock;
+    this.refreshes = new Interval(clock, INTERVAL);
     this.records = new ClassRecords(registry);
     this.store = store;
     this.candidates = candidates;
@@ -54,9 +53,7 @@ public final class ClassAlerts {
 
   /// Reads the classes that have problems and are in use. There is never more work to do.
   public synchronized boolean step() {
-    Instant now = clock.instant();
-    if (Duration.between(refreshed, now).abs().compareTo(INTERVAL) >= 0) {
-      refreshed = now;
+    if (refreshes.take()) {
       Candidates snapshot = candidates.get();
       used =
           records.usedClasses().stream()

@@ -2,6 +2,7 @@ package dev.pinfold.pins.classes;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.access.Actor;
@@ -36,7 +37,7 @@ public final class OwnerClasses {
   /// The time within which the other servers apply a change to new requests.
   private static final Duration CACHED_FOR = Duration.ofSeconds(2);
 
-  private record Cached(Setting setting, Instant read) {}
+  private record Cached(Interval refresh, Setting setting) {}
 
   private final Registry registry;
   private final ClassRecords records;
@@ -63,12 +64,13 @@ public final class OwnerClasses {
     if (defined.get().isEmpty() && used().isEmpty()) {
       return Setting.NONE;
     }
-    Instant now = clock.instant();
     Cached cached = settings.getIfPresent(owner);
-    if (cached != null && Duration.between(cached.read(), now).abs().compareTo(CACHED_FOR) >= 0) {
+    if (cached != null && cached.refresh().isDue()) {
       settings.invalidate(owner);
     }
-    return settings.get(owner, _ -> new Cached(records.read(owner), now)).setting();
+    return settings
+        .get(owner, _ -> new Cached(Interval.started(clock, CACHED_FOR), records.read(owner)))
+        .setting();
   }
 
   private List<String> used() {

@@ -59,8 +59,7 @@ public final class Housekeeping implements AutoCloseable {
     PeerWork work = services.work();
     SweepTriggers sweeps = services.reconciler().triggers();
     // Peers are persisted at every second heartbeat, so no live one seems to be down.
-    this.refreshes = new Interval(clock, services.settings().heartbeat().dividedBy(2));
-    refreshes.restart();
+    this.refreshes = Interval.started(clock, services.settings().heartbeat().dividedBy(2));
     PeriodicTask reconciler = task("reconciler", services.reconciler()::step);
     services.reconciler().onWake(reconciler::wake);
     this.runner =

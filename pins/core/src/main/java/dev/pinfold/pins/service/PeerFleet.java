@@ -72,7 +72,7 @@ record PeerFleet(Peers peers, PinStore store) implements Fleet {
 
   @Override
   public void requestChecks(ReplicaCheck check, List<Pin> pins) {
-    peers.checks().requestUnlessPending(check, pins, now());
+    peers.checks().requestUnlessPending(check, pins);
   }
 
   @Override

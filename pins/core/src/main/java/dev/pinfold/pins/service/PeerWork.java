@@ -340,7 +340,7 @@ public final class PeerWork {
                 writer,
                 arrivals,
                 peers::confirmations,
-                (check, pins) -> peers.checks().requestUnlessPending(check, pins, now),
+                peers.checks()::requestUnlessPending,
                 peer,
                 now)));
   }

@@ -129,7 +129,7 @@ public final class Peers {
     this.settings = settings;
     this.clock = clock;
     this.gracePeriod = new JoinGracePeriod(registry, clock);
-    this.checks = new PinChecks(registry);
+    this.checks = new PinChecks(registry, clock);
     this.awaited = new AwaitedPeers(registry, this::isOver);
     this.modes = new PeerModes(registry);
     this.tags = new PeerTags(new Enrollments(registry, PEERS_MAX));

@@ -2,6 +2,7 @@ package dev.pinfold.pins.service;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pinfold.base.Interval;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
@@ -9,8 +10,8 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.assessment.ReplicaCheck;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
+import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -93,7 +94,8 @@ public final class PinChecks {
   private record Check(String peer, Cid cid) {}
 
   private final Registry registry;
-  private final Cache<Check, Instant> requested =
+  private final Clock clock;
+  private final Cache<Check, Interval> requested =
       Caffeine.newBuilder().maximumSize(REMEMBERED_MAX).build();
 
   /// The first requests of [#requestUnlessPending] to the peers that send heartbeats to this
@@ -104,7 +106,8 @@ public final class PinChecks {
   /// For each waiting caller, the checks without a result. Guarded by this object.
   private final Set<Set<Check>> awaited = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  PinChecks(Registry registry) {
+  PinChecks(Registry registry, Clock clock) {
+    this.clock = clock;
     this.registry = registry;
   }
 
@@ -120,14 +123,12 @@ public final class PinChecks {
 
   /// Requests checks for a caller that keeps asking until it has the results. Checks that were
   /// requested recently, or that exceed the limit, are skipped.
-  void requestUnlessPending(ReplicaCheck check, List<Pin> pins, Instant now) {
+  void requestUnlessPending(ReplicaCheck check, List<Pin> pins) {
     String peer = check.peer();
     List<Pin> due = new ArrayList<>();
     for (Pin pin : pins) {
-      Instant last = requested.getIfPresent(new Check(peer, pin.cid()));
-      if (last == null
-          ? !requestLocally(check, pin, now)
-          : Duration.between(last, now).abs().compareTo(RETRY) >= 0) {
+      Interval last = requested.getIfPresent(new Check(peer, pin.cid()));
+      if (last == null ? !requestLocally(check, pin) : last.isDue()) {
         due.add(pin);
       }
     }
@@ -140,18 +141,18 @@ public final class PinChecks {
                 .forEach(pin -> pending.add(pin.cid(), pin.mode(), check.deep()));
             return pending;
           });
-      due.forEach(pin -> requested.put(new Check(peer, pin.cid()), now));
+      due.forEach(pin -> requested.put(new Check(peer, pin.cid()), Interval.started(clock, RETRY)));
     }
   }
 
   /// Returns false if the peer has sent no heartbeat to this server, or has too many checks.
-  private synchronized boolean requestLocally(ReplicaCheck check, Pin pin, Instant now) {
+  private synchronized boolean requestLocally(ReplicaCheck check, Pin pin) {
     Pending pending = local.get(check.peer());
     if (pending == null || pending.cids().size() >= CIDS_MAX) {
       return false;
     }
     pending.add(pin.cid(), pin.mode(), check.deep());
-    requested.put(new Check(check.peer(), pin.cid()), now);
+    requested.put(new Check(check.peer(), pin.cid()), Interval.started(clock, RETRY));
     return true;
   }
 

@@ -101,10 +101,7 @@ public record Services(
             clock);
     EvidenceRequests evidence =
         new EvidenceRequests(
-            arrivals,
-            peers::confirmations,
-            (check, pins) -> peers.checks().requestUnlessPending(check, pins, clock.instant()),
-            clock);
+            arrivals, peers::confirmations, peers.checks()::requestUnlessPending, clock);
     Retentions retentions =
         new Retentions(
             writer,

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.service;
 
+import dev.pinfold.base.Interval;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
@@ -51,14 +52,14 @@ public final class Sessions {
   private final Tokens tokens;
   private final Clock clock;
   private final SecureRandom random;
-  private Instant forgotten;
+  private final Interval cleanups;
 
   Sessions(Registry registry, Tokens tokens, Clock clock, SecureRandom random) {
     this.registry = registry;
     this.tokens = tokens;
     this.clock = clock;
     this.random = random;
-    this.forgotten = clock.instant();
+    this.cleanups = Interval.started(clock, FORGET_EVERY);
   }
 
   /// Begins a session.
@@ -98,8 +99,7 @@ public final class Sessions {
 
   /// Removes records whose sessions have all ended: a step of [Housekeeping].
   public boolean forget() {
-    if (Duration.between(forgotten, clock.instant()).abs().compareTo(FORGET_EVERY) >= 0) {
-      forgotten = clock.instant();
+    if (cleanups.take()) {
       TABLE.forEach(
           registry,
           (id, record) -> {

@@ -2,6 +2,7 @@ package dev.pinfold.pins.space;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.Problem;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -20,7 +21,6 @@ import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,7 +71,7 @@ public final class SpaceEstimates {
 
   private record Key(String peer, Cid cid) {}
 
-  private record Asked(long freeBytes, Instant at) {}
+  private record Asked(long freeBytes, Interval repeat) {}
 
   private record Load(long pinned, long pending) {
     static Load of(PeerSpace space) {
@@ -129,7 +129,7 @@ public final class SpaceEstimates {
     Asked last = asked.getIfPresent(new Key(peer, cid));
     return last == null
         || space.freeBytes() - last.freeBytes() > space.capacityBytes() / 100
-        || Duration.between(last.at(), clock.instant()).abs().compareTo(REPEAT) >= 0;
+        || last.repeat().isDue();
   }
 
   private void store(String peer, PeerSpace space, List<Cid> cids, boolean overflowed) {
@@ -151,7 +151,7 @@ public final class SpaceEstimates {
   }
 
   private void remember(String peer, Cid cid, PeerSpace space) {
-    asked.put(new Key(peer, cid), new Asked(space.freeBytes(), clock.instant()));
+    asked.put(new Key(peer, cid), new Asked(space.freeBytes(), Interval.started(clock, REPEAT)));
   }
 
   /// The agent may have fetched nodes for its result. Their collection is no reason to ask again.
@@ -160,8 +160,9 @@ public final class SpaceEstimates {
         .asMap()
         .merge(
             new Key(peer, cid),
-            new Asked(space.freeBytes(), clock.instant()),
-            (before, now) -> new Asked(Math.max(before.freeBytes(), now.freeBytes()), now.at()));
+            new Asked(space.freeBytes(), Interval.started(clock, REPEAT)),
+            (before, now) ->
+                new Asked(Math.max(before.freeBytes(), now.freeBytes()), now.repeat()));
   }
 
   /// Returns whether a peer has an open question about a pin.

@@ -1,6 +1,7 @@
 package dev.pinfold.pins.tracking;
 
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
@@ -40,7 +41,7 @@ record ChainResolver(NameResolver resolver, PinService pins, Duration timeout, C
   }
 
   private Target follow(NamePath start, Resolution before, List<Mark> marks) {
-    Instant began = clock.instant();
+    Interval limit = Interval.started(clock, timeout);
     List<String> visited = new ArrayList<>();
     NamePath path = start;
     while (path.kind() != NamePath.Kind.CONTENT) {
@@ -54,9 +55,9 @@ record ChainResolver(NameResolver resolver, PinService pins, Duration timeout, C
       }
       visited.add(path.root());
       if (path.kind() == NamePath.Kind.DNSLINK) {
-        path = path.follow(resolver.dnsLink(path.root(), remaining(began)));
+        path = path.follow(resolver.dnsLink(path.root(), remaining(limit)));
       } else {
-        NameResolver.IpnsRecord record = resolver.ipns(path.root(), remaining(began));
+        NameResolver.IpnsRecord record = resolver.ipns(path.root(), remaining(limit));
         advance(marks, new Mark(path.root(), record.sequence(), record.validity()), visited);
         path = path.follow(record.value());
       }
@@ -71,7 +72,7 @@ record ChainResolver(NameResolver resolver, PinService pins, Duration timeout, C
         value,
         path.segments().isEmpty()
             ? Cid.parse(path.root())
-            : resolver.content(value, remaining(began)));
+            : resolver.content(value, remaining(limit)));
   }
 
   /// Replaces the mark of a name. The oldest mark outside the current chain makes room.
@@ -95,8 +96,8 @@ record ChainResolver(NameResolver resolver, PinService pins, Duration timeout, C
     }
   }
 
-  private Duration remaining(Instant began) {
-    Duration left = timeout.minus(Duration.between(began, clock.instant()).abs());
+  private Duration remaining(Interval limit) {
+    Duration left = limit.remaining();
     if (left.toMillis() <= 0) {
       throw new ProblemException(
           Problem.of(
